@@ -13,6 +13,7 @@
 #   make formation        100 new clusters on a machine kept busy, each of which loses a broker at once (STARTS=100 BUSY=4)
 #   make fuzz FUZZ=60      coverage-guided fuzzing, so many seconds for each target (TARGETS="DumpFuzz …", KEEP=1 keeps inputs)
 #   make bench RUNS=5     produce and consume on three brokers on this machine (bench/produce.sh says what can be set)
+#   make bench-kafka      Kafka's own load tools against Lograft and Kafka (bench/kafka-clients.sh says what can be set)
 #   make bench-failover   how long clients cannot write when brokers go (bench/failover.sh says what can be set)
 #   make damage           every bit of every file of a log damaged, and 20,000 places of a larger one
 #   make bench-start      start to first acknowledged record, and idle memory (bench/start.sh)
@@ -27,7 +28,7 @@ export JAVA_HOME := $(shell bin/lograft --build-tools)
 COMMA := ,
 QUIET_IF_NONE := -Dsurefire.failIfNoSpecifiedTests=false
 
-.PHONY: dist deb fmt check test sim model it it-large kafka-suite soak formation fuzz bench bench-failover bench-start bench-join bench-many profile proto-lint conformance docker-image clean bench-restart damage bench-compact
+.PHONY: dist deb fmt check test sim model it it-large kafka-suite soak formation fuzz bench bench-kafka bench-failover bench-start bench-join bench-many profile proto-lint conformance docker-image clean bench-restart damage bench-compact
 
 dist:
 	packaging/dist
@@ -83,6 +84,9 @@ fuzz:
 
 bench:
 	bench/produce.sh
+
+bench-kafka:
+	bench/kafka-clients.sh
 
 bench-restart:
 	bench/restart.sh
