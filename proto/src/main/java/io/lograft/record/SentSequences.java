@@ -1,13 +1,20 @@
 package io.lograft.record;
 
 /**
- * What the request of a producer with a name says of sequences beside a batch, since the batch's header has room for the last
- * one and a count only. Pure.
+ * What is known of a batch's sequences beside its header, which has room for one sequence and a count only. Pure.
  *
  * @param first sequence of the batch's first record, 0 where the header's base sequence is it
  * @param previous the sequence that the producer sent to the partition before this batch, 0 for none
+ * @param isOldestPending a producer without a name has gone back to this batch, so no earlier one is still to be written
  */
-public record SentSequences(long first, long previous) {
+public record SentSequences(long first, long previous, boolean isOldestPending) {
     /** Of producers without a name, and of clients that say nothing. */
     public static final SentSequences NONE = new SentSequences(0, 0);
+
+    public static final SentSequences OLDEST_PENDING = new SentSequences(0, 0, true);
+
+    /** What a producer with a name says. */
+    public SentSequences(long first, long previous) {
+        this(first, previous, false);
+    }
 }

@@ -17,6 +17,7 @@ import java.util.function.Consumer;
  */
 public final class EventLoop implements Executor, AutoCloseable {
     private static final long IDLE_WAIT_MS = 1_000;
+    private static final int SWEEP_COUNT_MIN = 1_024;
 
     private final String name;
     private final Clock clock;
@@ -27,6 +28,8 @@ public final class EventLoop implements Executor, AutoCloseable {
     private final PriorityQueue<Timer> timers = new PriorityQueue<>(Timer.ORDER);
     private final List<Runnable> afterBatch = new ArrayList<>();
     private long timerCount;
+    /** Cancelled timers are swept out at this length of the queue, as clients choose how far off some are due. */
+    private int sweepAtCount = SWEEP_COUNT_MIN;
 
     /**
      * Starts the loop.
@@ -99,6 +102,10 @@ public final class EventLoop implements Executor, AutoCloseable {
     private void add(Timer timer) {
         timer.sequence = timerCount++;
         timers.add(timer);
+        if (timers.size() >= sweepAtCount) {
+            timers.removeIf(waiting -> waiting.task == null);
+            sweepAtCount = Math.max(SWEEP_COUNT_MIN, 2 * timers.size());
+        }
     }
 
     private void run() {
@@ -135,11 +142,12 @@ public final class EventLoop implements Executor, AutoCloseable {
         long nowMs = clock.nowMs();
         for (Timer timer = timers.peek(); timer != null && timer.dueMs <= nowMs; timer = timers.peek()) {
             timers.poll();
-            if (timer.isCancelled) {
+            Runnable task = timer.task;
+            if (task == null) {
                 continue;
             }
-            timer.task.run();
-            if (timer.periodMs > 0 && !timer.isCancelled) {
+            task.run();
+            if (timer.periodMs > 0 && timer.task != null) {
                 timer.dueMs = clock.nowMs() + timer.periodMs;
                 add(timer);
             }
@@ -170,11 +178,12 @@ public final class EventLoop implements Executor, AutoCloseable {
         private static final Comparator<Timer> ORDER =
                 Comparator.<Timer>comparingLong(t -> t.dueMs).thenComparingLong(t -> t.sequence);
 
-        private final Runnable task;
+        /** Null once cancelled: the timer stays in the queue for a while, and must keep nothing alive. */
+        private volatile Runnable task;
+
         private long dueMs;
         private long periodMs;
         private long sequence;
-        private volatile boolean isCancelled;
 
         private Timer(long dueMs, Runnable task) {
             this.dueMs = dueMs;
@@ -183,7 +192,7 @@ public final class EventLoop implements Executor, AutoCloseable {
 
         /** The task does not run any more, unless it is running now. Any thread. */
         public void cancel() {
-            isCancelled = true;
+            task = null;
         }
     }
 }

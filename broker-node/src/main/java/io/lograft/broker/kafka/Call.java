@@ -10,7 +10,6 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
 /** One request and its answer, which may come on any thread, once. */
 final class Call {
@@ -25,6 +24,7 @@ final class Call {
     private final int frameBytes;
     private final Connection connection;
     private final AtomicBoolean isAnswered = new AtomicBoolean();
+    private final CompletableFuture<Void> over = new CompletableFuture<>();
     private volatile boolean isReady;
     private ApiMessage answer;
 
@@ -35,9 +35,6 @@ final class Call {
 
         /** Address of the client, for people. */
         String clientHost();
-
-        /** Completes when the connection has ended. */
-        CompletableFuture<Void> gone();
 
         /** Takes the batches of this client; made with the first one. Network loop only. */
         ProduceIntake produceIntake(Supplier<ProduceIntake> first);
@@ -91,11 +88,13 @@ final class Call {
                     + api.oldestVersion() + " to " + api.latestVersion(false));
         }
         try {
-            ByteBufferAccessor fields = new ByteBufferAccessor(frame);
+            RequestReader fields = new RequestReader(frame);
             RequestHeaderData header = new RequestHeaderData(fields, api.requestHeaderVersion(version));
             ApiMessage request = api.messageType.newRequest();
             request.read(fields, version);
             return new Call(api, version, header, request, frameBytes, connection);
+        } catch (UnreadableRequestException tooLarge) {
+            throw tooLarge;
         } catch (RuntimeException malformed) {
             // The generated classes throw whatever their reads of the buffer do.
             throw new UnreadableRequestException(
@@ -137,6 +136,14 @@ final class Call {
 
     Connection connection() {
         return connection;
+    }
+
+    /**
+     * Completes when the answer has left, or the connection has ended. Each call has its own, as a future keeps all that waits
+     * for it, and a connection lasts for months.
+     */
+    CompletableFuture<Void> over() {
+        return over;
     }
 
     /** Answers. Any thread. */

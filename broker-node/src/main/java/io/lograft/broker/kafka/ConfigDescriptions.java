@@ -4,6 +4,7 @@ import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.control.RuntimeSettings;
 import io.lograft.metadata.image.TopicImage;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -50,12 +51,14 @@ final class ConfigDescriptions implements RequestHandler {
     public void handle(Call call) {
         DescribeConfigsRequestData request = call.request();
         DescribeConfigsResponseData response = new DescribeConfigsResponseData();
-        for (DescribeConfigsResource resource : request.resources()) {
+        for (DescribeConfigsResource resource : new LinkedHashSet<>(request.resources())) {
             DescribeConfigsResult result = new DescribeConfigsResult()
                     .setResourceType(resource.resourceType())
                     .setResourceName(resource.resourceName());
             describe(resource, result);
-            if (resource.configurationKeys() != null) {
+            // KafkaJS and Sarama ask for all settings by an empty list.
+            if (resource.configurationKeys() != null
+                    && !resource.configurationKeys().isEmpty()) {
                 result.configs()
                         .removeIf(config -> !resource.configurationKeys().contains(config.name()));
             }

@@ -39,9 +39,8 @@ final class ConsumerGroupDescriptions implements RequestHandler {
     public void handle(Call call) {
         ConsumerGroupDescribeRequestData request = call.request();
         List<CompletableFuture<DescribedGroup>> described = request.groupIds().stream()
-                .map(group -> groups.handle(
-                                new GroupRequest.Describe(group),
-                                call.connection().gone())
+                .distinct()
+                .map(group -> groups.handle(new GroupRequest.Describe(group), call.over())
                         .thenApply(reply -> described(group, reply)))
                 .toList();
         call.answerWith(Call.all(described, all -> new ConsumerGroupDescribeResponseData().setGroups(all)));

@@ -67,7 +67,7 @@ final class ConsumerHeartbeatHandler implements RequestHandler {
                 new Subscription(said.assignor, said.topics, said.topicPattern),
                 said.owned,
                 0);
-        call.answerWith(groups.handle(heartbeat, call.connection().gone()).thenApply(reply -> answer(request, reply)));
+        call.answerWith(groups.handle(heartbeat, call.over()).thenApply(reply -> answer(request, reply)));
     }
 
     private static Set<PartitionId> owned(ConsumerGroupHeartbeatRequestData request) {
@@ -121,7 +121,7 @@ final class ConsumerHeartbeatHandler implements RequestHandler {
             case ILLEGAL_GENERATION -> Errors.FENCED_MEMBER_EPOCH;
             case UNKNOWN_GROUP -> Errors.UNKNOWN_MEMBER_ID;
             case BUSY -> Errors.COORDINATOR_LOAD_IN_PROGRESS;
-            default -> KafkaErrors.of(code);
+            default -> KafkaErrors.ofGroup(code);
         };
     }
 }

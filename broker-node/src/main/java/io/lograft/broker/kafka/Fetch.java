@@ -31,9 +31,6 @@ import org.apache.kafka.common.protocol.Errors;
  * the client's time is over. Owned by: the loop that it was made for.
  */
 final class Fetch {
-    /** Enough for good use of a connection; many clients at once would else fill the memory with old records. */
-    private static final int ANSWER_BYTES_MAX = 8 << 20;
-
     private static final int LEADERS = 12;
     private static final int TOPIC_IDS = 13;
     private static final int LEADERS_WITH_ADDRESSES = 16;
@@ -48,11 +45,15 @@ final class Fetch {
     private final AtomicBoolean isLookQueued = new AtomicBoolean();
     private final Runnable watcher = this::wake;
     private int unjudged;
-    private int bytesLeft;
-    private int bytesWanted;
+    private int bytesRead;
+    /** A partition has more records than this answer takes, so waiting would only slow its reader. */
+    private boolean isFull;
+
     private boolean hasFailure;
     private boolean isTimeOver;
-    private boolean isWatching;
+    /** Null until the fetch waits. */
+    private EventLoop.Timer timer;
+
     private boolean isEnded;
 
     /** Where a partition is read. */
@@ -78,8 +79,6 @@ final class Fetch {
         this.loop = loop;
         this.request = call.request();
         this.session = call.connection().fetchSession();
-        this.bytesLeft = Math.min(request.maxBytes(), ANSWER_BYTES_MAX);
-        this.bytesWanted = Math.min(request.minBytes(), bytesLeft);
     }
 
     void begin() {
@@ -104,7 +103,7 @@ final class Fetch {
                         partition);
             }
         }
-        call.connection().gone().thenRun(() -> loop.execute(this::end));
+        call.over().thenRun(() -> loop.execute(this::release));
         look();
     }
 
@@ -149,7 +148,8 @@ final class Fetch {
 
     private void fail(PartitionData answer, ErrorCode code, Optional<BrokerId> leader, int leaderEpoch) {
         hasFailure = true;
-        answer.setErrorCode(KafkaErrors.code(code, call.version() >= TOPIC_IDS)).setRecords(LogSlices.NONE);
+        answer.setErrorCode(KafkaErrors.ofFetch(code, call.version() >= TOPIC_IDS))
+                .setRecords(LogSlices.NONE);
         boolean isHinted = code == ErrorCode.NOT_LEADER || code == ErrorCode.FENCED_LEADER_EPOCH;
         if (!isHinted || leader.isEmpty() || call.version() < LEADERS) {
             return;
@@ -182,16 +182,15 @@ final class Fetch {
             return;
         }
         for (Position position : positions) {
-            if (position.answer.errorCode() == 0 && bytesLeft > 0 && position.bytesLeft > 0) {
+            if (position.answer.errorCode() == 0) {
                 read(position);
             }
         }
-        if (bytesWanted <= 0 || hasFailure || isTimeOver || request.maxWaitMs() <= 0) {
+        if (bytesRead >= request.minBytes() || isFull || hasFailure || isTimeOver || request.maxWaitMs() <= 0) {
             answer();
-        } else if (!isWatching) {
-            isWatching = true;
+        } else if (timer == null) {
             positions.forEach(position -> position.partition.watch(watcher));
-            loop.schedule(request.maxWaitMs(), () -> {
+            timer = loop.schedule(request.maxWaitMs(), () -> {
                 isTimeOver = true;
                 look();
             });
@@ -212,11 +211,22 @@ final class Fetch {
                 .setHighWatermark(view.highWatermark())
                 .setLastStableOffset(view.highWatermark())
                 .setLogStartOffset(view.logStartOffset());
-        if (position.offset >= view.highWatermark()) {
+        if (position.offset < view.highWatermark()) {
+            readBelow(view.highWatermark(), position);
+            isFull |= bytesRead > 0 && position.offset < view.highWatermark();
+        }
+    }
+
+    /** A partition's first batch may exceed the client's limits: else a large batch would stop its reader for good. */
+    private void readBelow(long highWatermark, Position position) {
+        PartitionRuntime partition = position.partition;
+        int allowed = environment.memory().answerBytesMax();
+        int room = Math.min(position.bytesLeft, Math.clamp(request.maxBytes(), 0, allowed) - bytesRead);
+        if (allowed == 0 || (room <= 0 && bytesRead > 0)) {
             return;
         }
         try {
-            switch (partition.read(position.offset, Math.min(position.bytesLeft, bytesLeft), view.highWatermark())) {
+            switch (partition.read(position.offset, Math.max(1, room), highWatermark)) {
                 case LogRead.Batches batches -> take(position, batches);
                 case LogRead.OutOfRange outside ->
                     fail(position.answer, ErrorCode.OFFSET_OUT_OF_RANGE, Optional.empty(), -1);
@@ -232,12 +242,8 @@ final class Fetch {
         position.bytes += batches.sizeBytes();
         position.bytesLeft -= batches.sizeBytes();
         position.offset = batches.nextOffset();
-        bytesLeft -= batches.sizeBytes();
-        bytesWanted -= batches.sizeBytes();
-        if (position.bytesLeft <= 0) {
-            // It gets no more with this answer, so that one busy partition would wait for others.
-            bytesWanted = 0;
-        }
+        bytesRead += batches.sizeBytes();
+        environment.memory().take(batches.sizeBytes());
     }
 
     private void answer() {
@@ -257,9 +263,15 @@ final class Fetch {
     private void end() {
         if (!isEnded) {
             isEnded = true;
-            if (isWatching) {
+            if (timer != null) {
+                timer.cancel();
                 positions.forEach(position -> position.partition.unwatch(watcher));
             }
         }
+    }
+
+    private void release() {
+        end();
+        environment.memory().release(bytesRead);
     }
 }

@@ -17,6 +17,7 @@ final class FetchHandler implements RequestHandler {
             PartitionRegistry partitions,
             Leaderships leaderships,
             ReadJudge judge,
+            FetchMemory memory,
             BrokerMetrics metrics) {}
 
     private final Environment environment;

@@ -96,13 +96,13 @@ final class FetchSession {
             topic.partitions()
                     .forEach(partition -> readings.remove(new Key(topic.topic(), topic.topicId(), partition)));
         }
-        if (readings.size() + count(request) > partitionsMax) {
+        add(request.topics());
+        if (readings.size() > partitionsMax) {
             // The client begins again, and is told then that there is no session for so many.
             readings.clear();
             id = NO_SESSION;
             return Errors.FETCH_SESSION_ID_NOT_FOUND;
         }
-        add(request.topics());
         return Errors.NONE;
     }
 

@@ -6,17 +6,21 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Cuts what a connection brings into frames: four bytes with the size, then a request. Each frame is an array of its own, as
- * the log keeps the batches that it brings. The array grows with what has come, so that a size alone costs nothing.
+ * the log keeps the batches that it brings. That of a large frame grows with what has come, so that a size alone costs little.
  *
  * <p>Passes {@link ByteBuffer}s on, each with its bytes taken from {@link FrameMemory}. Owned by: the connection's network
  * loop.
  */
 final class FrameDecoder extends ChannelInboundHandlerAdapter {
+    static final int UNFINISHED_SECONDS = 15;
+
     private static final int SIZE_BYTES = 4;
-    private static final int FIRST_BYTES = 64 << 10;
+    private static final int FIRST_BYTES = FrameMemory.ORDINARY_BYTES_MAX;
     private static final int GROWTH = 4;
     /** Of a request: key, version and correlation id. */
     private static final int FRAME_BYTES_MIN = 8;
@@ -34,7 +38,9 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     private int filled;
     private boolean isClosed;
     private boolean isHeldBack;
+    private boolean wasOwed;
     private ChannelHandlerContext context;
+    private Future<?> progressCheck;
 
     FrameDecoder(FrameMemory memory, int frameBytesMax) {
         this.memory = memory;
@@ -44,6 +50,13 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext added) {
         context = added;
+        progressCheck = added.executor()
+                .scheduleWithFixedDelay(this::checkProgress, UNFINISHED_SECONDS, UNFINISHED_SECONDS, TimeUnit.SECONDS);
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext removed) {
+        progressCheck.cancel(false);
     }
 
     /** Reads no more from the connection while too many of its calls are not answered. */
@@ -58,9 +71,14 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
         context.channel().config().setAutoRead(!isHeldBack && held == null);
     }
 
-    /** True where a request has begun to come, and its rest is awaited from the client. */
-    boolean isInFrame() {
-        return held == null && (frame != null || sizeBytesRead > 0);
+    /** Ends a connection that owes the rest of the same frame at two checks in a row, as others may wait for its memory. */
+    private void checkProgress() {
+        boolean isOwed = held == null && !isHeldBack && sizeBytesRead > 0;
+        if (isOwed && wasOwed) {
+            context.fireExceptionCaught(new UnreadableRequestException(
+                    "a request that was not sent to its end within " + UNFINISHED_SECONDS + " s"));
+        }
+        wasOwed = isOwed;
     }
 
     @Override
@@ -91,6 +109,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
                 ByteBuffer complete = ByteBuffer.wrap(frame, 0, size);
                 frame = null;
                 sizeBytesRead = 0;
+                wasOwed = false;
                 context.fireChannelRead(complete);
             }
         }
@@ -111,7 +130,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
             context.fireExceptionCaught(new UnreadableRequestException(describe(size, frameBytesMax)));
             return false;
         }
-        if (!memory.take(size, () -> context.executor().execute(this::goOn))) {
+        if (!memory.take(size, () -> context.executor().execute(this::resume))) {
             held = input;
             readOrNot();
             return false;
@@ -126,7 +145,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     }
 
     /** There is memory now. */
-    private void goOn() {
+    private void resume() {
         if (isClosed) {
             memory.release(size);
             return;

@@ -69,9 +69,8 @@ final class GroupAdminHandlers {
     void describe(Call call) {
         DescribeGroupsRequestData request = call.request();
         List<CompletableFuture<DescribedGroup>> described = request.groups().stream()
-                .map(group -> groups.handle(
-                                new GroupRequest.Describe(group),
-                                call.connection().gone())
+                .distinct()
+                .map(group -> groups.handle(new GroupRequest.Describe(group), call.over())
                         .thenApply(reply -> described(group, reply, call.version() >= KNOWS_UNKNOWN_GROUPS)))
                 .toList();
         call.answerWith(Call.all(described, all -> new DescribeGroupsResponseData().setGroups(all)));
@@ -107,9 +106,7 @@ final class GroupAdminHandlers {
     void delete(Call call) {
         DeleteGroupsRequestData request = call.request();
         List<CompletableFuture<DeletableGroupResult>> deleted = request.groupsNames().stream()
-                .map(group -> groups.handle(
-                                new GroupRequest.Delete(group),
-                                call.connection().gone())
+                .map(group -> groups.handle(new GroupRequest.Delete(group), call.over())
                         .thenApply(reply -> new DeletableGroupResult()
                                 .setGroupId(group)
                                 .setErrorCode(MembershipHandlers.code(reply))))

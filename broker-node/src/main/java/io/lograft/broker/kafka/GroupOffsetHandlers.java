@@ -9,9 +9,11 @@ import io.lograft.broker.service.GroupCoordination;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -80,9 +82,7 @@ final class GroupOffsetHandlers {
                 MembershipHandlers.orEmpty(request.groupInstanceId()),
                 request.generationIdOrMemberEpoch());
         boolean isAssignedTo = call.connection().heartbeats().knows(request.groupId(), request.memberId());
-        call.answerWith(groups.handle(
-                        new GroupRequest.CommitOffsets(request.groupId(), member, offsets),
-                        call.connection().gone())
+        call.answerWith(groups.handle(new GroupRequest.CommitOffsets(request.groupId(), member, offsets), call.over())
                 .thenApply(reply -> {
                     for (int i = 0; i < answers.size(); i++) {
                         answers.get(i)
@@ -114,10 +114,10 @@ final class GroupOffsetHandlers {
             fetchOfOne(call, request);
             return;
         }
+        Set<String> askedForAll = new HashSet<>();
         List<CompletableFuture<OffsetFetchResponseGroup>> found = request.groups().stream()
-                .map(group -> groups.fetchOffsets(
-                                new GroupRequest.FetchOffsets(group.groupId()),
-                                call.connection().gone())
+                .filter(group -> group.topics() != null || askedForAll.add(group.groupId()))
+                .map(group -> groups.fetchOffsets(new GroupRequest.FetchOffsets(group.groupId()), call.over())
                         .thenApply(reply -> group(call, group, reply)))
                 .toList();
         call.answerWith(Call.all(found, all -> new OffsetFetchResponseData().setGroups(all)));
@@ -167,9 +167,7 @@ final class GroupOffsetHandlers {
     }
 
     private void fetchOfOne(Call call, OffsetFetchRequestData request) {
-        call.answerWith(groups.fetchOffsets(
-                        new GroupRequest.FetchOffsets(request.groupId()),
-                        call.connection().gone())
+        call.answerWith(groups.fetchOffsets(new GroupRequest.FetchOffsets(request.groupId()), call.over())
                 .thenApply(reply -> {
                     OffsetFetchResponseData response = new OffsetFetchResponseData();
                     SortedMap<PartitionId, CommittedOffset> offsets = offsets(reply);

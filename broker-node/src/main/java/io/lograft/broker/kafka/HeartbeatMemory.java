@@ -1,9 +1,10 @@
 package io.lograft.broker.kafka;
 
 import io.lograft.model.PartitionId;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.Set;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 
@@ -12,7 +13,10 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
  * connection broke. Owned by: the connection's network loop.
  */
 final class HeartbeatMemory {
-    private final Map<String, Said> members = new HashMap<>();
+    /** A client has one member on a connection; one that is forgotten joins again. */
+    private static final int MEMBERS_MAX = 16;
+
+    private final SequencedMap<String, Said> members = new LinkedHashMap<>();
 
     /** Everything that a member has said of itself. */
     static final class Said {
@@ -28,8 +32,9 @@ final class HeartbeatMemory {
     Said update(ConsumerGroupHeartbeatRequestData request, Set<PartitionId> owned) {
         String key = request.groupId() + "\n" + request.memberId();
         if (request.memberEpoch() < 0) {
-            Said last = members.remove(key);
-            return last == null ? new Said() : last;
+            Said last = Objects.requireNonNullElseGet(members.remove(key), Said::new);
+            last.instanceId = Objects.requireNonNullElse(request.instanceId(), last.instanceId);
+            return last;
         }
         Said said = request.memberEpoch() == 0 ? new Said() : members.get(key);
         if (said == null) {
@@ -38,7 +43,10 @@ final class HeartbeatMemory {
             }
             said = new Said();
         }
-        members.put(key, said);
+        members.putLast(key, said);
+        if (members.size() > MEMBERS_MAX) {
+            members.pollFirstEntry();
+        }
         said.instanceId = request.instanceId() == null ? said.instanceId : request.instanceId();
         said.assignor = request.serverAssignor() == null ? said.assignor : request.serverAssignor();
         said.topics = request.subscribedTopicNames() == null ? said.topics : request.subscribedTopicNames();

@@ -2,9 +2,9 @@ package io.lograft.broker.kafka;
 
 import io.lograft.broker.service.ProduceIntake;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.timeout.IdleState;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -38,7 +38,6 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
     private final int listener;
     private final ArrayDeque<Call> calls = new ArrayDeque<>();
     private final AtomicBoolean isWriteQueued = new AtomicBoolean();
-    private final CompletableFuture<Void> gone = new CompletableFuture<>();
     private final HeartbeatMemory heartbeats = new HeartbeatMemory();
     private final FetchSession fetchSession = new FetchSession(SESSION_PARTITIONS_MAX);
     private ChannelHandlerContext context;
@@ -70,11 +69,6 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
         return context.channel().remoteAddress() instanceof InetSocketAddress internet
                 ? internet.getAddress().getHostAddress()
                 : "";
-    }
-
-    @Override
-    public CompletableFuture<Void> gone() {
-        return gone;
     }
 
     @Override
@@ -172,13 +166,17 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
     private void writeAnswers() {
         boolean hasWritten = false;
         while (!calls.isEmpty() && calls.peekFirst().isReady()) {
-            Call call = calls.pollFirst();
-            begun--;
-            memory.release(call.frameBytes());
+            Call call = calls.peekFirst();
             if (call.answer() != null) {
                 hasWritten = true;
                 write(call);
+            } else {
+                call.over().complete(null);
             }
+            // Only now: a call whose answer cannot be written ends with the connection.
+            calls.removeFirst();
+            begun--;
+            memory.release(call.frameBytes());
         }
         if (hasWritten) {
             context.flush();
@@ -189,14 +187,19 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
 
     private void write(Call call) {
         boolean isUnderstood = call.isUnderstood();
-        for (ByteBuf part : AnswerWriter.write(
+        List<ByteBuf> parts = AnswerWriter.write(
                 context.alloc(),
                 call.correlationId(),
                 isUnderstood ? call.api().responseHeaderVersion(call.version()) : 0,
                 call.answer(),
-                isUnderstood ? call.version() : 0)) {
+                isUnderstood ? call.version() : 0);
+        for (ByteBuf part : parts.subList(0, parts.size() - 1)) {
             context.write(part, context.voidPromise());
         }
+        CompletableFuture<Void> over = call.over();
+        context.write(parts.getLast())
+                .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE)
+                .addListener(written -> over.complete(null));
     }
 
     @Override
@@ -206,24 +209,16 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
 
     @Override
     public void userEventTriggered(ChannelHandlerContext idle, Object event) {
-        if (!(event instanceof IdleStateEvent silence)) {
-            return;
-        }
-        if (silence.state() == IdleState.ALL_IDLE) {
+        if (event instanceof IdleStateEvent) {
             idle.close();
-        } else if (decoder.isInFrame()) {
-            exceptionCaught(idle, new UnreadableRequestException("a request that was not sent to its end"));
         }
     }
 
     /** What a client asked for before it went is still done, such as to leave a group, and is not answered. */
     @Override
     public void channelInactive(ChannelHandlerContext ended) {
-        List<Call> unbegun = calls.stream().skip(begun).toList();
-        long bytes = 0;
-        for (Call call : calls) {
-            bytes += call.frameBytes();
-        }
+        List<Call> unanswered = List.copyOf(calls);
+        List<Call> unbegun = unanswered.subList(begun, unanswered.size());
         calls.clear();
         begun = 0;
         try {
@@ -231,8 +226,10 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
         } catch (RuntimeException failed) {
             exceptionCaught(ended, failed);
         }
-        memory.release(bytes);
-        gone.complete(null);
+        for (Call call : unanswered) {
+            memory.release(call.frameBytes());
+            call.over().complete(null);
+        }
     }
 
     /** Ends the connection, with a word in the log where it was not the client that went. */

@@ -12,8 +12,33 @@ final class KafkaErrors {
     }
 
     /** For a request whose newer versions name topics by their ids. */
-    static short code(ErrorCode code, boolean isById) {
+    private static short code(ErrorCode code, boolean isById) {
         return isById && code == ErrorCode.UNKNOWN_TOPIC ? Errors.UNKNOWN_TOPIC_ID.code() : code(code);
+    }
+
+    /** For a batch that was refused. */
+    static short ofProduce(ErrorCode code, boolean isById) {
+        return switch (code) {
+            // The one code by which all producers know that nothing was appended, and send again. An unknown producer
+            // is
+            // taken then; by its own code many of them give up.
+            case BUSY, UNKNOWN_PRODUCER -> Errors.NOT_ENOUGH_REPLICAS.code();
+            case INVALID_REQUEST -> Errors.INVALID_RECORD.code();
+            default -> code(code, isById);
+        };
+    }
+
+    /** For a partition that cannot be read. Consumers throw at the application what they do not expect of a fetch. */
+    static short ofFetch(ErrorCode code, boolean isById) {
+        return switch (code) {
+            case BUSY, LEADER_NOT_AVAILABLE, OFFSET_NOT_AVAILABLE -> Errors.NOT_LEADER_OR_FOLLOWER.code();
+            default -> code(code, isById);
+        };
+    }
+
+    /** For what a coordinator refused. Members try again only by the codes that speak of a coordinator. */
+    static Errors ofGroup(ErrorCode code) {
+        return of(code) == Errors.REQUEST_TIMED_OUT ? Errors.COORDINATOR_NOT_AVAILABLE : of(code);
     }
 
     static Errors of(ErrorCode code) {

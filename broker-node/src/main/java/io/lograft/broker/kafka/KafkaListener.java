@@ -18,7 +18,6 @@ import java.util.function.Supplier;
 
 /** A port for clients that speak Kafka's protocol. Made, and closed, once. */
 public final class KafkaListener implements AutoCloseable {
-    private static final int UNFINISHED_SECONDS_MAX = 30;
     /** Kafka's Java clients close idle connections after 9 minutes, and do better if the broker does not do it first. */
     private static final int IDLE_SECONDS_MAX = 600;
 
@@ -51,10 +50,7 @@ public final class KafkaListener implements AutoCloseable {
                         connections.add(connection);
                         connection
                                 .pipeline()
-                                .addLast(
-                                        new IdleStateHandler(
-                                                UNFINISHED_SECONDS_MAX, 0, IDLE_SECONDS_MAX, TimeUnit.SECONDS),
-                                        detours.get());
+                                .addLast(new IdleStateHandler(0, 0, IDLE_SECONDS_MAX, TimeUnit.SECONDS), detours.get());
                         service.serve(connection, number);
                     }
                 })

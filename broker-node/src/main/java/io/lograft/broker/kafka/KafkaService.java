@@ -81,9 +81,13 @@ public final class KafkaService {
      * @param readers where fetches run, which may wait for the disk
      */
     public KafkaService(Parts parts, EventLoopGroup readers) {
-        long memoryBytes = Runtime.getRuntime().maxMemory() / MEMORY_SHARE;
+        this(parts, readers, Runtime.getRuntime().maxMemory() / MEMORY_SHARE);
+    }
+
+    /** With so much memory for requests, and as much for fetched records. */
+    KafkaService(Parts parts, EventLoopGroup readers, long memoryBytes) {
         this.memory = new FrameMemory(memoryBytes);
-        this.frameBytesMax = (int) Math.min(FRAME_BYTES_MAX, memoryBytes);
+        this.frameBytesMax = (int) Math.min(FRAME_BYTES_MAX, memoryBytes / 2);
         ClusterView cluster = new ClusterView(parts.state(), parts.ownAddresses());
         TopicCreation creation =
                 new TopicCreation(parts.topics().changes(), parts.topics().areMadeWhenUsed());
@@ -94,7 +98,12 @@ public final class KafkaService {
                 ApiKeys.FETCH,
                 new FetchHandler(
                         new FetchHandler.Environment(
-                                cluster, parts.partitions(), parts.leaderships(), parts.judge(), parts.metrics()),
+                                cluster,
+                                parts.partitions(),
+                                parts.leaderships(),
+                                parts.judge(),
+                                new FetchMemory(memoryBytes),
+                                parts.metrics()),
                         readers));
         handlers.put(ApiKeys.LIST_OFFSETS, new OffsetsHandler(cluster, parts.offsets()));
         handlers.put(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new EpochEndsHandler(cluster, parts.offsets()));

@@ -55,7 +55,7 @@ final class MembershipHandlers {
                 request.protocols().stream()
                         .map(protocol -> new GroupRequest.Protocol(protocol.name(), Bytes.of(protocol.metadata())))
                         .toList());
-        call.answerWith(groups.handle(join, call.connection().gone()).thenApply(reply -> joined(call, request, reply)));
+        call.answerWith(groups.handle(join, call.over()).thenApply(reply -> joined(call, request, reply)));
     }
 
     private static JoinGroupResponseData joined(Call call, JoinGroupRequestData request, GroupReply reply) {
@@ -94,7 +94,7 @@ final class MembershipHandlers {
                         .map(assigned ->
                                 new GroupRequest.Assignment(assigned.memberId(), Bytes.of(assigned.assignment())))
                         .toList());
-        call.answerWith(groups.handle(sync, call.connection().gone()).thenApply(reply -> {
+        call.answerWith(groups.handle(sync, call.over()).thenApply(reply -> {
             SyncGroupResponseData response = new SyncGroupResponseData()
                     .setProtocolType(request.protocolType())
                     .setProtocolName(request.protocolName());
@@ -108,9 +108,7 @@ final class MembershipHandlers {
         HeartbeatRequestData request = call.request();
         MemberRef member =
                 new MemberRef(request.memberId(), orEmpty(request.groupInstanceId()), request.generationId());
-        call.answerWith(groups.handle(
-                        new GroupRequest.Heartbeat(request.groupId(), member),
-                        call.connection().gone())
+        call.answerWith(groups.handle(new GroupRequest.Heartbeat(request.groupId(), member), call.over())
                 .thenApply(reply -> new HeartbeatResponseData().setErrorCode(code(reply))));
     }
 
@@ -129,18 +127,29 @@ final class MembershipHandlers {
                             .setGroupInstanceId(member.groupInstanceId())
                             .setErrorCode(code)));
         }
-        call.answerWith(Call.all(left, all -> new LeaveGroupResponseData().setMembers(all)));
+        call.answerWith(Call.all(left, MembershipHandlers::left));
+    }
+
+    /** Clients look for another coordinator only where the answer as a whole tells them to. */
+    private static LeaveGroupResponseData left(List<LeaveGroupResponseData.MemberResponse> members) {
+        for (LeaveGroupResponseData.MemberResponse member : members) {
+            Errors error = Errors.forCode(member.errorCode());
+            if (error == Errors.NOT_COORDINATOR || error == Errors.COORDINATOR_NOT_AVAILABLE) {
+                return new LeaveGroupResponseData().setErrorCode(error.code());
+            }
+        }
+        return new LeaveGroupResponseData().setMembers(members);
     }
 
     private CompletableFuture<Short> leave(Call call, String groupId, String memberId, String instanceId) {
-        return groups.handle(
-                        new GroupRequest.Leave(groupId, new MemberRef(memberId, instanceId, -1)),
-                        call.connection().gone())
+        return groups.handle(new GroupRequest.Leave(groupId, new MemberRef(memberId, instanceId, -1)), call.over())
                 .thenApply(MembershipHandlers::code);
     }
 
     /** The code of a refusal; none for every other reply. */
     static short code(GroupReply reply) {
-        return reply instanceof GroupReply.Refused refused ? KafkaErrors.code(refused.code()) : Errors.NONE.code();
+        return reply instanceof GroupReply.Refused refused
+                ? KafkaErrors.ofGroup(refused.code()).code()
+                : Errors.NONE.code();
     }
 }

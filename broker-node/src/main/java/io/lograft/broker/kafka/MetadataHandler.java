@@ -4,6 +4,7 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -47,8 +48,11 @@ final class MetadataHandler implements RequestHandler {
         if (isAboutAll) {
             cluster.image().topics().forEach(topic -> response.topics().add(described(topic, brokers.keySet())));
         } else {
+            Set<Object> answered = new HashSet<>();
             for (MetadataRequestTopic asked : request.topics()) {
-                response.topics().add(answer(asked, request.allowAutoTopicCreation(), brokers.keySet()));
+                if (answered.add(asked.name() == null || asked.name().isEmpty() ? asked.topicId() : asked.name())) {
+                    response.topics().add(answer(asked, request.allowAutoTopicCreation(), brokers.keySet()));
+                }
             }
         }
         call.answer(response);

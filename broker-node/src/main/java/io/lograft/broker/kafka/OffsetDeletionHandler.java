@@ -52,9 +52,7 @@ final class OffsetDeletionHandler implements RequestHandler {
             }
             response.topics().add(answer);
         }
-        call.answerWith(groups.handle(
-                        new GroupRequest.DeleteOffsets(request.groupId(), partitions),
-                        call.connection().gone())
+        call.answerWith(groups.handle(new GroupRequest.DeleteOffsets(request.groupId(), partitions), call.over())
                 .thenApply(reply -> {
                     if (!(reply instanceof GroupReply.Committed deleted)) {
                         return new OffsetDeleteResponseData().setErrorCode(MembershipHandlers.code(reply));

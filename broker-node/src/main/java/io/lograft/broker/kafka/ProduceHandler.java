@@ -71,7 +71,7 @@ final class ProduceHandler implements RequestHandler {
                                     limits.timeoutMs(request.timeoutMs()),
                                     -1,
                                     SentSequences.NONE),
-                            (outcome, appendTimeMs) -> answers.take(at, partition, outcome, appendTimeMs));
+                            (outcome, appendTimeMs) -> answers.take(at, outcome, appendTimeMs));
                 }
             }
         }
@@ -138,7 +138,7 @@ final class ProduceHandler implements RequestHandler {
             settled();
         }
 
-        void take(int at, PartitionId id, ProduceOutcome outcome, long appendTimeMs) {
+        void take(int at, ProduceOutcome outcome, long appendTimeMs) {
             PartitionProduceResponse partition = partitions.get(at);
             switch (outcome) {
                 case ProduceOutcome.Acknowledged acknowledged ->
@@ -146,21 +146,15 @@ final class ProduceHandler implements RequestHandler {
                             .setBaseOffset(acknowledged.baseOffset())
                             .setLogAppendTimeMs(appendTimeMs)
                             .setLogStartOffset(acknowledged.logStartOffset());
-                case ProduceOutcome.Refused refused -> refuse(partition, id, refused);
+                case ProduceOutcome.Refused refused -> refuse(partition, refused);
             }
             settled();
         }
 
-        private void refuse(PartitionProduceResponse partition, PartitionId id, ProduceOutcome.Refused refused) {
+        private void refuse(PartitionProduceResponse partition, ProduceOutcome.Refused refused) {
             partition
-                    .setErrorCode(KafkaErrors.code(refused.code(), call.version() >= TOPIC_IDS))
+                    .setErrorCode(KafkaErrors.ofProduce(refused.code(), call.version() >= TOPIC_IDS))
                     .setErrorMessage(refused.message());
-            if (refused.code() == ErrorCode.UNKNOWN_PRODUCER) {
-                // By this the client knows whether its records were deleted, and begins anew.
-                intakes.partitions()
-                        .find(id)
-                        .ifPresent(led -> partition.setLogStartOffset(led.view().logStartOffset()));
-            }
             boolean isHinted = call.version() >= LEADER_HINTS
                     && (refused.code() == ErrorCode.NOT_LEADER || refused.code() == ErrorCode.FENCED_LEADER_EPOCH);
             if (isHinted && refused.leader().isPresent()) {

@@ -12,6 +12,8 @@ import org.slf4j.LoggerFactory;
 /** Makes topics that clients want to use. Safe for use by several threads. */
 final class TopicCreation {
     private static final Logger LOG = LoggerFactory.getLogger(TopicCreation.class);
+    /** Other topics are made when their clients ask again. */
+    private static final int UNDER_WAY_MAX = 100;
 
     private final TopicChanges changes;
     private final boolean isAutomatic;
@@ -34,7 +36,7 @@ final class TopicCreation {
         if (!isAutomatic || name.equals(TopicRules.OFFSETS_TOPIC)) {
             return Errors.UNKNOWN_TOPIC_OR_PARTITION;
         }
-        if (underWay.add(name)) {
+        if (underWay.size() < UNDER_WAY_MAX && underWay.add(name)) {
             changes.create(name, 0, 0, Map.of(), false).whenComplete((reply, failure) -> {
                 underWay.remove(name);
                 if (failure != null || !reply.isOk()) {

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.produce.ProduceCheck;
+import io.lograft.broker.produce.Rewinds;
 import io.lograft.broker.replica.Acks;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
@@ -48,12 +49,17 @@ public final class ProduceIntake {
             Acks acks,
             long timeoutMs,
             int clientLeaderEpoch,
-            SentSequences sequences) {}
+            SentSequences sequences) {
+        Batch asOldestPending() {
+            return new Batch(partition, bytes, acks, timeoutMs, clientLeaderEpoch, SentSequences.OLDEST_PENDING);
+        }
+    }
 
     private final PartitionRegistry partitions;
     private final Leaderships leaderships;
     private final EventLoop codec;
     private final Flushable answers;
+    private final Rewinds rewinds = new Rewinds();
 
     /** Batches with the codec loop, which those that follow must not overtake. */
     @GuardedBy("this")
@@ -76,6 +82,7 @@ public final class ProduceIntake {
     public void accept(Batch batch, ProduceWork.Reply reply) {
         Optional<PartitionRuntime> found = partitions.find(batch.partition());
         if (found.isEmpty()) {
+            rewinds.refusedUnread(batch.partition());
             Leaderships.Absence absence = leaderships.absence(batch.partition());
             reply.complete(
                     new ProduceOutcome.Refused(
@@ -94,17 +101,19 @@ public final class ProduceIntake {
         ProduceCheck check = partition.produceCheck();
         Optional<BatchFault> fault = check.checkFrame(batch.bytes());
         if (fault.isPresent()) {
+            rewinds.refusedUnread(batch.partition());
             refuse(reply, partition, fault.get());
             return;
         }
         long arrivedNs = System.nanoTime();
         BatchHeader header = BatchHeader.read(batch.bytes(), batch.bytes().position());
+        Batch placed = rewinds.isRewind(batch.partition(), header) ? batch.asOldestPending() : batch;
         if (!isForCodec(check.isCostly(header))) {
-            append(batch, partition, check, arrivedNs, reply);
+            append(placed, partition, check, arrivedNs, reply);
             return;
         }
         boolean isTaken = codec.tryExecute(() -> {
-            append(batch, partition, check, arrivedNs, reply);
+            append(placed, partition, check, arrivedNs, reply);
             leftCodec();
             answers.flush();
         });

@@ -74,7 +74,8 @@ final class FetchSessionTest {
         assertThat(begin(session, 0, 0, at(0, 0), at(1, 0), at(2, 0))).isZero();
         int id = begin(session, 0, 0, at(0, 0), at(1, 0));
         assertThat(id).isPositive();
-        assertThat(session.begin(request(id, 1, at(2, 0)))).isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
+        assertThat(begin(session, id, 1, at(0, 1), at(1, 1))).isEqualTo(id);
+        assertThat(session.begin(request(id, 2, at(2, 0)))).isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
     }
 
     private static int begin(FetchSession session, int id, int epoch, FetchRequestData... partitions) {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -187,5 +188,43 @@ final class KafkaConnectionTest {
         assertThat(response.apiKeys().find(ApiKeys.API_VERSIONS.id).maxVersion())
                 .isEqualTo(ApiKeys.API_VERSIONS.latestVersion());
         answer.release();
+    }
+
+    @Test
+    void aCallIsOverWithItsAnswerOrItsConnection() {
+        EmbeddedChannel channel = connect();
+        channel.writeInbound(heartbeat(1), heartbeat(2));
+        begun.getFirst().answer(new HeartbeatResponseData());
+        assertThat(answered(channel)).containsExactly(1);
+        assertThat(begun.getFirst().over()).isDone();
+        assertThat(begun.getLast().over()).isNotDone();
+        channel.close();
+        assertThat(begun.getLast().over()).isDone();
+    }
+
+    @Test
+    void aFrameThatComesDropByDropEndsItsConnection() {
+        EmbeddedChannel dripping = connect();
+        EmbeddedChannel busy = connect();
+        ByteBuf slow = heartbeat(1);
+        ByteBuf many = Unpooled.wrappedBuffer(heartbeat(1), heartbeat(2), heartbeat(3));
+        for (int check = 0; check < 2; check++) {
+            dripping.writeInbound(slow.readRetainedSlice(5));
+            busy.writeInbound(many.readRetainedSlice(slow.capacity() + 5));
+            for (EmbeddedChannel channel : List.of(dripping, busy)) {
+                channel.advanceTimeBy(FrameDecoder.UNFINISHED_SECONDS, TimeUnit.SECONDS);
+                channel.runPendingTasks();
+            }
+        }
+        assertThat(dripping.isOpen()).isFalse();
+        assertThat(busy.isOpen()).as("within another frame at each check").isTrue();
+    }
+
+    @Test
+    void largeFramesThatWaitHoldUpNoOrdinaryOnes() {
+        assertThat(memory.take(50 << 20, () -> {})).isTrue();
+        assertThat(memory.take(50 << 20, () -> {})).isFalse();
+        connect().writeInbound(heartbeat(1));
+        assertThat(begun).hasSize(1);
     }
 }

@@ -50,9 +50,18 @@ final class ServedBroker implements AutoCloseable {
 
     private final FuzzedBroker broker = new FuzzedBroker();
     private final FuzzedMetadata metadata = new FuzzedMetadata();
-    private final KafkaService service = service();
+    private final KafkaService service;
 
-    private KafkaService service() {
+    ServedBroker() {
+        this(64 << 20);
+    }
+
+    /** With so much memory for requests, and as much for fetched records. */
+    ServedBroker(long memoryBytes) {
+        service = service(memoryBytes);
+    }
+
+    private KafkaService service(long memoryBytes) {
         metadata.topic(FuzzedBroker.OFFSETS.topic(), CoordinatorRuntime.OFFSETS_TOPIC, 1);
         metadata.topic(FuzzedBroker.TOPIC, TOPIC, 3);
         LeadershipBarrier barrier = () -> CompletableFuture.completedFuture(null);
@@ -85,7 +94,8 @@ final class ServedBroker implements AutoCloseable {
                                 new RuntimeChanges(metadata::submit),
                                 new KafkaService.Defaults(settings, settings, settings)),
                         BrokerMetrics.NONE),
-                broker.loops());
+                broker.loops(),
+                memoryBytes);
     }
 
     /** What the metadata say, which is where the replicas are that the broker has. */
@@ -130,7 +140,7 @@ final class ServedBroker implements AutoCloseable {
         return channel;
     }
 
-    private void send(EmbeddedChannel client, ByteBuf bytes) {
+    void send(EmbeddedChannel client, ByteBuf bytes) {
         client.writeInbound(bytes);
         broker.settle();
         client.runPendingTasks();

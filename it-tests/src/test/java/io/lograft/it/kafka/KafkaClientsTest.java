@@ -111,6 +111,40 @@ class KafkaClientsTest {
         }
     }
 
+    /** Both keep their connections: the consumer reads more than a broker's heap, the producer outlives its topic. */
+    @Test
+    void clientsThatRunForLongGoOn() throws Exception {
+        brokers.start(directory, "auto.create.topics.enable=false");
+        String value = "x".repeat(500_000);
+        var partitions = List.of(new org.apache.kafka.common.TopicPartition("large", 0));
+        try (Lograft cluster = Lograft.connect(brokers.bootstrap());
+                KafkaProducer<String, String> producer =
+                        new KafkaProducer<>(properties(), new StringSerializer(), new StringSerializer());
+                KafkaConsumer<String, String> consumer =
+                        new KafkaConsumer<>(properties(), new StringDeserializer(), new StringDeserializer())) {
+            NewTopic topic = NewTopic.of("large").withPartitions(1).withReplication(1);
+            cluster.admin().createTopic(topic);
+            producer.send(new ProducerRecord<>("large", "of the first topic")).get();
+            cluster.admin().deleteTopic("large");
+            cluster.admin().createTopic(topic);
+            for (int offset = 0; offset < 200; offset++) {
+                assertThat(producer.send(new ProducerRecord<>("large", value))
+                                .get()
+                                .offset())
+                        .isEqualTo(offset);
+            }
+            consumer.assign(partitions);
+            for (int round = 0; round < 5; round++) {
+                consumer.seekToBeginning(partitions);
+                while (consumer.position(partitions.getFirst()) < 200) {
+                    assertThat(consumer.poll(LONG).count())
+                            .as("records in round %d", round)
+                            .isPositive();
+                }
+            }
+        }
+    }
+
     private void write() throws Exception {
         List<Future<RecordMetadata>> written = new ArrayList<>();
         try (KafkaProducer<String, String> producer =

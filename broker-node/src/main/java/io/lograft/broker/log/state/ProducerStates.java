@@ -19,10 +19,10 @@ import java.util.Optional;
  * recognised (R7). Pure; owned by the partition loop. A function of the log, but for the times, which are those of the
  * local append and serve expiry only.
  *
- * <p>A producer that is not known here must start at sequence 0. That also holds for one that was forgotten (after
- * {@code producer.id.expiration.ms} without an append): it is answered UNKNOWN_PRODUCER and goes on under a new id. Were
- * any sequence accepted, a second batch that overtakes a lost first one would be appended before it. Producers that go by
- * a name have rules of their own, see {@link NamedSequences}.
+ * <p>A producer that is not known here starts at sequence 0, or with the batch that it goes back to after UNKNOWN_PRODUCER: so
+ * one that was forgotten (after {@code producer.id.expiration.ms} without an append, or with a deleted topic) goes on. Were
+ * any sequence accepted at once, a second batch that overtakes a lost first one would be appended before it. Producers that go
+ * by a name have rules of their own, see {@link NamedSequences}.
  */
 public final class ProducerStates {
     /** How many batches a producer may have under way and retry. */
@@ -85,9 +85,12 @@ public final class ProducerStates {
             return NamedSequences.check(known, batch, sent);
         }
         if (known == null) {
-            return batch.baseSequence() == 0
+            return batch.baseSequence() == 0 || sent.isOldestPending()
                     ? SequenceCheck.New.INSTANCE
-                    : refused(ErrorCode.UNKNOWN_PRODUCER, batch, "nothing is known of it here");
+                    : refused(
+                            ErrorCode.UNKNOWN_PRODUCER,
+                            batch,
+                            "nothing is known of it here; send again from the oldest unacknowledged batch");
         }
         Entry last = known.getLast();
         if (batch.producerEpoch() < last.epoch()) {

@@ -1,0 +1,90 @@
+package io.lograft.broker.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** How much a fetch reads, and how long the broker keeps it. */
+final class FetchTest {
+    private static final int MEMORY_BYTES = 2_000;
+    private static final short VERSION = ApiKeys.FETCH.latestVersion(false);
+
+    private final ServedBroker broker = new ServedBroker(MEMORY_BYTES);
+    private final EmbeddedChannel client = broker.connect();
+
+    @AfterEach
+    void stop() {
+        client.close();
+        broker.close();
+    }
+
+    @Test
+    void oneConnectionReadsFarMoreThanTheMemoryHolds() {
+        int bytes = read(request());
+        assertThat(bytes).isPositive();
+        for (int total = 0; total < 10 * MEMORY_BYTES; total += bytes) {
+            assertThat(read(request())).isEqualTo(bytes);
+        }
+    }
+
+    @Test
+    void unreadAnswersCountUntilTheirConnectionsEnd() {
+        int bytes = read(request());
+        List<EmbeddedChannel> stalled = new ArrayList<>();
+        for (int total = 0; total < MEMORY_BYTES; total += bytes) {
+            EmbeddedChannel consumer = broker.connect();
+            consumer.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+                @Override
+                public void flush(ChannelHandlerContext context) {}
+            });
+            broker.send(consumer, SampleRequests.frame(ApiKeys.FETCH, VERSION, request()));
+            stalled.add(consumer);
+        }
+        assertThat(read(request())).isZero();
+        stalled.forEach(EmbeddedChannel::close);
+        assertThat(read(request())).isEqualTo(bytes);
+    }
+
+    @Test
+    void hundredsOfStalledConsumersLeaveRoomForOthers() {
+        FetchMemory memory = new FetchMemory(128 << 20);
+        assertThat(memory.answerBytesMax()).isEqualTo(8 << 20);
+        for (int consumer = 0; consumer < 500; consumer++) {
+            memory.take(memory.answerBytesMax());
+        }
+        assertThat(memory.answerBytesMax()).isPositive();
+    }
+
+    @Test
+    void aFetchThatCanTakeNoMoreDoesNotWaitForItsMinimum() {
+        int all = read(request());
+        FetchRequestData request = request().setMinBytes(1 << 20).setMaxWaitMs(60_000);
+        request.topics().getFirst().partitions().getFirst().setPartitionMaxBytes(all - 1);
+        assertThat(read(request)).isBetween(1, all - 1);
+    }
+
+    @Test
+    void aBatchAboveAllLimitsIsHandedOut() {
+        FetchRequestData request = request().setMaxBytes(0);
+        request.topics().getFirst().partitions().getFirst().setPartitionMaxBytes(0);
+        assertThat(read(request)).isPositive();
+    }
+
+    private static FetchRequestData request() {
+        FetchRequestData request = (FetchRequestData) SampleRequests.of(ApiKeys.FETCH, VERSION);
+        request.topics().forEach(topic -> topic.setPartitions(topic.partitions().subList(0, 1)));
+        return request;
+    }
+
+    private int read(FetchRequestData request) {
+        return LogSlices.bytesIn(broker.ask(client, ApiKeys.FETCH, request));
+    }
+}
