@@ -79,6 +79,9 @@ public final class BrokerNode implements AutoCloseable {
     private static final String LOOPBACK = "127.0.0.1";
     private static final int LOOP_TASKS_MAX = 20_000;
     private static final int LOOPS = Math.max(2, Runtime.getRuntime().availableProcessors());
+    /** Each batch passes a network loop and a partition loop. More of them than cores only part what could be sent together. */
+    private static final int WRITE_LOOPS = LOOPS / 2;
+
     /** The file system commits its journal once for all fsyncs that wait, so many at a time cost hardly more than one. */
     private static final int FLUSH_THREADS = 64;
 
@@ -91,7 +94,7 @@ public final class BrokerNode implements AutoCloseable {
 
     private final BrokerConfig config;
     private final MicrometerMetrics metrics = new MicrometerMetrics();
-    private final GrpcTransport transport = new GrpcTransport(LOOPS);
+    private final GrpcTransport transport = new GrpcTransport(WRITE_LOOPS);
     private final EventLoop metadataLoop;
     private final EventLoopGroup partitionLoops;
     private final EventLoopGroup codecLoops;
@@ -155,7 +158,7 @@ public final class BrokerNode implements AutoCloseable {
                 config.storage().directories(),
                 OpenFileLimit.openFiles(config.storage().openFilesMax()));
         metadataLoop = new EventLoop("metadata", Clock.SYSTEM, LOOP_TASKS_MAX, fatal);
-        partitionLoops = new EventLoopGroup("partition", LOOPS, clocks, LOOP_TASKS_MAX, fatal);
+        partitionLoops = new EventLoopGroup("partition", WRITE_LOOPS, clocks, LOOP_TASKS_MAX, fatal);
         codecLoops = new EventLoopGroup("codec", LOOPS, clocks, LOOP_TASKS_MAX, fatal);
         fetchLoops = new EventLoopGroup("fetch", LOOPS, clocks, LOOP_TASKS_MAX, fatal);
         groupLoops = new EventLoopGroup("group", LOOPS, clocks, LOOP_TASKS_MAX, fatal);
