@@ -42,6 +42,7 @@ public sealed interface GroupRequest {
      * @param memberEpoch {@link #JOINING}, {@link #LEAVING}, {@link #LEAVING_FOR_A_WHILE}, or the epoch of the last answer
      * @param owned what the member has not given up
      * @param maxWaitMs how long the answer may take while there is nothing new
+     * @param unchanged what the member left out, as it is the same as before; the values here do not count for these
      */
     record ConsumerHeartbeat(
             String groupId,
@@ -50,14 +51,38 @@ public sealed interface GroupRequest {
             Timeouts timeouts,
             Subscription subscription,
             Set<PartitionId> owned,
-            long maxWaitMs)
+            long maxWaitMs,
+            Set<Part> unchanged)
             implements GroupRequest {
         public static final int JOINING = 0;
         public static final int LEAVING = -1;
         public static final int LEAVING_FOR_A_WHILE = -2;
 
+        /** What a member may leave out. */
+        public enum Part {
+            INSTANCE_ID,
+            REBALANCE_TIMEOUT,
+            ASSIGNOR,
+            TOPICS,
+            PATTERN,
+            OWNED
+        }
+
         public ConsumerHeartbeat {
             owned = Set.copyOf(owned);
+            unchanged = Set.copyOf(unchanged);
+        }
+
+        /** A heartbeat that leaves nothing out. */
+        public ConsumerHeartbeat(
+                String groupId,
+                MemberIdentity identity,
+                int memberEpoch,
+                Timeouts timeouts,
+                Subscription subscription,
+                Set<PartitionId> owned,
+                long maxWaitMs) {
+            this(groupId, identity, memberEpoch, timeouts, subscription, owned, maxWaitMs, Set.of());
         }
     }
 

@@ -39,9 +39,6 @@ final class Call {
         /** Takes the batches of this client; made with the first one. Network loop only. */
         ProduceIntake produceIntake(Supplier<ProduceIntake> first);
 
-        /** What group members have said over this connection. Network loop only. */
-        HeartbeatMemory heartbeats();
-
         /** What is read over this connection. For the fetch that is being served. */
         FetchSession fetchSession();
 

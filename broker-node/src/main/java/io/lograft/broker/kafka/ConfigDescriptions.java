@@ -29,6 +29,9 @@ final class ConfigDescriptions implements RequestHandler {
 
     static final String OWNERS = "topics, brokers and groups have settings, no others have any here";
 
+    /** Each topic has its own value of these; one that equals the broker's counts as the default. */
+    static final Set<String> OF_EVERY_TOPIC = Set.of("min.insync.replicas", "flush.mode");
+
     private static final byte OF_TOPIC = 1;
     private static final byte OF_RUNNING_BROKER = 2;
     private static final byte OF_ALL_BROKERS = 3;
@@ -79,14 +82,7 @@ final class ConfigDescriptions implements RequestHandler {
                     refuse(result, Errors.UNKNOWN_TOPIC_OR_PARTITION, "no topic has the name '" + name + "'");
                     return;
                 }
-                SortedMap<String, String> own = ownSettings(topic.get());
-                // Tools such as MirrorMaker give the topic's own settings to a Kafka, which does not know this one.
-                own.remove("flush.mode", defaults.topics().get("flush.mode"));
-                result.setConfigs(configs(
-                        defaults.topics().keySet(),
-                        new Place(OF_TOPIC, own),
-                        new Place(OF_ALL_BROKERS, RuntimeSettings.ofAllBrokers(cluster.image(), topic.get())),
-                        new Place(DEFAULT, defaults.topics())));
+                result.setConfigs(ofTopic(topic.get()));
             }
             case BROKER -> describeBroker(name, result);
             case GROUP ->
@@ -96,6 +92,17 @@ final class ConfigDescriptions implements RequestHandler {
                         new Place(DEFAULT, defaults.groups())));
             default -> refuse(result, Errors.INVALID_REQUEST, OWNERS);
         }
+    }
+
+    List<DescribeConfigsResourceResult> ofTopic(TopicImage topic) {
+        SortedMap<String, String> own = ownSettings(topic);
+        // Tools copy a topic's own settings to other clusters, and delete those that they did not set.
+        OF_EVERY_TOPIC.forEach(key -> own.remove(key, defaults.topics().get(key)));
+        return configs(
+                defaults.topics().keySet(),
+                new Place(OF_TOPIC, own),
+                new Place(OF_ALL_BROKERS, RuntimeSettings.ofAllBrokers(cluster.image(), topic)),
+                new Place(DEFAULT, defaults.topics()));
     }
 
     private void describeBroker(String name, DescribeConfigsResult result) {

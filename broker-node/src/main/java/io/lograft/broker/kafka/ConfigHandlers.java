@@ -32,10 +32,6 @@ final class ConfigHandlers {
     private static final byte APPEND = 2;
     private static final byte SUBTRACT = 3;
 
-    /** By these Kafka's tools name the replicas of a move to be throttled, which a move knows by itself here. */
-    private static final Set<String> THROTTLED =
-            Set.of("leader.replication.throttled.replicas", "follower.replication.throttled.replicas");
-
     private final ClusterView cluster;
     private final TopicChanges topics;
     private final RuntimeChanges others;
@@ -88,13 +84,13 @@ final class ConfigHandlers {
                 continue;
             }
             for (AlterableConfig config : resource.configs()) {
-                if (resource.resourceType() == ConfigDescriptions.TOPIC && THROTTLED.contains(config.name())) {
-                    continue;
-                }
-                if (config.configOperation() == DELETE) {
-                    removed.add(config.name());
-                } else {
+                if (config.configOperation() != DELETE) {
                     set.put(config.name(), changed(resource, config));
+                } else if (resource.resourceType() == ConfigDescriptions.TOPIC
+                        && ConfigDescriptions.OF_EVERY_TOPIC.contains(config.name())) {
+                    set.put(config.name(), defaults.topics().get(config.name()));
+                } else {
+                    removed.add(config.name());
                 }
             }
             results.add(alter(resource.resourceType(), resource.resourceName(), set, removed, request.validateOnly())

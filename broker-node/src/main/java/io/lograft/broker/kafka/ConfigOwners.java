@@ -23,7 +23,7 @@ final class ConfigOwners implements RequestHandler {
                 ? List.of()
                 : request.resourceTypes().isEmpty()
                         ? List.of(ConfigDescriptions.TOPIC, ConfigDescriptions.BROKER, ConfigDescriptions.GROUP)
-                        : request.resourceTypes();
+                        : request.resourceTypes().stream().distinct().toList();
         ListConfigResourcesResponseData response = new ListConfigResourcesResponseData();
         for (byte type : types) {
             names(type)

@@ -2,6 +2,7 @@ package io.lograft.broker.kafka;
 
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
+import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat.Part;
 import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.Subscription;
 import io.lograft.broker.group.Timeouts;
@@ -11,9 +12,11 @@ import io.lograft.metadata.control.RuntimeSettings;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -48,31 +51,43 @@ final class ConsumerHeartbeatHandler implements RequestHandler {
             call.answer(refused(Errors.INVALID_REGULAR_EXPRESSION, mistake.get()));
             return;
         }
-        HeartbeatMemory.Said said = call.connection().heartbeats().update(request, owned(request));
-        if (said == null) {
-            // The member joins again, and says everything then.
-            call.answer(refused(Errors.UNKNOWN_MEMBER_ID, "nothing is known of member " + request.memberId()));
-            return;
-        }
         GroupRequest.ConsumerHeartbeat heartbeat = new GroupRequest.ConsumerHeartbeat(
                 request.groupId(),
                 new MemberIdentity(
                         request.memberId(),
-                        said.instanceId,
+                        MembershipHandlers.orEmpty(request.instanceId()),
                         call.clientId(),
                         call.connection().clientHost()),
                 request.memberEpoch(),
                 new Timeouts(
-                        RuntimeSettings.groupSessionMs(cluster.image(), request.groupId()), said.rebalanceTimeoutMs),
-                new Subscription(said.assignor, said.topics, said.topicPattern),
-                said.owned,
-                0);
+                        RuntimeSettings.groupSessionMs(cluster.image(), request.groupId()),
+                        Math.max(0, request.rebalanceTimeoutMs())),
+                new Subscription(
+                        MembershipHandlers.orEmpty(request.serverAssignor()),
+                        Objects.requireNonNullElse(request.subscribedTopicNames(), List.of()),
+                        pattern),
+                owned(request),
+                0,
+                unchanged(request));
         call.answerWith(groups.handle(heartbeat, call.over()).thenApply(reply -> answer(request, reply)));
+    }
+
+    private static Set<Part> unchanged(ConsumerGroupHeartbeatRequestData request) {
+        Set<Part> parts = EnumSet.allOf(Part.class);
+        parts.removeIf(part -> switch (part) {
+            case INSTANCE_ID -> request.instanceId() != null;
+            case REBALANCE_TIMEOUT -> request.rebalanceTimeoutMs() >= 0;
+            case ASSIGNOR -> request.serverAssignor() != null;
+            case TOPICS -> request.subscribedTopicNames() != null;
+            case PATTERN -> request.subscribedTopicRegex() != null;
+            case OWNED -> request.topicPartitions() != null;
+        });
+        return parts;
     }
 
     private static Set<PartitionId> owned(ConsumerGroupHeartbeatRequestData request) {
         if (request.topicPartitions() == null) {
-            return null;
+            return Set.of();
         }
         Set<PartitionId> owned = new HashSet<>();
         request.topicPartitions()

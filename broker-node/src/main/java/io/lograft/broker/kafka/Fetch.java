@@ -40,6 +40,7 @@ final class Fetch {
     private final EventLoop loop;
     private final FetchRequestData request;
     private final FetchSession session;
+    private final RecordSearch records;
     private final FetchResponseData response = new FetchResponseData();
     private final List<Position> positions = new ArrayList<>();
     private final AtomicBoolean isLookQueued = new AtomicBoolean();
@@ -78,6 +79,7 @@ final class Fetch {
         this.call = call;
         this.loop = loop;
         this.request = call.request();
+        this.records = new RecordSearch(call.version());
         this.session = call.connection().fetchSession();
     }
 
@@ -226,7 +228,7 @@ final class Fetch {
             return;
         }
         try {
-            switch (partition.read(position.offset, Math.max(1, room), highWatermark)) {
+            switch (records.read(partition::read, position.offset, Math.max(1, room), highWatermark)) {
                 case LogRead.Batches batches -> take(position, batches);
                 case LogRead.OutOfRange outside ->
                     fail(position.answer, ErrorCode.OFFSET_OUT_OF_RANGE, Optional.empty(), -1);

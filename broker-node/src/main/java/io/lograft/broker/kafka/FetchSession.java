@@ -1,5 +1,6 @@
 package io.lograft.broker.kafka;
 
+import io.lograft.metadata.control.TopicRules;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -78,7 +79,7 @@ final class FetchSession {
         if (!isIncremental) {
             readings.clear();
             id = NO_SESSION;
-            if (request.sessionEpoch() == FIRST_EPOCH && count(request) <= partitionsMax) {
+            if (request.sessionEpoch() == FIRST_EPOCH && count(request) <= partitionsMax && !hasOverlongName(request)) {
                 id = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
                 epoch = 1;
                 add(request.topics());
@@ -97,13 +98,17 @@ final class FetchSession {
                     .forEach(partition -> readings.remove(new Key(topic.topic(), topic.topicId(), partition)));
         }
         add(request.topics());
-        if (readings.size() > partitionsMax) {
+        if (readings.size() > partitionsMax || hasOverlongName(request)) {
             // The client begins again, and is told then that there is no session for so many.
             readings.clear();
             id = NO_SESSION;
             return Errors.FETCH_SESSION_ID_NOT_FOUND;
         }
         return Errors.NONE;
+    }
+
+    private static boolean hasOverlongName(FetchRequestData request) {
+        return request.topics().stream().anyMatch(topic -> topic.topic().length() > TopicRules.NAME_CHARS_MAX);
     }
 
     private static int count(FetchRequestData request) {

@@ -5,18 +5,22 @@ import java.util.ArrayDeque;
 
 /**
  * Bounds what the unanswered requests of all connections take. A connection asks before it reads a request, and waits for
- * its turn while there is no room, so one that has begun can always be read to its end. Large requests have
- * half of the memory to themselves, so that they hold up no ordinary ones. Safe for use by several threads.
+ * its turn while there is no room, so one that has begun can always be read to its end. Small, ordinary and large
+ * requests have a share each, so that records which wait for a slow disk hold up no heartbeat. Safe for use by several threads.
  */
 final class FrameMemory {
     /** Twice what clients send at most by default. */
     static final int ORDINARY_BYTES_MAX = 2 << 20;
 
+    private static final int SMALL_BYTES_MAX = 4 << 10;
+
+    private final Share small;
     private final Share ordinary;
     private final Share large;
 
     FrameMemory(long bytesMax) {
-        ordinary = new Share(bytesMax / 2);
+        small = new Share(bytesMax / 8);
+        ordinary = new Share(bytesMax / 8 * 3);
         large = new Share(bytesMax / 2);
     }
 
@@ -31,6 +35,9 @@ final class FrameMemory {
     }
 
     private Share shareOf(int frameBytes) {
+        if (frameBytes <= SMALL_BYTES_MAX) {
+            return small;
+        }
         return frameBytes <= ORDINARY_BYTES_MAX ? ordinary : large;
     }
 

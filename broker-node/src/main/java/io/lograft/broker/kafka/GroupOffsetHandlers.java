@@ -7,6 +7,7 @@ import io.lograft.broker.group.GroupRequest.MemberRef;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
 import io.lograft.broker.service.GroupCoordination;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -81,27 +82,37 @@ final class GroupOffsetHandlers {
                 request.memberId(),
                 MembershipHandlers.orEmpty(request.groupInstanceId()),
                 request.generationIdOrMemberEpoch());
-        boolean isAssignedTo = call.connection().heartbeats().knows(request.groupId(), request.memberId());
         call.answerWith(groups.handle(new GroupRequest.CommitOffsets(request.groupId(), member, offsets), call.over())
                 .thenApply(reply -> {
                     for (int i = 0; i < answers.size(); i++) {
                         answers.get(i)
                                 .setErrorCode(
                                         reply instanceof GroupReply.Committed committed
-                                                ? KafkaErrors.code(committed
-                                                        .results()
-                                                        .get(i)
-                                                        .code())
-                                                : refusal(reply, isAssignedTo));
+                                                ? result(
+                                                        offsets.get(i),
+                                                        committed
+                                                                .results()
+                                                                .get(i)
+                                                                .code())
+                                                : refusal(reply));
                     }
                     return response;
                 }));
     }
 
-    /** Members of the two protocols know an old epoch by two codes. */
-    private static short refusal(GroupReply reply, boolean isAssignedTo) {
+    /** To Kafka's clients, a commit from outside a group with members is that of an unknown member. */
+    private static short refusal(GroupReply reply) {
         short code = MembershipHandlers.code(reply);
-        return isAssignedTo && code == Errors.ILLEGAL_GENERATION.code() ? Errors.STALE_MEMBER_EPOCH.code() : code;
+        return code == Errors.NON_EMPTY_GROUP.code() ? Errors.UNKNOWN_MEMBER_ID.code() : code;
+    }
+
+    private static short result(OffsetCommit offset, ErrorCode code) {
+        if (code == ErrorCode.INVALID_REQUEST && offset.offset() >= 0) {
+            return Errors.OFFSET_METADATA_TOO_LARGE.code();
+        }
+        // Single partitions are refused for an epoch only in groups whose coordinator assigns, and these have their own
+        // code.
+        return code == ErrorCode.ILLEGAL_GENERATION ? Errors.STALE_MEMBER_EPOCH.code() : KafkaErrors.code(code);
     }
 
     private static short unknownTopic(Call call) {

@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
 final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call.Connection {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
     private static final int CALLS_MAX = 256;
+    private static final int CALL_BYTES_MAX = 8 << 20;
     private static final int SESSION_PARTITIONS_MAX = 10_000;
 
     private final RequestHandler handler;
@@ -38,12 +39,12 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
     private final int listener;
     private final ArrayDeque<Call> calls = new ArrayDeque<>();
     private final AtomicBoolean isWriteQueued = new AtomicBoolean();
-    private final HeartbeatMemory heartbeats = new HeartbeatMemory();
     private final FetchSession fetchSession = new FetchSession(SESSION_PARTITIONS_MAX);
     private ChannelHandlerContext context;
     /** So many of the calls have begun, the oldest first. */
     private int begun;
 
+    private long callBytes;
     private boolean isBeginning;
     private ProduceIntake intake;
 
@@ -80,11 +81,6 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
     }
 
     @Override
-    public HeartbeatMemory heartbeats() {
-        return heartbeats;
-    }
-
-    @Override
     public FetchSession fetchSession() {
         return fetchSession;
     }
@@ -112,8 +108,13 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
             exceptionCaught(reading, unreadable);
             return;
         }
-        decoder.holdBack(calls.size() >= CALLS_MAX);
+        callBytes += frameBytes;
+        holdBackOrRead();
         begin();
+    }
+
+    private void holdBackOrRead() {
+        decoder.holdBack(calls.size() >= CALLS_MAX || callBytes >= CALL_BYTES_MAX);
     }
 
     private void begin() {
@@ -176,12 +177,13 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
             // Only now: a call whose answer cannot be written ends with the connection.
             calls.removeFirst();
             begun--;
+            callBytes -= call.frameBytes();
             memory.release(call.frameBytes());
         }
         if (hasWritten) {
             context.flush();
         }
-        decoder.holdBack(calls.size() >= CALLS_MAX);
+        holdBackOrRead();
         begin();
     }
 

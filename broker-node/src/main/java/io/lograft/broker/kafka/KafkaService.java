@@ -128,7 +128,9 @@ public final class KafkaService {
     }
 
     private void addAdministration(ClusterView cluster, Parts parts) {
-        TopicHandlers topics = new TopicHandlers(cluster, parts.topics().changes());
+        ConfigDescriptions descriptions =
+                new ConfigDescriptions(cluster, parts.settings().defaults());
+        TopicHandlers topics = new TopicHandlers(cluster, parts.topics().changes(), descriptions);
         ConfigHandlers settings = new ConfigHandlers(
                 cluster,
                 parts.topics().changes(),
@@ -148,9 +150,7 @@ public final class KafkaService {
         handlers.put(ApiKeys.LIST_PARTITION_REASSIGNMENTS, partitions::listMoves);
         handlers.put(ApiKeys.DESCRIBE_LOG_DIRS, directories::describe);
         handlers.put(ApiKeys.ALTER_REPLICA_LOG_DIRS, directories::move);
-        handlers.put(
-                ApiKeys.DESCRIBE_CONFIGS,
-                new ConfigDescriptions(cluster, parts.settings().defaults()));
+        handlers.put(ApiKeys.DESCRIBE_CONFIGS, descriptions);
         handlers.put(ApiKeys.LIST_CONFIG_RESOURCES, new ConfigOwners(cluster));
         handlers.put(ApiKeys.ALTER_CONFIGS, settings::replace);
         handlers.put(ApiKeys.INCREMENTAL_ALTER_CONFIGS, settings::change);

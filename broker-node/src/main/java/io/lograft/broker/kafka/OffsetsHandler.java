@@ -94,8 +94,9 @@ final class OffsetsHandler implements RequestHandler {
         }
     }
 
-    /** Clients try this code again, and all others that say the same only once their metadata have changed. */
+    /** Clients try again by this code, also those that are older than OFFSET_NOT_AVAILABLE. */
     static short code(ErrorCode refused) {
-        return refused == ErrorCode.BUSY ? Errors.OFFSET_NOT_AVAILABLE.code() : KafkaErrors.code(refused);
+        boolean isPassing = refused == ErrorCode.BUSY || refused == ErrorCode.OFFSET_NOT_AVAILABLE;
+        return isPassing ? Errors.LEADER_NOT_AVAILABLE.code() : KafkaErrors.code(refused);
     }
 }

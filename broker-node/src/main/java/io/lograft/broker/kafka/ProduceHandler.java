@@ -60,8 +60,7 @@ final class ProduceHandler implements RequestHandler {
                         || !records.buffer().hasRemaining()) {
                     answers.take(at, Errors.INVALID_RECORD, "the request has no records for the partition");
                 } else {
-                    // The log takes the bytes over, and writes into them.
-                    ByteBuffer bytes = records.buffer().slice();
+                    ByteBuffer bytes = forTheLog(records.buffer(), call.frameBytes());
                     PartitionId partition = cluster.partition(topic.name(), topic.topicId(), data.index());
                     intake.accept(
                             new ProduceIntake.Batch(
@@ -78,6 +77,13 @@ final class ProduceHandler implements RequestHandler {
         if (index == 0) {
             answers.end();
         }
+    }
+
+    /** The log keeps a batch in memory for a while and counts only its size, so a small one must not keep a large frame. */
+    static ByteBuffer forTheLog(ByteBuffer batch, int frameBytes) {
+        return batch.remaining() >= frameBytes / 2
+                ? batch.slice()
+                : ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
     }
 
     private static Optional<Acks> acks(short asked) {

@@ -41,10 +41,12 @@ final class RequestReader extends ByteBufferAccessor {
         return super.remaining();
     }
 
+    /** Passes the field over: nothing here reads it, and a fetch session would keep it. */
     @Override
     public List<RawTaggedField> readUnknownTaggedField(List<RawTaggedField> unknown, int tag, int size) {
         count(1);
-        return super.readUnknownTaggedField(unknown, tag, size);
+        readByteBuffer(size);
+        return unknown;
     }
 
     private void count(int more) {

@@ -23,6 +23,7 @@ import org.apache.kafka.common.message.CreatePartitionsResponseData.CreatePartit
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicConfigs;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
@@ -37,10 +38,12 @@ final class TopicHandlers {
 
     private final ClusterView cluster;
     private final TopicChanges changes;
+    private final ConfigDescriptions descriptions;
 
-    TopicHandlers(ClusterView cluster, TopicChanges changes) {
+    TopicHandlers(ClusterView cluster, TopicChanges changes, ConfigDescriptions descriptions) {
         this.cluster = cluster;
         this.changes = changes;
+        this.descriptions = descriptions;
     }
 
     void create(Call call) {
@@ -115,16 +118,26 @@ final class TopicHandlers {
         return asked == -1 ? 0 : asked == 0 ? -1 : asked;
     }
 
-    private static CreatableTopicResult created(CreatableTopic topic, CommandReply reply) {
+    private CreatableTopicResult created(CreatableTopic topic, CommandReply reply) {
         CreatableTopicResult result = new CreatableTopicResult()
                 .setName(topic.name())
                 .setErrorCode(KafkaErrors.code(reply.error()))
                 .setErrorMessage(reply.isOk() ? null : reply.message());
         return reply.result() instanceof CommandReply.TopicOutcome outcome
                 ? result.setTopicId(ClusterView.uuid(outcome.id()))
+                        .setConfigs(settingsOf(outcome))
                         .setNumPartitions(outcome.partitionCount())
                         .setReplicationFactor((short) outcome.replicationFactor())
                 : result;
+    }
+
+    private List<CreatableTopicConfigs> settingsOf(CommandReply.TopicOutcome created) {
+        return cluster.image().topic(created.id()).map(descriptions::ofTopic).orElse(List.of()).stream()
+                .map(setting -> new CreatableTopicConfigs()
+                        .setName(setting.name())
+                        .setValue(setting.value())
+                        .setConfigSource(setting.configSource()))
+                .toList();
     }
 
     private static CreatableTopicResult refused(CreatableTopic topic, Errors error, String message) {

@@ -130,6 +130,7 @@ public final class TopicChanges {
             String name, Map<String, String> set, Collection<String> removed, boolean validateOnly) {
         SortedSet<String> emptied = TopicSettings.emptied(set);
         emptied.addAll(removed);
+        emptied.removeIf(TopicSettings::isOnlyKafkas);
         return submit(
                 name,
                 set,
@@ -160,7 +161,12 @@ public final class TopicChanges {
                     settings.size() + keys.size() + " settings for " + TopicRules.abbreviate(owner) + ", at most "
                             + SETTINGS_MAX + " are allowed"));
         }
-        return Stream.of(settings.keySet(), settings.values(), keys)
+        // The list of throttled replicas grows with the partitions, and never gets into a command.
+        List<String> values = settings.entrySet().stream()
+                .filter(setting -> !TopicSettings.isPassedOver(setting.getKey(), setting.getValue()))
+                .map(Map.Entry::getValue)
+                .toList();
+        return Stream.of(settings.keySet(), values, keys)
                 .flatMap(Collection::stream)
                 .filter(text -> text.length() > SETTING_CHARS_MAX)
                 .findFirst()

@@ -24,13 +24,48 @@ final class TopicSettings {
 
     private static final Set<String> LOWER_CASE = Set.of("cleanup.policy", "compression.type", "flush.mode");
 
+    /** Kafka's settings that tune its inside. A move knows by itself which replicas to throttle. */
+    private static final Set<String> WITHOUT_MEANING = Set.of(
+            "file.delete.delay.ms",
+            "follower.replication.throttled.replicas",
+            "leader.replication.throttled.replicas",
+            "local.retention.bytes",
+            "local.retention.ms",
+            "message.downconversion.enable",
+            "message.format.version",
+            "preallocate",
+            "segment.index.bytes",
+            "segment.jitter.ms");
+
+    /** Kafka's settings with the one value that holds here anyway; another would promise what is not there. */
+    private static final Map<String, String> FIXED = Map.of(
+            "message.timestamp.difference.max.ms", Long.toString(Long.MAX_VALUE),
+            "remote.log.copy.disable", "false",
+            "remote.log.delete.on.disable", "false",
+            "remote.storage.enable", "false",
+            "unclean.leader.election.enable", "false");
+
+    /** Kafka's bounds on what is not fsynced, which flush.mode=commit keeps whatever they are. */
+    private static final Set<String> FLUSH_BOUNDS = Set.of("flush.messages", "flush.ms");
+
     private TopicSettings() {}
 
-    /** The values, without those that are empty. */
+    /** True for a setting of Kafka that no topic keeps here. */
+    static boolean isOnlyKafkas(String key) {
+        return WITHOUT_MEANING.contains(key) || FIXED.containsKey(key) || FLUSH_BOUNDS.contains(key);
+    }
+
+    static boolean isPassedOver(String key, String value) {
+        return isOnlyKafkas(key) && FIXED.getOrDefault(key, value).equalsIgnoreCase(value);
+    }
+
+    /** The values, without those that are empty or passed over. */
     static SortedMap<String, String> plain(Map<String, String> written) {
         SortedMap<String, String> plain = new TreeMap<>();
         written.forEach((key, value) -> {
-            if (!value.isBlank()) {
+            if (FLUSH_BOUNDS.contains(key) && !value.isBlank() && !value.equals(Long.toString(Long.MAX_VALUE))) {
+                plain.putIfAbsent("flush.mode", "commit");
+            } else if (!value.isBlank() && !isPassedOver(key, value.strip())) {
                 plain.put(key, plain(key, value.strip()));
             }
         });

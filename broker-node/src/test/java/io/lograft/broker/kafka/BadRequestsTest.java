@@ -240,6 +240,12 @@ final class BadRequestsTest {
                 (OffsetCommitRequestData r) ->
                         r.topics().getFirst().partitions().getFirst().setCommittedOffset(-5));
         bad(
+                "a commit with a long text",
+                ApiKeys.OFFSET_COMMIT,
+                Errors.OFFSET_METADATA_TOO_LARGE,
+                (OffsetCommitRequestData r) ->
+                        r.topics().getFirst().partitions().getFirst().setCommittedMetadata(LONG.repeat(100)));
+        bad(
                 "a commit for an unknown topic id",
                 ApiKeys.OFFSET_COMMIT,
                 Errors.UNKNOWN_TOPIC_ID,

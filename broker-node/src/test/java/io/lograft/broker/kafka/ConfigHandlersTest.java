@@ -65,7 +65,7 @@ final class ConfigHandlersTest {
     @Test
     void replicasToBeThrottledAreKnownByTheMove() {
         String key = "leader.replication.throttled.replicas";
-        assertThat(alter(TOPIC, "orders", SET, key, "0:1,0:2")).isEqualTo(Errors.NONE);
+        assertThat(alter(TOPIC, "orders", SET, key, "0:1,0:2".repeat(500))).isEqualTo(Errors.NONE);
         assertThat(alter(TOPIC, "orders", DELETE, key, null)).isEqualTo(Errors.NONE);
         assertThat(alter(BROKER, "1", DELETE, "leader.replication.throttled.rate", null))
                 .isEqualTo(Errors.NONE);
@@ -74,6 +74,26 @@ final class ConfigHandlersTest {
     /** A Kafka would refuse a topic that a tool makes there with all its own settings. */
     @Test
     void theUsualFlushModeIsNoSettingOfTheTopicItself() {
+        assertThat(described(TOPIC, "orders", "flush.mode")).isEqualTo("commit of 5");
+    }
+
+    @Test
+    void aSettingThatEveryTopicHasGoesBackToTheDefault() {
+        assertThat(alter(TOPIC, "orders", SET, "flush.mode", "os")).isEqualTo(Errors.NONE);
+        assertThat(alter(TOPIC, "orders", DELETE, "flush.mode", null)).isEqualTo(Errors.NONE);
+        assertThat(described(TOPIC, "orders", "flush.mode")).isEqualTo("commit of 5");
+    }
+
+    @Test
+    void settingsOfKafkaAreTakenUnlessTheyPromiseWhatIsNotThere() {
+        assertThat(alter(TOPIC, "orders", SET, "segment.index.bytes", "52428800"))
+                .isEqualTo(Errors.NONE);
+        assertThat(alter(TOPIC, "orders", SET, "unclean.leader.election.enable", "false"))
+                .isEqualTo(Errors.NONE);
+        assertThat(alter(TOPIC, "orders", SET, "unclean.leader.election.enable", "true"))
+                .isEqualTo(Errors.INVALID_CONFIG);
+        assertThat(alter(TOPIC, "orders", SET, "flush.mode", "os")).isEqualTo(Errors.NONE);
+        assertThat(alter(TOPIC, "orders", SET, "flush.messages", "1")).isEqualTo(Errors.NONE);
         assertThat(described(TOPIC, "orders", "flush.mode")).isEqualTo("commit of 5");
     }
 

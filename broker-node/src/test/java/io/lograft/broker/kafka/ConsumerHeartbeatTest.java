@@ -40,4 +40,17 @@ final class ConsumerHeartbeatTest {
         assertThat(answer.errorMessage()).contains("orders(");
         assertThat(ask(joining().setSubscribedTopicRegex("ord.*")).errorCode()).isZero();
     }
+
+    /** Each request here comes by a new connection. */
+    @Test
+    void whatAMemberLeavesOutStaysAsItWas() {
+        ConsumerGroupHeartbeatResponseData joined =
+                ask(joining().setInstanceId("i").setSubscribedTopicNames(List.of(ServedBroker.TOPIC)));
+        assertThat(joined.assignment().topicPartitions()).isNotEmpty();
+        ConsumerGroupHeartbeatResponseData next = ask(new ConsumerGroupHeartbeatRequestData()
+                .setGroupId("readers")
+                .setMemberId("one")
+                .setMemberEpoch(joined.memberEpoch()));
+        assertThat(next).isEqualTo(joined);
+    }
 }

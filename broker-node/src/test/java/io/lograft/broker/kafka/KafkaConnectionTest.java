@@ -31,9 +31,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Frames and the order of answers, without a network. */
 final class KafkaConnectionTest {
     private static final int FRAME_BYTES_MAX = 10_000;
+    private static final int SMALL_SHARE_BYTES = 2_000;
 
     private final List<Call> begun = new ArrayList<>();
-    private final FrameMemory memory = new FrameMemory(2 * FRAME_BYTES_MAX);
+    private final FrameMemory memory = new FrameMemory(8 * SMALL_SHARE_BYTES);
 
     private EmbeddedChannel connect() {
         FrameDecoder decoder = new FrameDecoder(memory, FRAME_BYTES_MAX);
@@ -134,19 +135,19 @@ final class KafkaConnectionTest {
 
     @Test
     void aConnectionWaitsForMemoryWhileOthersHaveIt() {
-        assertThat(memory.take(2 * FRAME_BYTES_MAX, () -> {})).isTrue();
+        assertThat(memory.take(SMALL_SHARE_BYTES, () -> {})).isTrue();
         EmbeddedChannel channel = connect();
         channel.writeInbound(heartbeat(1), heartbeat(2));
         assertThat(begun).isEmpty();
         assertThat(channel.config().isAutoRead()).isFalse();
 
-        memory.release(2 * FRAME_BYTES_MAX);
+        memory.release(SMALL_SHARE_BYTES);
         channel.runPendingTasks();
         assertThat(begun).extracting(Call::correlationId).containsExactly(1);
         assertThat(channel.config().isAutoRead()).isTrue();
         channel.close();
         channel.runPendingTasks();
-        assertThat(memory.take(2 * FRAME_BYTES_MAX, () -> {}))
+        assertThat(memory.take(SMALL_SHARE_BYTES, () -> {}))
                 .as("all of it is free again")
                 .isTrue();
     }
@@ -221,10 +222,27 @@ final class KafkaConnectionTest {
     }
 
     @Test
-    void largeFramesThatWaitHoldUpNoOrdinaryOnes() {
+    void framesThatWaitHoldUpNoSmallerOnes() {
         assertThat(memory.take(50 << 20, () -> {})).isTrue();
         assertThat(memory.take(50 << 20, () -> {})).isFalse();
+        assertThat(memory.take(1 << 20, () -> {})).isTrue();
+        assertThat(memory.take(1 << 20, () -> {})).isFalse();
         connect().writeInbound(heartbeat(1));
         assertThat(begun).hasSize(1);
+    }
+
+    @Test
+    void aProducerIsNotReadWhileManyOfItsBytesWait() {
+        FrameMemory plenty = new FrameMemory(1 << 30);
+        FrameDecoder decoder = new FrameDecoder(plenty, 1 << 20);
+        EmbeddedChannel channel = new EmbeddedChannel(decoder, new KafkaConnection(begun::add, plenty, decoder, 0));
+        while (channel.config().isAutoRead()) {
+            ByteBuf padded = Unpooled.buffer(4 + (1 << 20)).writeBytes(produce(begun.size()));
+            channel.writeInbound(padded.setInt(0, 1 << 20).writerIndex(padded.capacity()));
+        }
+        assertThat(begun).hasSize(8);
+        begun.getFirst().answer(new ProduceResponseData());
+        assertThat(answered(channel)).containsExactly(0);
+        assertThat(channel.config().isAutoRead()).isTrue();
     }
 }

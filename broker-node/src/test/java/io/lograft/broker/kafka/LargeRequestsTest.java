@@ -3,6 +3,7 @@ package io.lograft.broker.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.nio.ByteBuffer;
 import java.util.Collections;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
@@ -44,5 +45,13 @@ final class LargeRequestsTest {
     private static MetadataRequestData naming(int times) {
         return new MetadataRequestData()
                 .setTopics(Collections.nCopies(times, new MetadataRequestTopic().setName(ServedBroker.TOPIC)));
+    }
+
+    @Test
+    void aSmallBatchDoesNotKeepItsFrameInMemory() {
+        ByteBuffer frame = ByteBuffer.allocate(1_000).put(900, (byte) 7);
+        assertThat(ProduceHandler.forTheLog(frame.slice(900, 3), 1_000).array()).containsExactly(7, 0, 0);
+        assertThat(ProduceHandler.forTheLog(frame.slice(50, 850), 1_000).array())
+                .isSameAs(frame.array());
     }
 }

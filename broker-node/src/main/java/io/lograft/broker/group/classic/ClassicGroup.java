@@ -123,7 +123,7 @@ public final class ClassicGroup implements Group {
     public boolean mayRead(TopicId topic, TopicCatalog topics) {
         return members.all().stream()
                 .flatMap(member -> member.protocols().stream())
-                .anyMatch(protocol -> SubscribedTopics.in(protocol.metadata())
+                .anyMatch(protocol -> ConsumerBytes.topics(protocol.metadata())
                         .filter(names -> names.stream()
                                 .flatMap(name -> topics.find(name).stream())
                                 .noneMatch(known -> known.id().equals(topic)))

@@ -108,7 +108,8 @@ final class JoinHandler {
      * fenced. If it offers the same, nobody else has to hear of it: it takes over the assignment.
      */
     private void replace(long requestId, Join request, ClassicMember former, GroupContext context) {
-        boolean takesOver = rebalance.state() == ClassicState.STABLE && mayKeepGeneration(former, request);
+        boolean takesOver = rebalance.state() == ClassicState.STABLE
+                && rebalance.suitsSuccessor(former, request.protocolType(), request.protocols());
         former.refuseWaiting(
                 ErrorCode.FENCED_INSTANCE_ID,
                 "instance id '" + former.identity().instanceId() + "' was taken over by a newer member",

@@ -173,11 +173,33 @@ final class Rebalance {
 
     /** True where a member could take part in the present generation while it offers this. */
     boolean suits(ClassicMember member, String type, List<Protocol> offer) {
+        return keepsProtocol(member, type, offer)
+                && ClassicMember.metadata(offer, protocolName).equals(member.metadata(protocolName));
+    }
+
+    /**
+     * True where another process of a static member can take its assignment over. A consumer's metadata differ after a
+     * restart, as they name its generation and its partitions; only the topics count.
+     */
+    boolean suitsSuccessor(ClassicMember former, String type, List<Protocol> offer) {
+        if (!keepsProtocol(former, type, offer)) {
+            return false;
+        }
+        Bytes now = ClassicMember.metadata(offer, protocolName).orElseThrow();
+        return former.metadata(protocolName)
+                .filter(before -> now.equals(before)
+                        || (type.equals("consumer")
+                                && ConsumerBytes.topics(now).equals(ConsumerBytes.topics(before))
+                                && ConsumerBytes.keepsAllItOwned(before, former.assignment())))
+                .isPresent();
+    }
+
+    private boolean keepsProtocol(ClassicMember member, String type, List<Protocol> offer) {
         List<List<Protocol>> offers = members.all().stream()
                 .map(each -> each == member ? offer : each.protocols())
                 .toList();
         return protocolType.equals(type)
-                && ClassicMember.metadata(offer, protocolName).equals(member.metadata(protocolName))
+                && ClassicMember.metadata(offer, protocolName).isPresent()
                 && ClassicMembers.vote(offers).equals(protocolName);
     }
 

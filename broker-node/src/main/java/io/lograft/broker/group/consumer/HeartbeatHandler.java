@@ -27,7 +27,12 @@ final class HeartbeatHandler {
         this.membership = membership;
     }
 
-    void handle(long requestId, ConsumerHeartbeat request, GroupContext context) {
+    void handle(long requestId, ConsumerHeartbeat sent, GroupContext context) {
+        ConsumerHeartbeat request = membership
+                .members()
+                .find(sent.identity().memberId())
+                .map(member -> HeartbeatCompletion.complete(sent, member))
+                .orElse(sent);
         Optional<Refused> refusal =
                 HeartbeatChecks.refusal(request, context.settings()).or(() -> memberRefusal(request));
         if (refusal.isPresent()) {
@@ -114,6 +119,7 @@ final class HeartbeatHandler {
         } else {
             membership.enter(said(request, context), context);
         }
+        member(request).remember(request);
         heard(member(request), context);
         context.reply(requestId, membership.answer(member(request)));
     }
@@ -217,6 +223,7 @@ final class HeartbeatHandler {
             return;
         }
         Optional<Wait> earlier = member.session().endWait();
+        member.remember(request);
         // One that did not get the last answer, or was under way for long, only has the answer repeated.
         if (request.memberEpoch() == member.state().memberEpoch()) {
             membership.update(member, said(request, member, context.settings()), context);

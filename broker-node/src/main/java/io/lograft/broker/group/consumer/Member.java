@@ -2,11 +2,13 @@ package io.lograft.broker.group.consumer;
 
 import io.lograft.broker.group.GroupRecord.ConsumerMemberState;
 import io.lograft.broker.group.GroupRecord.HeldPartition;
+import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.model.PartitionId;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -17,6 +19,7 @@ final class Member {
     private final Session session = new Session();
     private final Map<PartitionId, Integer> heldSinceEpochs = new TreeMap<>();
     private ConsumerMemberState state;
+    private Optional<ConsumerHeartbeat> lastHeartbeat = Optional.empty();
     private SortedSet<PartitionId> assigned;
     private SortedSet<PartitionId> revoking;
 
@@ -47,6 +50,15 @@ final class Member {
 
     Session session() {
         return session;
+    }
+
+    /** The last one that this coordinator took; it may say more than the state, as one of an older epoch changes nothing. */
+    Optional<ConsumerHeartbeat> lastHeartbeat() {
+        return lastHeartbeat;
+    }
+
+    void remember(ConsumerHeartbeat heartbeat) {
+        lastHeartbeat = Optional.of(heartbeat);
     }
 
     /** What it may read. */

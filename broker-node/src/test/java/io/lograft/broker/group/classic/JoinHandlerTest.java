@@ -10,6 +10,8 @@ import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class JoinHandlerTest {
     private final GroupHarness group = new GroupHarness();
@@ -325,6 +327,24 @@ class JoinHandlerTest {
                         new JoinedMember("a-1", "", ClassicClient.bytes("01")),
                         new JoinedMember("s-3", "i1", ClassicClient.bytes("07")));
         assertThat(group.joined(join).generationId()).isEqualTo(2);
+    }
+
+    /** The former process owned partition 0 of topic t (74); the new one owns nothing. */
+    @ParameterizedTest
+    @CsvSource({"74, 00, Stable", "75, 00, CompletingRebalance", "74, 01, CompletingRebalance"})
+    void aRestartedConsumerTakesOverUnlessItsTopicsChangedOrItWasGivingAPartitionUp(
+            String topic, String assigned, String state) {
+        String subscription = "range:0001" + "00000001" + "0001%s" + "ffffffff";
+        String partition = "00000001" + "000174" + "00000001" + "000000";
+        ClassicClient former = group.staticClient("s", "i1");
+        former.protocols = ClassicClient.offer(subscription.formatted("74") + partition + "00");
+        former.join();
+        group.pass(1_000);
+        former.sync(former.memberId + "=0001" + partition + assigned);
+        ClassicClient back = group.staticClient("s", "i1");
+        back.protocols = ClassicClient.offer(subscription.formatted(topic) + "00000000");
+        back.join();
+        assertThat(group.state()).isEqualTo(state);
     }
 
     /** The next coordinator has read of the former member only. */

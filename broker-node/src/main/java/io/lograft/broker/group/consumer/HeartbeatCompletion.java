@@ -1,0 +1,45 @@
+package io.lograft.broker.group.consumer;
+
+import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
+import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat.Part;
+import io.lograft.broker.group.Subscription;
+import io.lograft.broker.group.Timeouts;
+import io.lograft.model.PartitionId;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Fills in what a member left out of a heartbeat: from its last one, or at a new coordinator from its durable state. */
+final class HeartbeatCompletion {
+    private HeartbeatCompletion() {}
+
+    static ConsumerHeartbeat complete(ConsumerHeartbeat request, Member member) {
+        if (request.unchanged().isEmpty() || request.memberEpoch() == ConsumerHeartbeat.JOINING) {
+            return request;
+        }
+        ConsumerHeartbeat before = member.lastHeartbeat().orElseGet(() -> implied(request.groupId(), member));
+        Function<Part, ConsumerHeartbeat> source = part -> request.unchanged().contains(part) ? before : request;
+        return new ConsumerHeartbeat(
+                request.groupId(),
+                source.apply(Part.INSTANCE_ID).identity(),
+                request.memberEpoch(),
+                new Timeouts(
+                        request.timeouts().sessionMs(),
+                        source.apply(Part.REBALANCE_TIMEOUT).timeouts().rebalanceMs()),
+                new Subscription(
+                        source.apply(Part.ASSIGNOR).subscription().assignor(),
+                        source.apply(Part.TOPICS).subscription().topics(),
+                        source.apply(Part.PATTERN).subscription().pattern()),
+                source.apply(Part.OWNED).owned(),
+                request.maxWaitMs());
+    }
+
+    /** A member has given nothing up until it says so. */
+    private static ConsumerHeartbeat implied(String groupId, Member member) {
+        Set<PartitionId> owned = new HashSet<>(member.assigned());
+        owned.addAll(member.revoking());
+        var state = member.state();
+        return new ConsumerHeartbeat(
+                groupId, state.identity(), state.memberEpoch(), state.timeouts(), state.subscription(), owned, 0);
+    }
+}
