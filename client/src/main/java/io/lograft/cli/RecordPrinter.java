@@ -41,7 +41,6 @@ final class RecordPrinter implements AutoCloseable {
 
     /** False when nobody reads them any more. Throws {@link CliFailure} where they cannot be written. */
     boolean print(List<ConsumerRecord> records) {
-        lastRecordNs = records.isEmpty() ? lastRecordNs : System.nanoTime();
         for (ConsumerRecord record : records) {
             if (context.isJson()) {
                 lines.writeBytes(Json.write(RecordFormat.json(record)).getBytes(StandardCharsets.UTF_8));
@@ -54,6 +53,10 @@ final class RecordPrinter implements AutoCloseable {
         lines.reset();
         isRead = false; // also where this throws: what could not be written must not be committed
         isRead = context.out().deliver();
+        if (!records.isEmpty()) {
+            // Silence counts from here: the reader of the output may have taken long.
+            lastRecordNs = System.nanoTime();
+        }
         return isRead;
     }
 

@@ -22,12 +22,13 @@ public final class HttpEndpoints implements AutoCloseable {
      * How long a client may take to send its request; the server waits for ever by default. Whatever sends half a request
      * and falls silent, such as a prober that speaks TLS, would keep its connection and its thread.
      */
-    private static final String REQUEST_MS_MAX = "5000";
+    private static final String REQUEST_SECONDS_MAX = "5";
 
     static {
         // Read once by the JDK's server, when its first one is made.
         System.setProperty(
-                "sun.net.httpserver.maxReqTime", System.getProperty("sun.net.httpserver.maxReqTime", REQUEST_MS_MAX));
+                "sun.net.httpserver.maxReqTime",
+                System.getProperty("sun.net.httpserver.maxReqTime", REQUEST_SECONDS_MAX));
     }
 
     private final HttpServer server;
