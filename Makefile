@@ -57,11 +57,10 @@ it:
 		-Dtests.excluded=docker,soak$(if $(filter-out 0,$(shell id -u)),$(COMMA)root)
 
 kafka-suite:
-	$(MVN) -DskipTests package -pl broker-node -am
-	$(MVN) test -pl kafka-suite -am -Dtest=KafkaSuiteTest $(QUIET_IF_NONE) -Dkafka.suite=$(or $(TESTS),all)
+	$(MVN) package -pl kafka-suite -am -Dtest=KafkaSuiteTest $(QUIET_IF_NONE) -Dkafka.suite=$(or $(TESTS),all)
 
 it-large:
-	$(MVN) test -pl it-tests -am -Dtest='KillLoadTest,PowerlessTest' $(QUIET_IF_NONE) \
+	$(MVN) package -pl it-tests -am -Dtest='KillLoadTest,PowerlessTest' $(QUIET_IF_NONE) \
 		-Dit.rounds=10 -Dit.records=$(or $(RECORDS),5000000) -Dit.rate=0
 
 proto-lint:
@@ -72,11 +71,11 @@ conformance:
 	clients-examples/conformance $(ARGUMENTS)
 
 soak:
-	$(MVN) test -pl it-tests -am -Dtest=SoakTest $(QUIET_IF_NONE) -Dsoak.minutes=$(or $(MINUTES),30) \
+	$(MVN) package -pl it-tests -am -Dtest=SoakTest $(QUIET_IF_NONE) -Dsoak.minutes=$(or $(MINUTES),30) \
 		$(if $(SEED),-Dsoak.seed=$(SEED)) $(if $(BROKERS),-Dsoak.brokers=$(BROKERS)) $(if $(RATE),-Dsoak.rate=$(RATE))
 
 formation:
-	$(MVN) test -pl it-tests -am -Dtest=FormationTest $(QUIET_IF_NONE) -Dformation.starts=$(or $(STARTS),100) \
+	$(MVN) package -pl it-tests -am -Dtest=FormationTest $(QUIET_IF_NONE) -Dformation.starts=$(or $(STARTS),100) \
 		-Dformation.busy=$(or $(BUSY),4)
 
 fuzz:

@@ -77,6 +77,7 @@
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-bom</artifactId><version>${protobuf.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-proto</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-proto</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-raft-metadata</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-node</artifactId><version>${project.version}</version></dependency>
@@ -200,6 +201,7 @@
         <configuration>
           <argLine>${test.jvm.flags}</argLine>
           <forkCount>${test.forks}</forkCount>
+          <systemPropertyVariables><test.fork>$${surefire.forkNumber}</test.fork></systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>
           <excludedGroups>${tests.excluded}</excludedGroups>
         </configuration>

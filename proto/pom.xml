@@ -43,6 +43,15 @@
           <execution><goals><goal>compile</goal><goal>compile-custom</goal></goals></execution>
         </executions>
       </plugin>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>for-other-tests</id><goals><goal>test-jar</goal></goals>
+            <configuration><includes><include>io/lograft/testing/**</include></includes></configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 </project>

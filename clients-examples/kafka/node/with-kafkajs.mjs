@@ -30,3 +30,4 @@ for (let i = 0; i < count; i += 10) {
 last = Date.now()
 while (Date.now() - last < 10_000) await sleep(100)
 await Promise.all([producer.disconnect(), consumer.disconnect()])
+process.exit() // after the loss of a broker KafkaJS may leave a connection open

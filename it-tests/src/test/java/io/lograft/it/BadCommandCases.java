@@ -11,6 +11,7 @@ import io.lograft.client.NewTopic;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
 import io.lograft.model.ErrorCode;
+import io.lograft.testing.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -2,6 +2,7 @@ package io.lograft.it;
 
 import io.lograft.it.hosts.Commands;
 import io.lograft.it.hosts.Hosts;
+import io.lograft.testing.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -47,7 +48,7 @@ public final class ClusterProcesses implements AfterEachCallback {
     private boolean hasSpareDirectory;
     private boolean speaksKafka;
     private int firstId = 1;
-    private final Map<Integer, String> classPaths = new HashMap<>();
+    private final Map<Integer, List<String>> classOptions = new HashMap<>();
 
     public ClusterProcesses(int count) {
         this(count, false);
@@ -149,7 +150,7 @@ public final class ClusterProcesses implements AfterEachCallback {
 
     /** Has a broker run another version from its next start on. */
     public void use(int id, String classPath) {
-        classPaths.put(id, classPath);
+        classOptions.put(id, List.of("-cp", classPath));
     }
 
     /** The second log directory of a broker. */
@@ -224,10 +225,10 @@ public final class ClusterProcesses implements AfterEachCallback {
 
     /** The command line of a broker's JVM. */
     public static List<String> command(List<String> arguments) {
-        return command(todaysClassPath(), arguments);
+        return command(StartCaches.brokerClasses(), arguments);
     }
 
-    private static List<String> command(String classPath, List<String> arguments) {
+    private static List<String> command(List<String> classes, List<String> arguments) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "--enable-native-access=ALL-UNNAMED",
@@ -236,10 +237,10 @@ public final class ClusterProcesses implements AfterEachCallback {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:-UsePerfData",
                 "-XX:+ExitOnOutOfMemoryError",
-                "-Xmx256m",
-                "-cp",
-                classPath,
-                "io.lograft.broker.app.BrokerMain"));
+                "-XX:MetaspaceSize=128m",
+                "-Xmx256m"));
+        command.addAll(classes);
+        command.add("io.lograft.broker.app.BrokerMain");
         command.addAll(arguments);
         return command;
     }
@@ -268,7 +269,7 @@ public final class ClusterProcesses implements AfterEachCallback {
         try {
             Files.createDirectories(home(directory, id));
             List<String> command = new ArrayList<>(isOnHosts ? hosts.prefix(id) : List.of());
-            command.addAll(command(classPaths.getOrDefault(id, todaysClassPath()), arguments(id)));
+            command.addAll(command(classOptions.getOrDefault(id, StartCaches.brokerClasses()), arguments(id)));
             ProcessBuilder builder = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectInput(new File("/dev/null"))

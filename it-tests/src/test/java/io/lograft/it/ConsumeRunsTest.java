@@ -123,8 +123,8 @@ class ConsumeRunsTest {
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectOutput(output.toFile())
                 .redirectError(ProcessBuilder.Redirect.INHERIT);
-        builder.environment().put("LOGRAFT_BUILD", "never");
-        builder.environment().put("LOGRAFT_AOT", "off");
+
+        builder.environment().putAll(Shell.asBuilt().environment());
         Run run = new Run(builder.start(), output);
         runs.add(run);
         return run;

@@ -2,6 +2,7 @@ package io.lograft.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@ package io.lograft.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.testing.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +21,7 @@ class KafkaTutorialTest {
     @TempDir
     Path directory;
 
-    private final Shell shell = Shell.inRoot().with("LOGRAFT_BUILD", "never").with("LOGRAFT_AOT", "off");
+    private final Shell shell = Shell.asBuilt();
     private int port;
 
     @AfterEach

@@ -16,10 +16,7 @@ class LauncherTest {
     @TempDir
     Path directory;
 
-    private final Shell shell = Shell.inRoot()
-            .with("LOGRAFT_BUILD", "never")
-            .with("LOGRAFT_AOT", "off")
-            .with("LOGRAFT_JAVA_HOME", "");
+    private final Shell shell = Shell.asBuilt().with("LOGRAFT_JAVA_HOME", "");
 
     @Test
     void runsFromAnyDirectoryAndThroughASymbolicLink() throws Exception {
@@ -130,6 +127,18 @@ class LauncherTest {
         assertThat(closed.status()).isEqualTo(1);
         assertThat(closed.err()).startsWith("error: OUTPUT: cannot write the output: ");
         assertThat(runInShell(LAUNCHER + " --help | true").err()).isEmpty();
+    }
+
+    @Test
+    void anotherCollectorTakesThePlaceOfOurs() throws Exception {
+        assertThat(shell.with("LOGRAFT_JAVA_OPTS", "-XX:+UseG1GC")
+                        .run(TIMEOUT, LAUNCHER, "--version")
+                        .orFail())
+                .startsWith("lograft ");
+        assertThat(image("echo \"$@\"", "-c 'LOGRAFT_HEAP_OPTS=-XX:+UseZGC sh docker/lograft broker start'")
+                        .orFail())
+                .contains("UseZGC")
+                .doesNotContain("UseSerialGC");
     }
 
     private Shell.Result runInShell(String line) throws Exception {

@@ -3,6 +3,7 @@ package io.lograft.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.cli.local.LocalCluster;
+import io.lograft.testing.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -31,15 +31,18 @@ public record Shell(Path directory, Map<String, String> environment) {
         return new Shell(ROOT, Map.of());
     }
 
+    /** The same, where {@code bin/lograft} neither builds nor makes caches in the background. */
+    static Shell asBuilt() {
+        return inRoot().with("LOGRAFT_BUILD", "never").with("LOGRAFT_AOT", StartCaches.ARE_MADE ? "on" : "off");
+    }
+
     /** Runs a command of the product as it was built, for at most a minute. */
     static Result lograft(String bootstrap, String input, String... arguments)
             throws IOException, InterruptedException {
         List<String> command =
                 new ArrayList<>(List.of(ROOT.resolve("bin/lograft").toString(), "--bootstrap", bootstrap));
         command.addAll(List.of(arguments));
-        return inRoot().with("LOGRAFT_BUILD", "never")
-                .with("LOGRAFT_AOT", "off")
-                .run(input, Duration.ofSeconds(60), command.toArray(String[]::new));
+        return asBuilt().run(input, Duration.ofSeconds(60), command.toArray(String[]::new));
     }
 
     Shell in(Path other) {

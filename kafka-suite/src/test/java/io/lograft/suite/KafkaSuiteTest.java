@@ -11,7 +11,8 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * Kafka's own integration tests: a few classes, all ({@code -Dkafka.suite=all}), or those classes and methods that are named there. A method
- * that the list of known failures does not name has to pass, and one that it names has to fail.
+ * that the list of known failures does not name has to pass. One that it names is left out, as most of them fail
+ * by a timeout; with {@code -Dkafka.known=true} it is run, and has to fail.
  */
 class KafkaSuiteTest {
     /** A minute's worth, for every build. */
@@ -43,6 +44,7 @@ class KafkaSuiteTest {
 
     private void check(KafkaTests.Found test) {
         Optional<String> reason = known.reason(test.name());
+        Assumptions.assumeTrue(reason.isEmpty() || Boolean.getBoolean("kafka.known"), reason::get);
         Optional<Throwable> failure = tests.run(test, reason.isEmpty() ? TIMEOUT : TIMEOUT_WHERE_KNOWN_TO_FAIL);
         if (reason.isEmpty()) {
             if (failure.isPresent()) {

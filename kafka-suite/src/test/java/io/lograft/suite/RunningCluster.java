@@ -37,8 +37,6 @@ final class RunningCluster {
         if (shape.hasSpareDirectories()) {
             brokers.withSpareDirectories();
         }
-        String classPath = Path.of("..", "broker-node", "target", "dist", "lib").toAbsolutePath() + "/*";
-        brokers.ids().forEach(id -> brokers.use(id, classPath));
         List<String> settings = new ArrayList<>();
         shape.settings().forEach((name, value) -> settings.add(name + "=" + value));
         Path target = Files.createDirectories(Path.of("target"));

@@ -6,9 +6,7 @@ import io.lograft.broker.cluster.TestCluster.TestBroker;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.ratis.MetadataQuorum;
 import io.lograft.model.BrokerId;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.lograft.testing.FreePorts;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -42,12 +40,6 @@ final class MovedControllerTest {
             }
             return false;
         });
-    }
-
-    private static int portOfNobody() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     @Test
@@ -85,7 +77,7 @@ final class MovedControllerTest {
             cluster.startVoters();
             cluster.awaitLive(1, 2, 3);
             cluster.brokers.get(3).kill();
-            cluster.advertisedPortOfTheNext = Optional.of(portOfNobody());
+            cluster.advertisedPortOfTheNext = Optional.of(FreePorts.one());
             cluster.startMovedVoter(3);
             cluster.awaitLive(1, 2, 3);
             makeLeader(cluster, 3);

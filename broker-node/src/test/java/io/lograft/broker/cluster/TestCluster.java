@@ -24,12 +24,11 @@ import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.ProbeResponse;
+import io.lograft.testing.FreePorts;
 import io.lograft.wire.RemoteError;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -91,17 +90,8 @@ final class TestCluster implements AutoCloseable {
         this.root = root;
         this.timings = timings;
         this.sessionTimeoutMs = sessionTimeoutMs;
-        List<ServerSocket> sockets = new ArrayList<>();
-        for (int i = 0; i < 2 * voterCount; i++) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
         for (int id = 1; id <= voterCount; id++) {
-            int raftPort = sockets.get(2 * id - 2).getLocalPort();
-            int grpcPort = sockets.get(2 * id - 1).getLocalPort();
-            voters.add(new VoterAddress(new BrokerId(id), "127.0.0.1", raftPort, grpcPort));
-        }
-        for (ServerSocket socket : sockets) {
-            socket.close();
+            voters.add(freeAddress(new BrokerId(id)));
         }
     }
 
@@ -135,14 +125,11 @@ final class TestCluster implements AutoCloseable {
 
     /** Where a broker that is not configured as a voter is, and where its Raft server would be. */
     private VoterAddress spare(BrokerId broker) {
-        return spares.computeIfAbsent(broker.value(), id -> {
-            try (ServerSocket raft = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                    ServerSocket grpc = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                return new VoterAddress(broker, "127.0.0.1", raft.getLocalPort(), grpc.getLocalPort());
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
+        return spares.computeIfAbsent(broker.value(), id -> freeAddress(broker));
+    }
+
+    private static VoterAddress freeAddress(BrokerId broker) {
+        return new VoterAddress(broker, "127.0.0.1", FreePorts.one(), FreePorts.one());
     }
 
     private TestBroker start(int id, int port, Optional<VoterAddress> voter) throws IOException {

@@ -6,15 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Main;
 import io.lograft.cli.local.LocalCluster.BrokerState;
+import io.lograft.testing.FreePorts;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,7 +32,7 @@ class LocalClusterTest {
 
     @BeforeEach
     void create() throws Exception {
-        port = freePorts();
+        port = FreePorts.forBrokers(2);
         cluster = LocalCluster.openOrCreate(directory, 2, port);
     }
 
@@ -115,20 +114,5 @@ class LocalClusterTest {
         assertThatThrownBy(() -> LocalCluster.open(directory.resolve("none"), 0))
                 .hasMessageContaining("holds no local cluster");
         assertThatThrownBy(() -> cluster.kill(3)).hasMessageContaining("has brokers 1 to 2");
-    }
-
-    /** A port from which on there are two brokers' free ones. */
-    private static int freePorts() throws IOException {
-        for (int attempt = 0; attempt < 100; attempt++) {
-            int base;
-            try (ServerSocket probe = new ServerSocket(0)) {
-                base = probe.getLocalPort();
-            }
-            List<Integer> ports = List.of(base, base + 1, base + 2, base + 10, base + 11, base + 12);
-            if (base < 65_000 && ports.stream().noneMatch(ReadyProbe::isTaken)) {
-                return base;
-            }
-        }
-        throw new IOException("no free ports");
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.client.Lograft;
 import io.lograft.it.ClusterProcesses;
 import io.lograft.it.Eventually;
-import io.lograft.it.FreePorts;
+import io.lograft.testing.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("it")
 class EveryClientTest {
-    private static final int RECORDS = Integer.getInteger("kafka.records", 3_000);
+    private static final int RECORDS = Integer.getInteger("kafka.records", 4_000);
     private static final int LINES = 500;
     /** What the clients print stays here. */
     private static final Path OUTPUT = Path.of("target", "kafka-clients");
@@ -45,7 +45,9 @@ class EveryClientTest {
         try (Lograft cluster = Lograft.connect(brokers.bootstrap());
                 FileAndWords files =
                         FileAndWords.start(cluster, brokers.kafkaBootstrap(), FreePorts.forBrokers(1), directory)) {
+            // Connect and Streams start slowly, and the clients must still be writing when the broker is killed.
             files.write(LINES);
+            files.awaitAll(LONG);
             try {
                 for (ExampleClient client : clients) {
                     runs.add(ClientRun.start(client, RECORDS, cluster, brokers.kafkaBootstrap(), OUTPUT));

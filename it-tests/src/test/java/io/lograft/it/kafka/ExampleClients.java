@@ -34,6 +34,9 @@ final class ExampleClients {
         if (isBuilt("node")) {
             clients.add(new ExampleClient("kafkajs", "node", program("node/with-kafkajs.mjs"))
                     .assigningInTurn("RoundRobinAssigner"));
+            clients.add(new ExampleClient("kafka-ts", "node", program("node/with-kafka-ts.mjs"))
+                    .assigningInTurn("RoundRobinAssigner")
+                    .notIdempotent());
         }
         if (isBuilt("python")) {
             String python = run(EXAMPLES.resolve("../python-with").toString(), "confluent_kafka", "kafka");

@@ -6,10 +6,9 @@ import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
+import io.lograft.testing.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,7 +88,8 @@ final class TestVoters implements AutoCloseable {
         this.timings = timings;
         this.limits = limits;
         List<VoterAddress> made = new ArrayList<>();
-        for (int port : freePorts(count)) {
+        while (made.size() < count) {
+            int port = FreePorts.one();
             made.add(new VoterAddress(new BrokerId(made.size() + 1), "127.0.0.1", port, port - 1));
         }
         this.addresses = made;
@@ -98,20 +98,6 @@ final class TestVoters implements AutoCloseable {
                     QuorumDirectory.open(dir(address.broker().value()), address.broker());
             formation.add(new Voter(address, directory.directoryId()));
         }
-    }
-
-    private static List<Integer> freePorts(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        List<Integer> ports = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-            sockets.add(socket);
-            ports.add(socket.getLocalPort());
-        }
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        return ports;
     }
 
     Path dir(int id) {
