@@ -8,12 +8,30 @@ import java.util.Set;
 public sealed interface GroupRequest {
     String groupId();
 
-    /** The classic protocol: join, or join again. */
+    /**
+     * The classic protocol: join, or join again.
+     *
+     * @param promisedId the id that a new member was told beforehand; empty where the coordinator makes one
+     */
     record Join(
-            String groupId, MemberIdentity identity, Timeouts timeouts, String protocolType, List<Protocol> protocols)
+            String groupId,
+            MemberIdentity identity,
+            Timeouts timeouts,
+            String protocolType,
+            List<Protocol> protocols,
+            String promisedId)
             implements GroupRequest {
         public Join {
             protocols = List.copyOf(protocols);
+        }
+
+        public Join(
+                String groupId,
+                MemberIdentity identity,
+                Timeouts timeouts,
+                String protocolType,
+                List<Protocol> protocols) {
+            this(groupId, identity, timeouts, protocolType, protocols, "");
         }
     }
 

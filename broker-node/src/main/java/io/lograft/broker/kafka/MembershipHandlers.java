@@ -25,7 +25,11 @@ final class MembershipHandlers {
     /** The first version that names several members. */
     private static final int LEAVES_SEVERAL = 3;
 
+    /** The first version whose clients take an id before they join. */
+    private static final int ASKS_FOR_ID = 4;
+
     private final GroupCoordination groups;
+    private final PromisedIds promised = new PromisedIds();
 
     MembershipHandlers(GroupCoordination groups) {
         this.groups = groups;
@@ -41,12 +45,19 @@ final class MembershipHandlers {
 
     void join(Call call) {
         JoinGroupRequestData request = call.request();
+        if (call.version() >= ASKS_FOR_ID
+                && request.memberId().isEmpty()
+                && orEmpty(request.groupInstanceId()).isEmpty()) {
+            call.answer(notJoined(call, Errors.MEMBER_ID_REQUIRED.code(), promised.promise(call.clientId())));
+            return;
+        }
+        boolean isPromised = promised.redeem(request.memberId());
         // The first version knows one time-out for both.
         int rebalanceMs = request.rebalanceTimeoutMs() < 0 ? request.sessionTimeoutMs() : request.rebalanceTimeoutMs();
         GroupRequest.Join join = new GroupRequest.Join(
                 request.groupId(),
                 new MemberIdentity(
-                        request.memberId(),
+                        isPromised ? "" : request.memberId(),
                         orEmpty(request.groupInstanceId()),
                         call.clientId(),
                         call.connection().clientHost()),
@@ -54,17 +65,14 @@ final class MembershipHandlers {
                 request.protocolType(),
                 request.protocols().stream()
                         .map(protocol -> new GroupRequest.Protocol(protocol.name(), Bytes.of(protocol.metadata())))
-                        .toList());
+                        .toList(),
+                isPromised ? request.memberId() : "");
         call.answerWith(groups.handle(join, call.over()).thenApply(reply -> joined(call, request, reply)));
     }
 
     private static JoinGroupResponseData joined(Call call, JoinGroupRequestData request, GroupReply reply) {
         if (!(reply instanceof GroupReply.Joined joined)) {
-            return new JoinGroupResponseData()
-                    .setErrorCode(code(reply))
-                    .setMemberId(request.memberId())
-                    .setLeader("")
-                    .setProtocolName(call.version() >= 7 ? null : "");
+            return notJoined(call, code(reply), request.memberId());
         }
         JoinGroupResponseData response = new JoinGroupResponseData()
                 .setGenerationId(joined.generationId())
@@ -83,6 +91,14 @@ final class MembershipHandlers {
                             .setMetadata(member.metadata().toArray()));
         }
         return response;
+    }
+
+    private static JoinGroupResponseData notJoined(Call call, short error, String memberId) {
+        return new JoinGroupResponseData()
+                .setErrorCode(error)
+                .setMemberId(memberId)
+                .setLeader("")
+                .setProtocolName(call.version() >= 7 ? null : "");
     }
 
     void sync(Call call) {

@@ -217,12 +217,12 @@ final class BadRequestsTest {
                 "a group without a name",
                 ApiKeys.JOIN_GROUP,
                 Errors.INVALID_GROUP_ID,
-                (JoinGroupRequestData r) -> r.setGroupId(""));
+                (JoinGroupRequestData r) -> r.setMemberId("m").setGroupId(""));
         bad(
                 "a session of 1 ms",
                 ApiKeys.JOIN_GROUP,
                 Errors.INVALID_SESSION_TIMEOUT,
-                (JoinGroupRequestData r) -> r.setSessionTimeoutMs(1));
+                (JoinGroupRequestData r) -> r.setMemberId("m").setSessionTimeoutMs(1));
         bad(
                 "a heartbeat of nobody",
                 ApiKeys.HEARTBEAT,

@@ -69,8 +69,8 @@ final class JoinHandler {
 
     private ClassicMember newMember(Join request, GroupContext context) {
         MemberIdentity given = request.identity();
-        MemberIdentity identity = new MemberIdentity(
-                context.newMemberId(given.clientId()), given.instanceId(), given.clientId(), given.clientHost());
+        String id = request.promisedId().isEmpty() ? context.newMemberId(given.clientId()) : request.promisedId();
+        MemberIdentity identity = new MemberIdentity(id, given.instanceId(), given.clientId(), given.clientHost());
         return new ClassicMember(
                 identity, context.wallMs(), resolved(request.timeouts(), context.settings()), request.protocols());
     }
