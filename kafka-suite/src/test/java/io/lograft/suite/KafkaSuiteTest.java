@@ -15,10 +15,16 @@ import org.junit.jupiter.api.TestFactory;
  * by a timeout; with {@code -Dkafka.known=true} it is run, and has to fail.
  */
 class KafkaSuiteTest {
-    /** A minute's worth, for every build. */
+    /** Of consumers and of command-line tools, for every build. */
     private static final String QUICK = "org.apache.kafka.clients.consumer.PlaintextConsumerAssignTest,"
             + "org.apache.kafka.clients.consumer.PlaintextConsumerCallbackTest,"
-            + "org.apache.kafka.clients.consumer.PlaintextConsumerFetchTest";
+            + "org.apache.kafka.clients.consumer.PlaintextConsumerFetchTest,"
+            + "org.apache.kafka.tools.TopicCommandTest#testCreateWithConfigs,"
+            + "org.apache.kafka.tools.TopicCommandTest#testDescribe,"
+            + "org.apache.kafka.tools.TopicCommandTest#testTopicDeletion,"
+            + "org.apache.kafka.tools.DeleteRecordsCommandTest,"
+            + "org.apache.kafka.tools.consumer.group.DeleteOffsetsConsumerGroupCommandIntegrationTest"
+            + "#testDeleteOffsetsOfEmptyConsumerGroupWithTopicOnly";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
