@@ -14,28 +14,35 @@ import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.ResponseHeader;
 
-/** Asks one broker what it knows of a topic; Kafka's clients ask whichever they like. */
+/** Asks one broker what it knows; Kafka's clients ask whichever they like. */
 final class BrokerMetadata {
     private BrokerMetadata() {}
 
     /** Number of the topic's partitions that have a leader; 0 where the broker does not know the topic. */
     static long ledPartitions(InetSocketAddress broker, String topic) throws IOException {
+        return ask(broker, List.of(topic)).topicMetadata().stream()
+                .filter(each -> each.error() == Errors.NONE)
+                .flatMap(each -> each.partitionMetadata().stream())
+                .filter(partition -> partition.leaderId.isPresent())
+                .count();
+    }
+
+    static boolean namesBroker(InetSocketAddress broker, int other) throws IOException {
+        return ask(broker, List.of()).brokersById().containsKey(other);
+    }
+
+    private static MetadataResponse ask(InetSocketAddress broker, List<String> topics) throws IOException {
         short version = ApiKeys.METADATA.latestVersion();
         RequestHeader header = new RequestHeader(ApiKeys.METADATA, version, "kafka-suite", 1);
-        ByteBuffer request = new MetadataRequest.Builder(List.of(topic), false)
-                .build(version)
-                .serializeWithHeader(header);
+        ByteBuffer request =
+                new MetadataRequest.Builder(topics, false).build(version).serializeWithHeader(header);
         try (Socket socket = new Socket(broker.getAddress(), broker.getPort())) {
             ByteBuffer frame = ByteBuffer.allocate(4 + request.remaining()).putInt(request.remaining());
             socket.getOutputStream().write(frame.put(request).array());
             DataInputStream in = new DataInputStream(socket.getInputStream());
             ByteBuffer answer = ByteBuffer.wrap(in.readNBytes(in.readInt()));
             ResponseHeader.parse(answer, header.apiKey().responseHeaderVersion(version));
-            return MetadataResponse.parse(new ByteBufferAccessor(answer), version).topicMetadata().stream()
-                    .filter(each -> each.error() == Errors.NONE)
-                    .flatMap(each -> each.partitionMetadata().stream())
-                    .filter(partition -> partition.leaderId.isPresent())
-                    .count();
+            return MetadataResponse.parse(new ByteBufferAccessor(answer), version);
         }
     }
 }

@@ -129,6 +129,13 @@ final class LograftInstance implements ClusterInstance {
     @Override
     public void shutdownBroker(int id) {
         cluster.brokers().stop(List.of(id));
+        // A broker of Kafka is fenced before it ends; one of ours is afterwards, which takes a majority of the voters.
+        if (aliveBrokers().size() == brokers().size() - 1) {
+            for (InetSocketAddress other : liveAddresses()) {
+                Eventually.holds(
+                        TOPIC_MAX, other + " has dropped broker " + id, () -> !BrokerMetadata.namesBroker(other, id));
+            }
+        }
     }
 
     @Override
@@ -155,16 +162,20 @@ final class LograftInstance implements ClusterInstance {
 
     /** Clients may ask any broker next, so each that lives has to know. */
     private void waitForPartitions(String topic, int count) {
-        List<String> live = cluster.brokers().ids().stream()
-                .filter(cluster.brokers()::isAlive)
-                .map(cluster.brokers()::kafkaAddress)
-                .toList();
-        for (InetSocketAddress broker : ClientUtils.parseAndValidateAddresses(live, ClientDnsLookup.USE_ALL_DNS_IPS)) {
+        for (InetSocketAddress broker : liveAddresses()) {
             Eventually.holds(
                     TOPIC_MAX,
                     broker + " knows " + count + " partitions of " + topic,
                     () -> BrokerMetadata.ledPartitions(broker, topic) == count);
         }
+    }
+
+    private List<InetSocketAddress> liveAddresses() {
+        List<String> live = cluster.brokers().ids().stream()
+                .filter(cluster.brokers()::isAlive)
+                .map(cluster.brokers()::kafkaAddress)
+                .toList();
+        return ClientUtils.parseAndValidateAddresses(live, ClientDnsLookup.USE_ALL_DNS_IPS);
     }
 
     /** Nothing to wait for: an answer of Lograft comes once the change can be used. */

@@ -67,8 +67,11 @@ final class Watcher {
             consumer.assign(partitions);
             consumer.seekToBeginning();
             long readInPass = 0;
-            while (!isClosed && !hasAll()) {
+            while (!isClosed) {
                 List<ConsumerRecord> records = consumer.poll(POLL);
+                if (records.isEmpty() && hasAll()) {
+                    return;
+                }
                 records.forEach(this::look);
                 readInPass += records.size();
                 if (startsAnew && !isEnding && readInPass > RECORDS_PER_PASS) {
