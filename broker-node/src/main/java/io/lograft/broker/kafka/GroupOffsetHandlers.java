@@ -110,8 +110,7 @@ final class GroupOffsetHandlers {
         if (code == ErrorCode.INVALID_REQUEST && offset.offset() >= 0) {
             return Errors.OFFSET_METADATA_TOO_LARGE.code();
         }
-        // Single partitions are refused for an epoch only in groups whose coordinator assigns, and these have their own
-        // code.
+        // Only KIP-848 groups refuse single partitions for an epoch, and they have their own code.
         return code == ErrorCode.ILLEGAL_GENERATION ? Errors.STALE_MEMBER_EPOCH.code() : KafkaErrors.code(code);
     }
 

@@ -19,8 +19,7 @@ final class KafkaErrors {
     /** For a batch that was refused. */
     static short ofProduce(ErrorCode code, boolean isById) {
         return switch (code) {
-            // The one code by which all producers know that nothing was appended, and send again. An unknown producer
-            // is
+            // By this code producers know that nothing was appended, and send again. An unknown producer is
             // taken then; by its own code many of them give up.
             case BUSY, UNKNOWN_PRODUCER -> Errors.NOT_ENOUGH_REPLICAS.code();
             case INVALID_REQUEST -> Errors.INVALID_RECORD.code();
