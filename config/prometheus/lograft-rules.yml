@@ -1,4 +1,5 @@
-# Alerts for Prometheus; docs/metrics.md says what to do about each. They expect the brokers in a job of their own.
+# Alerts for Prometheus; docs/operations.md says what to do about each. They expect the brokers in a job whose name
+# begins with "lograft", one for each cluster.
 groups:
   - name: lograft
     rules:
@@ -54,3 +55,20 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the clock of {{ $labels.instance }} is wrong"
+      - alert: LograftBrokerDown
+        expr: up{job=~"lograft.*"} == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} does not answer"
+      - alert: LograftDiskFull
+        expr: lograft_full_log_directories > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has no room in {{ $value }} of its log directories"
+      - alert: LograftGroupBehind
+        expr: max by (job, group, topic) (lograft_group_lag_seconds) > 600
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "group {{ $labels.group }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}"

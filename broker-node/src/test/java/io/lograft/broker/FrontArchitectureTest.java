@@ -202,4 +202,38 @@ final class FrontArchitectureTest {
             PROTOBUF,
             LOCK_NOTES,
             LOGGER);
+
+    @ArchTest
+    static final ArchRule INSIGHT =
+            mayUseOnly("insight", ROOT + "group", ROOT + "log", ROOT + "metrics", ROOT + "replica.runtime", METADATA);
+
+    @ArchTest
+    static final ArchRule OPERATIONS = mayUseOnly(
+            "api.operations",
+            ROOT + "api.metadata",
+            ROOT + "insight",
+            ROOT + "log",
+            ROOT + "metrics",
+            ROOT + "replica.runtime",
+            ROOT + "service",
+            METADATA,
+            WIRE,
+            MESSAGES,
+            GRPC,
+            PROTOBUF,
+            LOGGER);
+
+    @ArchTest
+    static final ArchRule THE_CONSOLE_IS_A_CLIENT = mayUseOnly(
+            "console",
+            ROOT + "concurrent",
+            "io.lograft.cli",
+            "io.lograft.cli.reassign",
+            "io.lograft.client",
+            "io.lograft.client.group",
+            "io.lograft.client.storage",
+            "com.sun.net.httpserver",
+            METADATA,
+            RECORD,
+            LOGGER);
 }

@@ -18,11 +18,12 @@ import picocli.CommandLine.Parameters;
 /** {@code broker …}: brokers of the cluster, and one broker on this machine. */
 @Command(
         name = "broker",
-        description = "Start, stop, list, drain and decommission brokers.",
+        description = "Start, stop, list, configure, drain and decommission brokers.",
         subcommands = {
             BrokerStartCommand.class,
             BrokerStopCommand.class,
             BrokerCommand.ListBrokers.class,
+            BrokerConfigCommand.class,
             BrokerDrainCommand.class,
             DecommissionCommand.class,
             BrokerCommand.Forget.class,
@@ -30,10 +31,13 @@ import picocli.CommandLine.Parameters;
             BrokerCommand.FenceStatus.class,
             SafeToStopCommand.class
         })
-final class BrokerCommand extends NounCommand {
+public final class BrokerCommand extends NounCommand {
 
     /** {@code broker list}. */
-    @Command(name = "list", description = "List the brokers of the cluster.")
+    @Command(
+            name = "list",
+            description = "List the brokers of the cluster.",
+            footer = {"", "Example:", "  lograft broker list"})
     static final class ListBrokers extends ClusterVerb {
         @Override
         int run(CliContext context, Lograft cluster) {
@@ -55,7 +59,8 @@ final class BrokerCommand extends NounCommand {
             description = {
                 "Remove a broker that is gone for good from the cluster's lists.",
                 "It must be stopped, have no replicas (broker decommission) and no vote (metadata remove-voter)."
-            })
+            },
+            footer = {"", "Example:", "  lograft broker forget 4"})
     static final class Forget extends ClusterVerb {
         @Parameters(paramLabel = "ID", description = "Id of the broker.")
         private int brokerId;
@@ -75,7 +80,8 @@ final class BrokerCommand extends NounCommand {
     /** {@code broker fence-status}. */
     @Command(
             name = "fence-status",
-            description = "Show which brokers take part in the cluster, which do not, since when and why.")
+            description = "Show which brokers take part in the cluster, which do not, since when and why.",
+            footer = {"", "Example:", "  lograft broker fence-status"})
     static final class FenceStatus extends ClusterVerb {
         @Override
         int run(CliContext context, Lograft cluster) {
@@ -140,28 +146,42 @@ final class BrokerCommand extends NounCommand {
         if (!empty.isEmpty() && empty.size() < live.size()) {
             context.err()
                     .println("note: broker " + Table.numbers(empty) + (empty.size() == 1 ? " has" : " have")
-                            + " no replicas; a plan that gives some: lograft partition reassign plan --all-topics"
-                            + " --brokers " + Table.numbers(live));
+                            + " no replicas; a plan that gives some: lograft cluster rebalance --dry-run");
         }
     }
 
-    static Map<String, Object> json(ClusterDescription.Broker broker) {
+    /** For the console, too. */
+    public static Map<String, Object> json(ClusterDescription.Broker broker) {
         return Json.object(
-                "brokerId", broker.id(),
-                "host", broker.host(),
-                "port", broker.port(),
-                "state", state(broker.isFenced(), broker.isDraining()),
-                "offlineDirectories", broker.offlineDirectories(),
-                "fullDirectories", broker.fullDirectories(),
-                "voter", broker.isVoter(),
-                "controller", broker.isController(),
-                "replicaCount", broker.replicaCount(),
-                "leaderCount", broker.leaderCount(),
-                "brokerEpoch", broker.epoch());
+                "brokerId",
+                broker.id(),
+                "host",
+                broker.host(),
+                "port",
+                broker.port(),
+                "rack",
+                broker.rack().isEmpty() ? null : broker.rack(),
+                "state",
+                state(broker.isFenced(), broker.isDraining()),
+                "offlineDirectories",
+                broker.offlineDirectories(),
+                "fullDirectories",
+                broker.fullDirectories(),
+                "voter",
+                broker.isVoter(),
+                "controller",
+                broker.isController(),
+                "replicaCount",
+                broker.replicaCount(),
+                "leaderCount",
+                broker.leaderCount(),
+                "brokerEpoch",
+                broker.epoch());
     }
 
     private static String state(ClusterDescription.Broker broker) {
         return state(broker.isFenced(), broker.isDraining())
+                + (broker.rack().isEmpty() ? "" : ", rack " + broker.rack())
                 + (broker.offlineDirectories() > 0 ? ", " + broker.offlineDirectories() + " log dirs offline" : "")
                 + (broker.fullDirectories() > 0 ? ", " + broker.fullDirectories() + " log dirs full" : "");
     }

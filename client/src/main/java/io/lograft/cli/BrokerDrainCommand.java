@@ -19,7 +19,8 @@ import picocli.CommandLine.Parameters;
             "Move leadership away from a running broker, and keep it out of in-sync sets.",
             "It goes on serving and replicating. The drain ends when the broker is started anew; there is no other way"
                     + " back."
-        })
+        },
+        footer = {"", "Example:", "  lograft broker drain 2"})
 final class BrokerDrainCommand extends ClusterVerb {
     private static final long PAUSE_MS = 250;
 

@@ -1,10 +1,13 @@
 package io.lograft.cli;
 
+import io.lograft.cli.reassign.RebalanceCommand;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
-import io.lograft.client.LograftException;
 import io.lograft.client.QuorumDescription;
 import io.lograft.model.Amount;
+import io.lograft.model.Problem;
+import java.time.Instant;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,12 +16,20 @@ import picocli.CommandLine.Command;
 /** {@code cluster …}: the cluster as a whole. */
 @Command(
         name = "cluster",
-        description = "Describe the cluster and its health.",
-        subcommands = {ClusterCommand.Describe.class, ClusterCommand.Health.class})
+        description = "Describe the cluster, its health and its events, and even out its load.",
+        subcommands = {
+            ClusterCommand.Describe.class,
+            ClusterCommand.Health.class,
+            EventsCommand.class,
+            RebalanceCommand.class
+        })
 final class ClusterCommand extends NounCommand {
 
     /** {@code cluster describe}. */
-    @Command(name = "describe", description = "Show brokers, controller, metadata version and the state of partitions.")
+    @Command(
+            name = "describe",
+            description = "Show brokers, controller, metadata version and the state of partitions.",
+            footer = {"", "Example:", "  lograft cluster describe"})
     static final class Describe extends ClusterVerb {
         @Override
         int run(CliContext context, Lograft cluster) {
@@ -46,18 +57,25 @@ final class ClusterCommand extends NounCommand {
     }
 
     /** {@code cluster health}. */
-    @Command(name = "health", description = "Exit with status 0 if the cluster is healthy, else 1.")
+    @Command(
+            name = "health",
+            description = "Exit with status 0 if the cluster is healthy, else 1.",
+            footer = {"", "Example:", "  lograft cluster health -b host1:7400"})
     static final class Health extends ClusterVerb {
         @Override
         int run(CliContext context, Lograft cluster) {
-            ClusterDescription description = cluster.admin().describeCluster();
-            Optional<QuorumDescription> quorum = quorum(cluster);
-            List<String> troubles = ClusterHealth.troubles(description, quorum);
+            HealthReport report = HealthReport.ask(cluster.admin());
+            ClusterDescription description = report.cluster();
+            Optional<QuorumDescription> quorum = report.quorum();
+            List<String> troubles = ClusterHealth.troubles(description, quorum, Map.of());
             if (context.isJson()) {
                 Map<String, Object> json = Json.object("healthy", troubles.isEmpty(), "troubles", troubles);
                 json.putAll(json(description));
                 json.put("silentVoters", quorum.map(ClusterHealth::silentVoters).orElse(List.of()));
                 json.put("wrongClocks", quorum.map(Health::clocks).orElse(List.of()));
+                Map<Problem, Long> sinceMs = new EnumMap<>(Problem.class);
+                report.since().forEach((problem, time) -> sinceMs.put(problem, time.toEpochMilli()));
+                json.put("sinceMs", sinceMs);
                 context.printJson(json);
             } else if (troubles.isEmpty()) {
                 context.out()
@@ -65,7 +83,7 @@ final class ClusterCommand extends NounCommand {
                                 + Amount.of(description.partitionCount(), "partition"));
             }
             if (!troubles.isEmpty()) {
-                throw new CliFailure("NOT_HEALTHY", String.join("; ", troubles));
+                throw new CliFailure("NOT_HEALTHY", String.join("; ", report.troubles(Instant.now())));
             }
             return Main.DONE;
         }
@@ -78,16 +96,6 @@ final class ClusterCommand extends NounCommand {
                             "aheadMs",
                             clock.ahead().toMillis()))
                     .toList();
-        }
-    }
-
-    /** Empty where neither the leader nor the broker that was asked can tell. */
-    private static Optional<QuorumDescription> quorum(Lograft cluster) {
-        try {
-            return Optional.of(cluster.admin().describeQuorum());
-        } catch (LograftException unknown) {
-            // Without a controller the description of the cluster says so.
-            return Optional.empty();
         }
     }
 

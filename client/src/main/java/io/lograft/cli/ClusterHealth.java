@@ -3,10 +3,13 @@ package io.lograft.cli;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.QuorumDescription;
 import io.lograft.model.Amount;
+import io.lograft.model.Problem;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** What is wrong with a cluster, in words for a person, the worst first. Pure. */
@@ -19,38 +22,47 @@ final class ClusterHealth {
      * One sentence for each trouble; empty for a healthy cluster.
      *
      * @param quorum empty where nobody could tell how the metadata quorum is
+     * @param ages how long each kind of trouble has lasted, as far as that is known
      */
-    static List<String> troubles(ClusterDescription cluster, Optional<QuorumDescription> quorum) {
+    static List<String> troubles(
+            ClusterDescription cluster, Optional<QuorumDescription> quorum, Map<Problem, Duration> ages) {
+        Function<Problem, String> age = problem -> ages.containsKey(problem) ? " for " + text(ages.get(problem)) : "";
         List<String> troubles = new ArrayList<>();
         if (cluster.controllerId() < 0) {
-            troubles.add("there is no controller");
+            troubles.add("there is no controller" + age.apply(Problem.NO_CONTROLLER));
         }
         List<Integer> fenced = cluster.brokers().stream()
                 .filter(broker -> broker.isFenced() && !isTakenOut(broker))
                 .map(ClusterDescription.Broker::id)
                 .toList();
         if (!fenced.isEmpty()) {
-            troubles.add("brokers not live: " + Table.numbers(fenced));
+            troubles.add("brokers not live: " + Table.numbers(fenced) + age.apply(Problem.BROKER_NOT_LIVE));
         }
         quorum.ifPresent(known -> addVoters(known, troubles));
         for (ClusterDescription.Broker broker : cluster.brokers()) {
             if (broker.offlineDirectories() > 0) {
-                troubles.add(
-                        "broker " + broker.id() + " has " + broker.offlineDirectories() + " log directories offline");
+                troubles.add("broker " + broker.id() + " has " + broker.offlineDirectories()
+                        + " log directories offline" + age.apply(Problem.DIRECTORY_OFFLINE));
             }
             if (broker.fullDirectories() > 0) {
                 troubles.add("broker " + broker.id() + " has " + broker.fullDirectories()
-                        + " log directories whose disks are full");
+                        + " log directories whose disks are full" + age.apply(Problem.DIRECTORY_FULL));
             }
         }
         ClusterDescription.Examples names = cluster.examples();
-        addPartitions(cluster.offlinePartitions(), "offline", names.offline(), troubles);
+        addPartitions(cluster.offlinePartitions(), "offline", names.offline(), age.apply(Problem.OFFLINE), troubles);
         addPartitions(
                 cluster.belowMinimumPartitions(),
                 "below their minimum of in-sync replicas and refuse records",
                 names.belowMinimum(),
+                age.apply(Problem.BELOW_MINIMUM),
                 troubles);
-        addPartitions(cluster.underReplicatedPartitions(), "under-replicated", names.underReplicated(), troubles);
+        addPartitions(
+                cluster.underReplicatedPartitions(),
+                "under-replicated",
+                names.underReplicated(),
+                age.apply(Problem.UNDER_REPLICATED),
+                troubles);
         return troubles;
     }
 
@@ -84,7 +96,7 @@ final class ClusterHealth {
                 : time.compareTo(Duration.ofMinutes(2)) >= 0 ? time.toMinutes() + " min" : time.toSeconds() + " s";
     }
 
-    private static void addPartitions(int count, String state, List<String> names, List<String> troubles) {
+    private static void addPartitions(int count, String state, List<String> names, String age, List<String> troubles) {
         if (count == 0) {
             return;
         }
@@ -96,6 +108,7 @@ final class ClusterHealth {
                         ? Stream.concat(shown.stream(), Stream.of(more + " more"))
                                 .toList()
                         : shown);
-        troubles.add(Amount.present(count, "partition") + " " + state + (shown.isEmpty() ? "" : " (" + list + ")"));
+        troubles.add(
+                Amount.present(count, "partition") + " " + state + (shown.isEmpty() ? "" : " (" + list + ")") + age);
     }
 }

@@ -2,6 +2,7 @@ package io.lograft.cli;
 
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
+import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
@@ -12,7 +13,7 @@ abstract class ClusterVerb implements Callable<Integer> {
     private CommandSpec spec;
 
     @Override
-    public final Integer call() {
+    public final Integer call() throws InterruptedException, IOException {
         CliContext context = CliContext.of(spec);
         try (Lograft cluster = context.connect()) {
             return run(context, cluster);
@@ -20,5 +21,5 @@ abstract class ClusterVerb implements Callable<Integer> {
     }
 
     /** Does it; returns the exit status. A {@link LograftException} becomes the line of an error and exit status 1. */
-    abstract int run(CliContext context, Lograft cluster);
+    abstract int run(CliContext context, Lograft cluster) throws InterruptedException, IOException;
 }

@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "completion",
         description = "Print a script for bash and zsh that completes commands and options.",
-        footer = {"", "In ~/.bashrc:", "  source <(lograft completion)"})
+        footer = {"", "Example, in ~/.bashrc or ~/.zshrc:", "  source <(lograft completion)"})
 final class CompletionCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;

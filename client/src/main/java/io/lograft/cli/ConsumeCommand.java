@@ -19,7 +19,10 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code consume}: values to standard output, a line each. */
-@Command(name = "consume", description = "Print the records of a topic, or of several.")
+@Command(
+        name = "consume",
+        description = "Print the records of a topic, or of several.",
+        footer = {"", "Example:", "  lograft consume orders:3 --from-beginning"})
 final class ConsumeCommand extends ClusterVerb {
     private static final long NO_LIMIT = -1;
 

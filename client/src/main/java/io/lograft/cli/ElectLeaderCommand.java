@@ -18,7 +18,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Give leadership back to the preferred replicas.",
             "With --unclean: give partitions that have no leader one that may lack committed records."
-        })
+        },
+        footer = {"", "Example:", "  lograft topic elect-leader orders:3"})
 final class ElectLeaderCommand extends ClusterVerb {
     @Parameters(paramLabel = "TOPIC", description = "Name of the topic.")
     private String topic;

@@ -46,17 +46,18 @@ final class FamiliarNames {
             if (position >= 0) {
                 List<String> place = position == 0 ? translated : second;
                 if (equals >= 0) {
-                    place.add(value.substring(1));
+                    place.addAll(PartitionWords.of(value.substring(1), command));
                 } else if (i + 1 < end) {
-                    place.add(args[++i]);
+                    place.addAll(PartitionWords.of(args[++i], command));
                 }
                 continue;
             }
             OptionSpec option = option(name, command);
-            translated.add(option == null ? args[i] : nameOf(option, name) + value);
+            translated.addAll(PartitionWords.of(option == null ? args[i] : nameOf(option, name) + value, command));
             boolean takesNext = option != null && equals < 0 && option.arity().min() > 0;
             if (takesNext && i + 1 < end) {
-                translated.add(args[++i]);
+                i++;
+                translated.addAll(name.equals("--topic") ? PartitionWords.of(args[i], command) : List.of(args[i]));
             }
         }
         translated.addAll(second);

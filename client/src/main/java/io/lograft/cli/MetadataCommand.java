@@ -19,17 +19,25 @@ import picocli.CommandLine.Spec;
 /** {@code metadata …}: the Raft group that holds the cluster's metadata. */
 @Command(
         name = "metadata",
-        description = "Show and change the metadata quorum.",
+        description = "Show, change, save and bring back the metadata quorum.",
         subcommands = {
             MetadataCommand.Status.class,
             MetadataCommand.TransferLeader.class,
             MetadataCommand.AddVoter.class,
-            MetadataCommand.RemoveVoter.class
+            MetadataCommand.RemoveVoter.class,
+            MetadataCommand.Upgrade.class,
+            BackupCommands.Save.class,
+            BackupCommands.Restore.class,
+            BackupCommands.Recover.class,
+            BackupCommands.Resume.class
         })
 final class MetadataCommand extends NounCommand {
 
     /** {@code metadata status}. */
-    @Command(name = "status", description = "Show leader, term, indexes, and how far each voter is.")
+    @Command(
+            name = "status",
+            description = "Show leader, term, indexes, and how far each voter is.",
+            footer = {"", "Example:", "  lograft metadata status"})
     static final class Status extends ClusterVerb {
         @Override
         int run(CliContext context, Lograft cluster) {
@@ -151,7 +159,10 @@ final class MetadataCommand extends NounCommand {
     }
 
     /** {@code metadata transfer-leader}. */
-    @Command(name = "transfer-leader", description = "Make another voter the controller, without an election pause.")
+    @Command(
+            name = "transfer-leader",
+            description = "Make another voter the controller, without an election pause.",
+            footer = {"", "Example:", "  lograft metadata transfer-leader 2"})
     static final class TransferLeader extends Change {
         @Parameters(
                 index = "0",
@@ -171,7 +182,10 @@ final class MetadataCommand extends NounCommand {
     }
 
     /** {@code metadata add-voter}. */
-    @Command(name = "add-voter", description = "Make a live broker a voter. It needs no restart.")
+    @Command(
+            name = "add-voter",
+            description = "Make a live broker a voter. It needs no restart.",
+            footer = {"", "Example:", "  lograft metadata add-voter 4"})
     static final class AddVoter extends Change {
         @Parameters(index = "0", paramLabel = "ID", description = "The broker.")
         private int id;
@@ -188,7 +202,8 @@ final class MetadataCommand extends NounCommand {
     /** {@code metadata remove-voter}. */
     @Command(
             name = "remove-voter",
-            description = "Take a broker's vote away, dead or alive. A live one goes on as a broker.")
+            description = "Take a broker's vote away, dead or alive. A live one goes on as a broker.",
+            footer = {"", "Example:", "  lograft metadata remove-voter 1"})
     static final class RemoveVoter extends Change {
         @Parameters(index = "0", paramLabel = "ID", description = "The broker.")
         private int id;
@@ -198,6 +213,27 @@ final class MetadataCommand extends NounCommand {
             QuorumDescription.Change change =
                     await(context, "removing voter " + id, cluster.admin().removeVoterAsync(id, timeout()));
             print(context, change, "broker " + id + " is no voter any more" + configurationHint(change));
+            return Main.DONE;
+        }
+    }
+
+    /** {@code metadata upgrade}. */
+    @Command(
+            name = "upgrade",
+            description = {
+                "Raise the metadata version, once all brokers run the new build; that turns on what it brought.",
+                "No broker can go back to an earlier build afterwards."
+            },
+            footer = {"", "Example:", "  lograft metadata upgrade"})
+    static final class Upgrade extends ClusterVerb {
+        @Override
+        int run(CliContext context, Lograft cluster) {
+            int version = cluster.admin().operations().upgradeMetadata();
+            if (context.isJson()) {
+                context.printJson(Json.object("metadataVersion", version));
+            } else {
+                context.out().println("the metadata version is " + version);
+            }
             return Main.DONE;
         }
     }

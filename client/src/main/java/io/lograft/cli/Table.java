@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Rows of text under headings, printed with aligned columns; numbers to the right. Not thread-safe. */
 public final class Table {
@@ -32,7 +33,7 @@ public final class Table {
     }
 
     /** A name may hold a line break or another control character, which would split the row or steer the terminal. */
-    private static String oneLine(String cell) {
+    static String oneLine(String cell) {
         StringBuilder text = new StringBuilder(cell.length());
         cell.chars().forEach(c -> {
             if (Character.isISOControl(c)) {
@@ -52,20 +53,25 @@ public final class Table {
     /** The table as lines of text, each ended. */
     public String render() {
         StringBuilder text = new StringBuilder();
-        line(headings, text);
+        List<Column> columns = IntStream.range(0, headings.size())
+                .mapToObj(column -> new Column(width(column), isNumeric(column)))
+                .toList();
+        line(headings, columns, text);
         for (List<String> row : rows) {
-            line(row, text);
+            line(row, columns, text);
         }
         return text.toString();
     }
 
-    private void line(List<String> cells, StringBuilder text) {
+    private record Column(int width, boolean isNumeric) {}
+
+    private static void line(List<String> cells, List<Column> columns, StringBuilder text) {
         int start = text.length();
         for (int column = 0; column < cells.size(); column++) {
             String cell = cells.get(column);
-            String padding = " ".repeat(Math.max(0, width(column) - cell.length()));
+            String padding = " ".repeat(Math.max(0, columns.get(column).width() - cell.length()));
             text.append(column == 0 ? "" : GAP);
-            text.append(isNumeric(column) ? padding + cell : cell + padding);
+            text.append(columns.get(column).isNumeric() ? padding + cell : cell + padding);
         }
         int end = text.length();
         while (end > start && text.charAt(end - 1) == ' ') {

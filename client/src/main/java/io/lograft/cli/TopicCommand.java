@@ -3,7 +3,6 @@ package io.lograft.cli;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.NewTopic;
-import io.lograft.client.TopicDescription;
 import io.lograft.client.TopicListing;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
@@ -14,8 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.function.ToLongFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -27,7 +24,7 @@ import picocli.CommandLine.Parameters;
         subcommands = {
             TopicCommand.Create.class,
             TopicCommand.ListTopics.class,
-            TopicCommand.Describe.class,
+            DescribeTopicCommand.class,
             TopicCommand.Alter.class,
             TopicCommand.AddPartitions.class,
             TopicCommand.Delete.class,
@@ -106,7 +103,10 @@ final class TopicCommand extends NounCommand {
     }
 
     /** {@code topic list}. */
-    @Command(name = "list", description = "List all topics.")
+    @Command(
+            name = "list",
+            description = "List all topics.",
+            footer = {"", "Example:", "  lograft topic list -o json"})
     static final class ListTopics extends ClusterVerb {
         @Override
         int run(CliContext context, Lograft cluster) {
@@ -122,65 +122,11 @@ final class TopicCommand extends NounCommand {
         }
     }
 
-    /** {@code topic describe}. */
-    @Command(
-            name = "describe",
-            description = {
-                "Show a topic's partitions: leader, replicas, in-sync set and log.",
-                "With --output json several topics are one array."
-            })
-    static final class Describe extends ClusterVerb {
-        @Parameters(paramLabel = "NAME", arity = "1..*", description = "Name of the topic; more than one are allowed.")
-        private List<String> names;
-
-        @Override
-        int run(CliContext context, Lograft cluster) {
-            List<TopicDescription> topics =
-                    names.stream().map(cluster.admin()::describeTopic).toList();
-            if (!context.isJson()) {
-                topics.forEach(topic -> print(context, topic));
-            } else if (topics.size() == 1) {
-                context.printJson(json(topics.get(0)));
-            } else {
-                context.printJson(topics.stream().map(TopicCommand::json).toList());
-            }
-            return Main.DONE;
-        }
-
-        private static void print(CliContext context, TopicDescription topic) {
-            context.out()
-                    .println("topic " + topic.name() + ", id " + topic.id() + ", "
-                            + Amount.of(topic.partitions().size(), "partition"));
-            new TreeMap<>(topic.configs()).forEach((key, value) -> context.out().println(key + "=" + value));
-            Table table = new Table(
-                    "PARTITION",
-                    "LEADER",
-                    "EPOCH",
-                    "REPLICAS",
-                    "ISR",
-                    "LOG-START",
-                    "HIGH-WATERMARK",
-                    "LOG-END",
-                    "BYTES",
-                    "STATE");
-            topic.partitions()
-                    .forEach(partition -> table.row(
-                            partition.number(),
-                            partition.isOffline() ? "-" : partition.leader(),
-                            partition.leaderEpoch(),
-                            Table.numbers(partition.replicas()),
-                            Table.numbers(partition.isr()),
-                            cell(partition, TopicDescription.Log::logStart),
-                            cell(partition, TopicDescription.Log::highWatermark),
-                            cell(partition, TopicDescription.Log::logEnd),
-                            cell(partition, TopicDescription.Log::sizeBytes),
-                            state(topic, partition)));
-            context.printTable(table);
-        }
-    }
-
     /** {@code topic alter}. */
-    @Command(name = "alter", description = "Change settings of a topic, while it is used.")
+    @Command(
+            name = "alter",
+            description = "Change settings of a topic, while it is used.",
+            footer = {"", "Example:", "  lograft topic alter orders -c retention.ms=3d"})
     static final class Alter extends ClusterVerb {
         @Parameters(paramLabel = "NAME", description = "Name of the topic.")
         private String name;
@@ -216,7 +162,8 @@ final class TopicCommand extends NounCommand {
     /** {@code topic delete-records}. */
     @Command(
             name = "delete-records",
-            description = "Delete the records of a partition below an offset. They cannot be brought back.")
+            description = "Delete the records of a partition below an offset. They cannot be brought back.",
+            footer = {"", "Example:", "  lograft topic delete-records orders:3 --before 1000"})
     static final class DeleteRecords extends ClusterVerb {
         @Parameters(paramLabel = "NAME", description = "Name of the topic.")
         private String name;
@@ -245,7 +192,10 @@ final class TopicCommand extends NounCommand {
     }
 
     /** {@code topic add-partitions}. */
-    @Command(name = "add-partitions", description = "Raise the number of partitions of a topic.")
+    @Command(
+            name = "add-partitions",
+            description = "Raise the number of partitions of a topic.",
+            footer = {"", "Example:", "  lograft topic add-partitions orders --to 12"})
     static final class AddPartitions extends ClusterVerb {
         @Parameters(paramLabel = "NAME", description = "Name of the topic.")
         private String name;
@@ -274,7 +224,10 @@ final class TopicCommand extends NounCommand {
     }
 
     /** {@code topic delete}. */
-    @Command(name = "delete", description = "Delete a topic with all its records.")
+    @Command(
+            name = "delete",
+            description = "Delete a topic with all its records.",
+            footer = {"", "Example:", "  lograft topic delete orders"})
     static final class Delete extends ClusterVerb {
         @Parameters(paramLabel = "NAME", description = "Name of the topic.")
         private String name;
@@ -311,27 +264,9 @@ final class TopicCommand extends NounCommand {
         }
     }
 
-    private static void noteSeconds(CliContext context, Map<String, String> configs) {
+    static void noteSeconds(CliContext context, Map<String, String> configs) {
         configs.forEach((key, value) -> SettingUnit.secondsNote(key, value)
                 .ifPresent(note -> context.err().println("note: " + note)));
-    }
-
-    private static String cell(TopicDescription.Partition partition, ToLongFunction<TopicDescription.Log> value) {
-        return partition.log().map(log -> Long.toString(value.applyAsLong(log))).orElse("-");
-    }
-
-    private static String state(TopicDescription topic, TopicDescription.Partition partition) {
-        String health = partition.isOffline()
-                ? "offline"
-                : topic.isBelowMinimum(partition)
-                        ? "below-minimum"
-                        : partition.isUnderReplicated() ? "under-replicated" : "ok";
-        String unclean = partition.lastUncleanEpoch() < 0 ? "" : ", unclean epoch " + partition.lastUncleanEpoch();
-        String moving = partition
-                .reassignment()
-                .map(move -> ", moves to " + Table.numbers(move.targetReplicas()))
-                .orElse("");
-        return health + unclean + moving;
     }
 
     private static Map<String, Object> json(TopicListing topic) {
@@ -341,43 +276,5 @@ final class TopicCommand extends NounCommand {
                 "partitionCount", topic.partitionCount(),
                 "replicationFactor", topic.replicationFactor(),
                 "internal", topic.isInternal());
-    }
-
-    private static Map<String, Object> json(TopicDescription topic) {
-        return Json.object(
-                "name", topic.name(),
-                "topicId", topic.id().toString(),
-                "internal", topic.isInternal(),
-                "configs", new TreeMap<>(topic.configs()),
-                "partitions",
-                        topic.partitions().stream()
-                                .map(partition -> json(topic, partition))
-                                .toList());
-    }
-
-    private static Map<String, Object> json(TopicDescription topic, TopicDescription.Partition partition) {
-        Optional<TopicDescription.Log> log = partition.log();
-        return Json.object(
-                "partition", partition.number(),
-                "leader", partition.leader(),
-                "leaderEpoch", partition.leaderEpoch(),
-                "partitionEpoch", partition.partitionEpoch(),
-                "replicas", partition.replicas(),
-                "isr", partition.isr(),
-                "eligible", partition.eligible(),
-                "logStart", log.map(TopicDescription.Log::logStart).orElse(null),
-                "highWatermark", log.map(TopicDescription.Log::highWatermark).orElse(null),
-                "logEnd", log.map(TopicDescription.Log::logEnd).orElse(null),
-                "sizeBytes", log.map(TopicDescription.Log::sizeBytes).orElse(null),
-                "lastUncleanEpoch", partition.lastUncleanEpoch() < 0 ? null : partition.lastUncleanEpoch(),
-                "reassignment", partition.reassignment().map(TopicCommand::json).orElse(null),
-                "state", state(topic, partition));
-    }
-
-    private static Map<String, Object> json(TopicDescription.Reassignment move) {
-        return Json.object(
-                "formerReplicas", move.formerReplicas(),
-                "targetReplicas", move.targetReplicas(),
-                "throttleBytesPerSecond", move.throttleBytesPerSecond());
     }
 }

@@ -88,6 +88,11 @@ public final class Admin {
         return groups;
     }
 
+    /** Events, load, settings of brokers, upgrade and backup. */
+    public Operations operations() {
+        return new Operations(this);
+    }
+
     /** Creates a topic; returns what it got. */
     public TopicListing createTopic(NewTopic topic) {
         return join(createTopicAsync(topic));
@@ -519,6 +524,11 @@ public final class Admin {
             throw new LograftException(reply.failure().code(), reply.failure().message());
         }
         return reply.answer();
+    }
+
+    /** Waits for the answer of any broker. */
+    <Q, R> R ask(MethodDescriptor<Q, R> method, Q request) {
+        return join(call(always(method, request), Function.identity()));
     }
 
     /** A question whose answer is never a refusal. */

@@ -134,7 +134,8 @@ final class AdminReplies {
                 broker.getLeaderCount(),
                 broker.getDraining(),
                 broker.getOfflineDirectories(),
-                broker.getFullDirectories());
+                broker.getFullDirectories(),
+                broker.getRack());
     }
 
     static LeaderElection election(ElectionResult result) {

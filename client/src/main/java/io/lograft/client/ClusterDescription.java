@@ -87,6 +87,7 @@ public record ClusterDescription(
      * @param isDraining being stopped in an orderly way
      * @param offlineDirectories log directories that it cannot use now
      * @param fullDirectories log directories that take no records, as their disks are full
+     * @param rack its {@code broker.rack}, empty for none
      */
     public record Broker(
             int id,
@@ -100,5 +101,37 @@ public record ClusterDescription(
             int leaderCount,
             boolean isDraining,
             int offlineDirectories,
-            int fullDirectories) {}
+            int fullDirectories,
+            String rack) {
+
+        /** Without a rack. */
+        public Broker(
+                int id,
+                String host,
+                int port,
+                boolean isFenced,
+                long epoch,
+                boolean isVoter,
+                boolean isController,
+                int replicaCount,
+                int leaderCount,
+                boolean isDraining,
+                int offlineDirectories,
+                int fullDirectories) {
+            this(
+                    id,
+                    host,
+                    port,
+                    isFenced,
+                    epoch,
+                    isVoter,
+                    isController,
+                    replicaCount,
+                    leaderCount,
+                    isDraining,
+                    offlineDirectories,
+                    fullDirectories,
+                    "");
+        }
+    }
 }

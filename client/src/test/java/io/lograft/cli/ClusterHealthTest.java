@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.QuorumDescription;
+import io.lograft.model.Problem;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -30,19 +32,17 @@ class ClusterHealthTest {
 
     @Test
     void aHealthyClusterHasNoTroubles() {
-        assertThat(ClusterHealth.troubles(cluster(0, 0, 0, NONE), quorum(120))).isEmpty();
-        assertThat(ClusterHealth.troubles(cluster(0, 0, 0, NONE), quorum(-1)))
+        assertThat(troubles(cluster(0, 0, 0, NONE), quorum(120))).isEmpty();
+        assertThat(troubles(cluster(0, 0, 0, NONE), quorum(-1)))
                 .as("a follower does not know who is silent")
                 .isEmpty();
-        assertThat(ClusterHealth.troubles(cluster(0, 0, 0, NONE), Optional.empty()))
-                .isEmpty();
+        assertThat(troubles(cluster(0, 0, 0, NONE), Optional.empty())).isEmpty();
     }
 
     /** One more failure, and the metadata can be changed no more. */
     @Test
     void aSilentVoterIsATrouble() {
-        assertThat(ClusterHealth.troubles(cluster(0, 0, 0, NONE), quorum(2_001)))
-                .containsExactly("voter 3 is silent");
+        assertThat(troubles(cluster(0, 0, 0, NONE), quorum(2_001))).containsExactly("voter 3 is silent");
     }
 
     private static ClusterDescription.Broker stopped(int id, boolean isVoter, int replicas, boolean isDrained) {
@@ -68,12 +68,12 @@ class ClusterHealthTest {
                 30,
                 0,
                 0);
-        assertThat(ClusterHealth.troubles(described, Optional.empty())).containsExactly("brokers not live: 5,6,7");
+        assertThat(troubles(described, Optional.empty())).containsExactly("brokers not live: 5,6,7");
     }
 
     @Test
     void soIsAClockThatIsWrong() {
-        assertThat(ClusterHealth.troubles(
+        assertThat(troubles(
                         cluster(0, 0, 0, NONE),
                         quorum(
                                 0,
@@ -86,7 +86,7 @@ class ClusterHealthTest {
     void partitionsAreNamedUpToAFew() {
         ClusterDescription.Examples some = new ClusterDescription.Examples(
                 List.of("a-0", "a-1", "a-2", "a-3"), List.of("b-7"), List.of("strict-0", "strict-1"));
-        assertThat(ClusterHealth.troubles(cluster(26, 1, 2, some), Optional.empty()))
+        assertThat(troubles(cluster(26, 1, 2, some), Optional.empty()))
                 .containsExactly(
                         "1 partition is offline (b-7)",
                         "2 partitions are below their minimum of in-sync replicas and refuse records"
@@ -97,7 +97,19 @@ class ClusterHealthTest {
     /** A broker of an older build names none. */
     @Test
     void orCountedAlone() {
-        assertThat(ClusterHealth.troubles(cluster(26, 0, 0, NONE), Optional.empty()))
+        assertThat(troubles(cluster(26, 0, 0, NONE), Optional.empty()))
                 .containsExactly("26 partitions are under-replicated");
+    }
+
+    @Test
+    void saysHowLongATroubleHasLasted() {
+        Map<Problem, Duration> ages = Map.of(Problem.OFFLINE, Duration.ofMinutes(7));
+
+        assertThat(ClusterHealth.troubles(cluster(2, 2, 2, NONE), Optional.empty(), ages))
+                .contains("2 partitions are offline for 7 min", "2 partitions are under-replicated");
+    }
+
+    private static List<String> troubles(ClusterDescription cluster, Optional<QuorumDescription> quorum) {
+        return ClusterHealth.troubles(cluster, quorum, Map.of());
     }
 }

@@ -49,6 +49,8 @@ public final class ClusterProcesses implements AfterEachCallback {
     private boolean speaksKafka;
     private int firstId = 1;
     private final Map<Integer, List<String>> classOptions = new HashMap<>();
+    private final Map<Integer, List<String>> ownSettings = new HashMap<>();
+    private final Map<Integer, Map<String, String>> environments = new HashMap<>();
 
     public ClusterProcesses(int count) {
         this(count, false);
@@ -66,6 +68,11 @@ public final class ClusterProcesses implements AfterEachCallback {
 
     /** Starts all brokers with their files in this directory, and returns once they are ready. */
     public void start(Path root, String... moreSettings) throws IOException {
+        startSome(ids(), root, moreSettings);
+    }
+
+    /** The same for some of them; the others join by {@link #restart}. */
+    public void startSome(List<Integer> first, Path root, String... moreSettings) throws IOException {
         directory = root;
         if (isOnHosts) {
             hosts = Hosts.create(count);
@@ -73,8 +80,7 @@ public final class ClusterProcesses implements AfterEachCallback {
             basePort = FreePorts.forBrokers(count);
         }
         settings = List.of(moreSettings);
-        ids().forEach(this::launch);
-        awaitReady(ids());
+        restart(first);
     }
 
     public List<Integer> ids() {
@@ -150,7 +156,27 @@ public final class ClusterProcesses implements AfterEachCallback {
 
     /** Has a broker run another version from its next start on. */
     public void use(int id, String classPath) {
-        classOptions.put(id, List.of("-cp", classPath));
+        classOptions.put(
+                id, classPath.equals(todaysClassPath()) ? StartCaches.brokerClasses() : List.of("-cp", classPath));
+    }
+
+    /** Gives a broker settings of its own from its next start on. */
+    public void configure(int id, String... own) {
+        ownSettings.put(id, List.of(own));
+    }
+
+    /** Gives a broker these variables from its next start on. */
+    public void surround(int id, Map<String, String> variables) {
+        environments.put(id, variables);
+    }
+
+    /** The options {@code --set} that a broker is started with. */
+    public List<String> sets(int id) {
+        return arguments(id).stream().skip(1).toList();
+    }
+
+    public String httpAddress(int id) {
+        return host(id) + ":" + (grpcPort(id) + 2);
     }
 
     /** The second log directory of a broker. */
@@ -261,7 +287,8 @@ public final class ClusterProcesses implements AfterEachCallback {
                 "metadata.voters=" + voters,
                 "metadata.dir=" + metadataDirectory(id),
                 "log.dirs=" + logDirectory(id) + (hasSpareDirectory ? "," + spareDirectory(directory, id) : ""));
-        Stream.concat(own, settings.stream()).forEach(setting -> arguments.addAll(List.of("--set", setting)));
+        Stream.concat(Stream.concat(own, settings.stream()), ownSettings.getOrDefault(id, List.of()).stream())
+                .forEach(setting -> arguments.addAll(List.of("--set", setting)));
         return arguments;
     }
 
@@ -275,6 +302,7 @@ public final class ClusterProcesses implements AfterEachCallback {
                     .redirectInput(new File("/dev/null"))
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(output(id).toFile()));
             builder.environment().keySet().removeIf(name -> name.startsWith("LOGRAFT_"));
+            builder.environment().putAll(environments.getOrDefault(id, Map.of()));
             processes.put(id, builder.start());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -303,10 +331,8 @@ public final class ClusterProcesses implements AfterEachCallback {
         if (!isAlive(id)) {
             throw new AssertionError("broker " + id + " ended while it started; it said\n" + tail(id));
         }
-        HttpURLConnection connection =
-                (HttpURLConnection) URI.create("http://" + host(id) + ":" + (grpcPort(id) + 2) + "/readyz")
-                        .toURL()
-                        .openConnection();
+        HttpURLConnection connection = (HttpURLConnection)
+                URI.create("http://" + httpAddress(id) + "/readyz").toURL().openConnection();
         connection.setConnectTimeout(PROBE_MS);
         connection.setReadTimeout(PROBE_MS);
         try {

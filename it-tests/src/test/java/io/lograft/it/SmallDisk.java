@@ -16,6 +16,7 @@ final class SmallDisk implements AutoCloseable {
 
     private final Path image;
     private final Path mountPoint;
+    private boolean isFrozen;
 
     private SmallDisk(Path image, Path mountPoint) {
         this.image = image;
@@ -52,6 +53,19 @@ final class SmallDisk implements AutoCloseable {
         Commands.run("mount", "-o", "remount,abort", mountPoint.toString());
     }
 
+    /** Writes to it wait until {@link #thaw}, as on a disk that hangs. Not even kill -9 ends a process that waits so. */
+    void freeze() {
+        Commands.run("fsfreeze", "--freeze", mountPoint.toString());
+        isFrozen = true;
+    }
+
+    void thaw() {
+        if (isFrozen) {
+            Commands.run("fsfreeze", "--unfreeze", mountPoint.toString());
+            isFrozen = false;
+        }
+    }
+
     /** Another start of the same disk, sound again; nobody may use it meanwhile. */
     void repair() {
         Commands.run("umount", mountPoint.toString());
@@ -60,6 +74,7 @@ final class SmallDisk implements AutoCloseable {
 
     @Override
     public void close() {
+        thaw();
         Commands.run("umount", "-l", mountPoint.toString());
     }
 }

@@ -51,7 +51,7 @@ public final class BrokerMain {
     /** Starts a broker, which runs until it is closed. */
     interface NodeFactory {
         /** Returns once the broker has started; whether it is ready it says on its HTTP port. */
-        AutoCloseable start(BrokerConfig config) throws Exception;
+        AutoCloseable start(ConfigReading reading) throws Exception;
     }
 
     private final Map<String, String> environment;
@@ -68,7 +68,7 @@ public final class BrokerMain {
 
     public static void main(String[] args) {
         LogSetup.forBroker();
-        NodeFactory nodes = config -> BrokerNode.start(config, BrokerMain::die);
+        NodeFactory nodes = reading -> BrokerNode.start(reading, BrokerMain::die);
         ResultStream out = ResultStream.standard();
         int status = new BrokerMain(System.getenv(), nodes, out, System.err).run(Arrays.asList(args));
         Runtime.getRuntime().exit(delivered(out, status, System.err));
@@ -189,8 +189,10 @@ public final class BrokerMain {
             reading.notes().forEach(note -> err.println("note: " + note));
             return startAside(arguments, config, directories, when);
         }
+        LogSettings.OF_PROCESS.use(
+                config.operations().loggingLevel(), config.operations().loggingFormat());
         tell(reading);
-        return startHere(config, directories);
+        return startHere(reading, directories);
     }
 
     /** What an operator wants to find at the top of a log. */
@@ -216,15 +218,16 @@ public final class BrokerMain {
         return LoggerFactory.getLogger(BrokerMain.class);
     }
 
-    private static String version() {
+    static String version() {
         String version = BrokerMain.class.getPackage().getImplementationVersion();
         return version == null ? "development" : version;
     }
 
-    private int startHere(BrokerConfig config, BrokerDirectories directories) throws IOException, InterruptedException {
+    private int startHere(ConfigReading reading, BrokerDirectories directories)
+            throws IOException, InterruptedException {
         AutoCloseable node;
         try {
-            node = nodes.start(config);
+            node = nodes.start(reading);
         } catch (ConfigException e) {
             return refuse(e);
         } catch (PortTakenException e) {
@@ -234,7 +237,7 @@ public final class BrokerMain {
         } catch (Exception e) { // The top frame: whatever kept the broker from starting ends the process in one line.
             return fail(
                     "UNAVAILABLE",
-                    "broker " + config.brokerId().value() + " cannot start: " + StartFailure.describe(e));
+                    "broker " + reading.config().brokerId() + " cannot start: " + StartFailure.describe(e));
         }
         directories.markRunning();
         CountDownLatch stopped = new CountDownLatch(1);

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.CleanerConfig;
 import io.lograft.broker.app.config.ConfigException;
+import io.lograft.broker.app.config.ConfigReading;
 import io.lograft.broker.app.config.HostPort;
 import io.lograft.broker.app.config.NetworkConfig;
 import io.lograft.broker.app.storage.DirectoryAdmin;
@@ -24,14 +25,14 @@ import io.lograft.broker.concurrent.ClockAgreement;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.concurrent.Workers;
+import io.lograft.broker.console.ConsoleAccess;
+import io.lograft.broker.console.ConsoleHandler;
 import io.lograft.broker.controller.BrokerFacts;
 import io.lograft.broker.controller.ControllerNode;
 import io.lograft.broker.controller.ControllerSettings;
 import io.lograft.broker.controller.LivenessSettings;
 import io.lograft.broker.gateway.LogServiceApi;
 import io.lograft.broker.group.runtime.CoordinatorRuntime;
-import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.metrics.MetricNames;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.replica.ReplicaSettings;
 import io.lograft.broker.replica.compaction.Compactor;
@@ -51,12 +52,10 @@ import io.lograft.model.AddressText;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.ProbeResponse;
 import io.lograft.proto.v1.ReplicateRequest;
-import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -123,16 +122,20 @@ public final class BrokerNode implements AutoCloseable {
     private final NodeServices.Parts serviceParts;
     private final SharedServices sharedServices;
     private final KafkaEndpoints kafka;
+    private final NodeInsight insight;
+    private final ConsoleHandler console;
 
     /**
      * Starts a broker.
      *
      * @param fatal told when an invariant is broken or the storage fails; expected to end the process
      */
-    public static BrokerNode start(BrokerConfig config, Consumer<Throwable> fatal) throws IOException, ConfigException {
-        BrokerNode node = new BrokerNode(config, fatal);
+    public static BrokerNode start(ConfigReading reading, Consumer<Throwable> fatal)
+            throws IOException, ConfigException {
+        BrokerNode node = new BrokerNode(reading, fatal);
         try {
-            node.endpoints.start();
+            node.endpoints.start(node.insight::scrape, node.console);
+            node.insight.start(node.metadataLoop);
             node.checkRaftListener();
             node.kafka.start(node.serviceParts, node.sharedServices, node.transport, node.fetchLoops, node.metrics);
             node.warnOfStaleVoters();
@@ -142,7 +145,7 @@ public final class BrokerNode implements AutoCloseable {
             node.metadataLoop.scheduleEvery(CHECKPOINT_MS, node.hosts::checkpoint);
             node.kafka.keepAnnounced(node.metadataLoop);
             node.metadataLoop.scheduleEvery(HEALTH_MS, node.endpoints::tellHealth);
-            node.keepReserves(BrokerDirectories.reserves(config));
+            node.keepReserves(BrokerDirectories.reserves(node.config));
             return node;
         } catch (IOException failed) {
             node.abandon();
@@ -150,8 +153,8 @@ public final class BrokerNode implements AutoCloseable {
         }
     }
 
-    private BrokerNode(BrokerConfig config, Consumer<Throwable> fatal) throws IOException, ConfigException {
-        this.config = config;
+    private BrokerNode(ConfigReading reading, Consumer<Throwable> fatal) throws IOException, ConfigException {
+        config = reading.config();
         BrokerDirectories.separate(config);
         storages = LogStorages.open(
                 config.brokerId(),
@@ -191,7 +194,11 @@ public final class BrokerNode implements AutoCloseable {
         readiness.noteFrom(this::note);
         readiness.alsoAwaits(
                 controller::missing, () -> controller.obstacle(session.image().index()));
-        registerGauges();
+        session.addListener(new UncleanElectionAlarm(config.brokerId(), metrics));
+        NodeGauges gauges = new NodeGauges(metrics, config, session);
+        gauges.ofPartitions(registry);
+        gauges.ofStorage(registry, storages, hosts, clocks);
+        gauges.ofMetadata(controller);
         logService = new LogServiceApi(this::ownAddress, fatal);
         serviceParts = new NodeServices.Parts(
                 config,
@@ -203,10 +210,17 @@ public final class BrokerNode implements AutoCloseable {
                 new DirectoryAdmin(storages, hosts, moves));
         NodeServices.Threads threads = new NodeServices.Threads(metadataLoop, fetchLoops, codecLoops);
         sharedServices = SharedServices.of(serviceParts, threads);
+        insight = new NodeInsight(reading, serviceParts, sharedServices, metrics, fatal);
+        console = new ConsoleHandler(
+                new ConsoleAccess(
+                        config.operations().hasConsole(),
+                        config.network().http().host()),
+                session::image,
+                this::ownAddress);
         endpoints = new Endpoints(
                 config.network(),
                 transport,
-                NodeServices.of(serviceParts, sharedServices, threads, metrics, logService),
+                NodeServices.of(serviceParts, sharedServices, threads, metrics, List.of(logService, insight.service())),
                 peers,
                 metrics,
                 readiness,
@@ -338,101 +352,6 @@ public final class BrokerNode implements AutoCloseable {
                 .collect(Collectors.joining("; "));
     }
 
-    private void registerGauges() {
-        session.addListener(new UncleanElectionAlarm(config.brokerId(), metrics));
-        registerStorageGauges();
-        registerMetadataGauges();
-        metrics.gauge(
-                MetricNames.UNDER_REPLICATED,
-                "Partitions of the cluster whose in-sync set lacks a replica",
-                () -> session.image().underReplicatedCount());
-        metrics.gauge(
-                MetricNames.OFFLINE,
-                "Partitions of the cluster without a leader",
-                () -> session.image().offlineCount());
-        metrics.gauge(
-                MetricNames.BELOW_MINIMUM,
-                "Partitions of the cluster that refuse records with acks=all, as too few replicas are in sync",
-                () -> session.image().belowMinimumCount());
-        metrics.gauge(
-                MetricNames.UNCLEAN,
-                "Partitions of the cluster whose present leader was elected uncleanly",
-                () -> session.image().uncleanCount());
-        metrics.gauge(
-                MetricNames.REPLICAS,
-                "Replicas in this broker",
-                () -> registry.all().size());
-        metrics.gauge(
-                MetricNames.LEADERS,
-                "Partitions led by this broker",
-                () -> registry.all().stream()
-                        .filter(partition -> partition.view().isLeader())
-                        .count());
-    }
-
-    private void registerStorageGauges() {
-        metrics.gauge(
-                MetricNames.OFFLINE_DIRECTORIES,
-                "Log directories of this broker that are configured and cannot be used",
-                storages::offlineCount);
-        metrics.gauge(
-                MetricNames.FULL_DIRECTORIES,
-                "Log directories of this broker that refuse records until there is room on their disks",
-                hosts::fullCount);
-        for (Path directory : config.storage().directories()) {
-            BrokerMetrics.Label label = new BrokerMetrics.Label("directory", directory.toString());
-            File disk = directory.toFile();
-            metrics.gauge(
-                    MetricNames.DIRECTORY_FREE_BYTES,
-                    "Bytes that may still be written to the disk of a log directory",
-                    label,
-                    disk::getUsableSpace);
-            metrics.gauge(
-                    MetricNames.DIRECTORY_DISK_BYTES,
-                    "Size of the disk of a log directory",
-                    label,
-                    disk::getTotalSpace);
-        }
-        metrics.gauge(
-                MetricNames.LOG_BYTES,
-                "Bytes in the .log files of all replicas in this broker",
-                () -> registry.all().stream()
-                        .mapToLong(partition -> partition.log().sizeBytes())
-                        .sum());
-        metrics.gauge(
-                MetricNames.IS_CLOCK_SOUND,
-                "1 while this broker's clock may be trusted, else nothing is deleted for its age",
-                () -> clocks.isSound() ? 1 : 0);
-    }
-
-    private void registerMetadataGauges() {
-        metrics.gauge(
-                MetricNames.METADATA_INDEX,
-                "Index of the last metadata change applied",
-                () -> session.image().index());
-        metrics.gauge(
-                MetricNames.IS_CONTROLLER,
-                "1 while this broker has its session with itself",
-                () -> session.controller().filter(config.brokerId()::equals).isPresent() ? 1 : 0);
-        metrics.gauge(
-                MetricNames.STALLED_VOTERS,
-                "Voters of the metadata quorum that answer, but whose log stands still",
-                () -> controller.stalledVoters().size());
-        metrics.gauge(
-                MetricNames.IS_WITHOUT_ITS_VOTE,
-                "1 while this broker has something to tell about its vote in the metadata quorum (see /healthz)",
-                () -> controller.note().isEmpty() ? 0 : 1);
-        metrics.gauge(
-                MetricNames.IS_FENCED,
-                "1 while the controller has not let this broker in",
-                () -> session.image()
-                                .broker(config.brokerId())
-                                .filter(broker -> broker.isLive())
-                                .isPresent()
-                        ? 0
-                        : 1);
-    }
-
     private ProbeResponse identity() {
         UUID incarnation = session.incarnation();
         ByteBuffer bytes = ByteBuffer.allocate(16)
@@ -520,7 +439,7 @@ public final class BrokerNode implements AutoCloseable {
         return InetSocketAddress.createUnresolved(listener.isAllInterfaces() ? LOOPBACK : listener.host(), grpcPort());
     }
 
-    /** The same, for the client that serves the simple API. */
+    /** The same, for the clients that serve the simple API and the console. */
     private String ownAddress() {
         InetSocketAddress own = ownListener();
         return AddressText.of(own.getHostString(), own.getPort());
@@ -561,7 +480,9 @@ public final class BrokerNode implements AutoCloseable {
         session.close();
         compactor.close();
         kafka.close();
+        console.close();
         endpoints.close();
+        insight.close();
         controller.close();
         peers.close();
         partitionLoops.close();

@@ -1,6 +1,7 @@
 package io.lograft.broker.app;
 
 import io.lograft.broker.app.storage.DirectoryHosts;
+import io.lograft.broker.app.storage.UnclaimedLogs;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.cluster.ImageListener;
 import io.lograft.broker.cluster.LostReplicas;
@@ -121,7 +122,9 @@ final class BrokerStartup implements ImageListener {
     private void askToBeLetIn(long epoch, DirectoryHosts.Recovered result) {
         hosts.onEach(storage -> {
                     ClusterImage image = session.image();
-                    if (!LostReplicas.isForgetful(image, self, storage.directoryId(), storage.found())) {
+                    if (LostReplicas.isForgetful(image, self, storage.directoryId(), storage.found())) {
+                        UnclaimedLogs.keep(storage, image, self);
+                    } else {
                         storage.record(session.clusterId(), epoch);
                     }
                 })

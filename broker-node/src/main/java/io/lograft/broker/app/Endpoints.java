@@ -1,5 +1,6 @@
 package io.lograft.broker.app;
 
+import com.sun.net.httpserver.HttpHandler;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -22,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,7 +66,7 @@ final class Endpoints implements AutoCloseable {
     }
 
     /** Opens both ports; fails with a {@link PortTakenException} that names the listener. */
-    void start() throws IOException {
+    void start(Function<HttpEndpoints.Detail, String> scrape, HttpHandler console) throws IOException {
         NettyServerBuilder builder = transport
                 .server(address(network.grpc()))
                 .intercept(metrics.grpcInterceptor())
@@ -81,7 +83,7 @@ final class Endpoints implements AutoCloseable {
         tellHealth();
         try {
             http = new HttpEndpoints(
-                    address(network.http()), httpThreads, readiness::health, readiness::readiness, metrics::scrape);
+                    address(network.http()), httpThreads, readiness::health, readiness::readiness, scrape, console);
         } catch (IOException taken) {
             throw new PortTakenException("http", network.http(), taken);
         }

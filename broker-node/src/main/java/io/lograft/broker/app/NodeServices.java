@@ -21,7 +21,6 @@ import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.controller.ControllerNode;
-import io.lograft.broker.gateway.LogServiceApi;
 import io.lograft.broker.group.runtime.CoordinatorRuntime;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
@@ -66,7 +65,7 @@ final class NodeServices {
 
     /** All services but health and reflection. */
     static List<BindableService> of(
-            Parts parts, SharedServices shared, Threads threads, BrokerMetrics metrics, LogServiceApi logService) {
+            Parts parts, SharedServices shared, Threads threads, BrokerMetrics metrics, List<BindableService> others) {
         BrokerSession session = parts.session();
         LeadershipBarrier barrier = shared.barrier();
         NodeState state = shared.state();
@@ -95,9 +94,9 @@ final class NodeServices {
                         new LeadershipOperations(state, session::submit, shared.changes(), fencing),
                         new AssignmentOperations(shared.changes()),
                         new RecordDeletions(state, parts.registry(), barrier, parts.peers()::channelTo)),
-                logService,
                 new LogDirectoryServiceApi(state.self(), parts.directories(), parts.peers()::channelTo),
                 new GroupServiceApi(parts.coordinators(), shared.groups(), state, parts.facts()).service()));
+        services.addAll(others);
         return List.copyOf(services);
     }
 }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Brings the replicas of this broker to what the metadata say, from the moment on at which the broker is let in for the
@@ -59,8 +60,8 @@ public final class ReplicaFeed implements ImageListener {
             }
             return;
         }
-        Set<PartitionId> concerned = new HashSet<>();
-        boolean isPartial = records.isPresent() && records.get().stream().allMatch(r -> concerns(r, concerned));
+        Set<PartitionId> concerned = new TreeSet<>();
+        boolean isPartial = records.isPresent() && records.get().stream().allMatch(r -> concerns(r, now, concerned));
         if (isPartial) {
             concerned.forEach(partition -> feed(now, partition));
         } else {
@@ -68,8 +69,8 @@ public final class ReplicaFeed implements ImageListener {
         }
     }
 
-    /** Notes the partition that a record is about; false where it may concern any. */
-    private static boolean concerns(MetadataRecord record, Set<PartitionId> concerned) {
+    /** Notes the partitions that a record is about; false where it may concern any. */
+    private static boolean concerns(MetadataRecord record, ClusterImage now, Set<PartitionId> concerned) {
         return switch (record) {
             case MetadataRecord.PartitionRecord partition -> {
                 concerned.add(partition.id());
@@ -81,7 +82,13 @@ public final class ReplicaFeed implements ImageListener {
             case MetadataRecord.RemoveBrokerRecord removed -> true;
             case MetadataRecord.SettingsRecord settings -> false;
             case MetadataRecord.RemoveSettingsRecord removed -> false;
-            case MetadataRecord.TopicRecord topic -> false;
+            case MetadataRecord.TopicRecord topic -> {
+                now.topic(topic.id())
+                        .map(TopicImage::partitions)
+                        .orElse(List.of())
+                        .forEach(partition -> concerned.add(new PartitionId(topic.id(), partition.partition())));
+                yield true;
+            }
             case MetadataRecord.RemoveTopicRecord removed -> false;
         };
     }

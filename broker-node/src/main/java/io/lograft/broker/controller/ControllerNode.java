@@ -331,7 +331,10 @@ public final class ControllerNode implements AutoCloseable {
             if (formation.isEmpty()) {
                 switch (new FormationRound(config, directory, transport, () -> isClosed, reason -> missing = reason)
                         .run()) {
-                    case QuorumFormation.Outcome.Formed formed -> formation = Optional.of(formed.voters());
+                    case QuorumFormation.Outcome.Formed formed -> {
+                        formation = Optional.of(formed.voters());
+                        runtime.founded();
+                    }
                     case QuorumFormation.Outcome.Outside outside -> stayOutside(outside.reason());
                     case QuorumFormation.Outcome.Waiting closed -> {}
                 }

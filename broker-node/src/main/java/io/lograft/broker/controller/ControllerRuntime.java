@@ -7,6 +7,8 @@ import io.lograft.metadata.command.HandOverRequest;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.control.MissingReplicas;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -15,6 +17,7 @@ import io.lograft.metadata.image.UncleanElection;
 import io.lograft.metadata.ratis.CommittedListener;
 import io.lograft.metadata.ratis.MetadataQuorum;
 import io.lograft.metadata.ratis.QuorumStatus;
+import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.Failure;
@@ -46,6 +49,7 @@ final class ControllerRuntime implements CommittedListener {
     private static final long CLOCKS_LOOK_MS = 1_000;
     private static final long HAND_OVER_MS = 5_000;
     private static final long UPGRADE_LOOK_MS = 1_000;
+    private static final long MISSING_REPLICAS_LOOK_MS = 2_000;
 
     private final BrokerId self;
     private final EventLoop loop;
@@ -65,6 +69,8 @@ final class ControllerRuntime implements CommittedListener {
     private ClusterImage image = ClusterImage.empty();
     private Optional<BrokerId> lastOtherLeader = Optional.empty();
     private boolean isController;
+    private volatile boolean isFounder;
+    private boolean isUpgradeOffered;
     private long term = -1;
 
     ControllerRuntime(
@@ -94,7 +100,13 @@ final class ControllerRuntime implements CommittedListener {
         loop.scheduleEvery(REACH_LOOK_MS, this::lookWhoComes);
         loop.scheduleEvery(CLOCKS_LOOK_MS, this::compareClocks);
         loop.scheduleEvery(settings.preferredLeadersPeriodMs(), this::returnLeadership);
-        loop.scheduleEvery(UPGRADE_LOOK_MS, this::raiseMetadataVersion);
+        loop.scheduleEvery(UPGRADE_LOOK_MS, this::lookAtMetadataVersion);
+        loop.scheduleEvery(MISSING_REPLICAS_LOOK_MS, this::addMissingReplicas);
+    }
+
+    /** This process takes part in forming the quorum. Any thread. */
+    void founded() {
+        isFounder = true;
     }
 
     /** The quorum runs from now on. Any thread. */
@@ -271,20 +283,50 @@ final class ControllerRuntime implements CommittedListener {
         }
     }
 
-    private void raiseMetadataVersion() {
-        MetadataQuorum voting = quorum;
-        if (!isController || voting == null) {
+    /** A new cluster has no former build to go back to, and takes the latest version by itself. Others wait for their operator. */
+    private void lookAtMetadataVersion() {
+        if (!isController
+                || image.metadataVersion() >= MetadataVersion.LATEST
+                || upgradeObstacle(MetadataVersion.LATEST).isPresent()) {
             return;
         }
-        List<BrokerId> voters = voting.voters().voters().stream()
-                .map(voter -> voter.address().broker())
-                .toList();
+        if (isFounder) {
+            upgrade(MetadataVersion.LATEST).thenAccept(this::warnIfRefused);
+        } else if (!isUpgradeOffered) {
+            isUpgradeOffered = true;
+            LOG.warn(
+                    "all brokers know metadata version {}, the cluster has {}; once no broker is to go back: lograft metadata upgrade",
+                    MetadataVersion.LATEST,
+                    image.metadataVersion());
+        }
+    }
+
+    /** Raises the metadata version, or says why that is not possible. */
+    CompletableFuture<CommandReply> upgrade(int version) {
+        if (!isController) {
+            return CompletableFuture.completedFuture(
+                    CommandReply.refused(ErrorCode.NOT_CONTROLLER, "broker " + self + " is not the controller"));
+        }
+        return upgradeObstacle(version)
+                .filter(why -> version > image.metadataVersion())
+                .map(why -> CompletableFuture.completedFuture(CommandReply.refused(ErrorCode.UNSUPPORTED_VERSION, why)))
+                .orElseGet(() -> submit(new MetadataCommand.RaiseMetadataVersion(version)));
+    }
+
+    private Optional<String> upgradeObstacle(int version) {
+        MetadataQuorum voting = quorum;
+        List<BrokerId> voters = voting == null
+                ? List.of()
+                : voting.voters().addresses().stream().map(VoterAddress::broker).toList();
         Map<BrokerId, Integer> known = new HashMap<>();
         sessions.forEach((broker, peer) -> known.put(broker, peer.metadataVersion()));
-        MetadataUpgrade.decide(image, voters, known).ifPresent(version -> {
-            LOG.info("all brokers know metadata version {}, the cluster goes on with it", version);
-            submit(new MetadataCommand.RaiseMetadataVersion(version)).thenAccept(this::warnIfRefused);
-        });
+        return MetadataUpgrade.obstacle(version, image, voters, known);
+    }
+
+    private void addMissingReplicas() {
+        if (isController && MissingReplicas.isDue(image)) {
+            submit(new MetadataCommand.AddMissingReplicas()).thenAccept(this::warnIfRefused);
+        }
     }
 
     private void returnLeadership() {
@@ -368,6 +410,8 @@ final class ControllerRuntime implements CommittedListener {
                         .build());
         greeting.get().ifPresent(peer::send);
         peer.sendImage(image, isResumed ? knownIndex : -1);
+        // At once, so that a new cluster has its version before its last broker is ready.
+        lookAtMetadataVersion();
     }
 
     void heard(SessionPeer peer) {

@@ -9,6 +9,7 @@ import io.lograft.metadata.codec.ReplyCodec;
 import io.lograft.metadata.codec.UnknownMetadataException;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataQuorum;
 import io.lograft.metadata.ratis.QuorumStatus;
@@ -194,16 +195,33 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
             response.onError(GrpcErrors.exception(
                     ErrorCode.UNSUPPORTED_VERSION,
                     "not all voters know this yet: the cluster's metadata version is " + version + ", needed is "
-                            + command.neededVersion() + ". It rises once all brokers run this version of Lograft"));
+                            + command.neededVersion()
+                            + ". Once all brokers run this version: lograft metadata upgrade"));
             return;
         }
-        voting.get().submit(command).thenAccept(reply -> {
+        carryOut(command, voting.get()).thenAccept(reply -> {
             response.onNext(SubmitResponse.newBuilder()
                     .setReply(ByteString.copyFrom(ReplyCodec.toBytes(reply)))
                     .setIndex(voting.get().image().index())
                     .build());
             response.onCompleted();
         });
+    }
+
+    /** Some commands need what the controller alone knows: the builds of all brokers, or whether voters take a time. */
+    private CompletableFuture<CommandReply> carryOut(MetadataCommand command, Quorum quorum) {
+        long timeMs = quorum.image().metadataVersion() >= MetadataVersion.TOPIC_GROWTH
+                ? loop.clock().wallMs()
+                : 0;
+        return switch (command) {
+            case MetadataCommand.RaiseMetadataVersion raise ->
+                CompletableFuture.completedFuture(raise.version()).thenComposeAsync(runtime::upgrade, loop);
+            case MetadataCommand.AddPartitions add -> quorum.submit(add.at(timeMs));
+            case MetadataCommand.PlacePartitions place ->
+                quorum.submit(
+                        new MetadataCommand.PlacePartitions(place.partitions().at(timeMs), place.replicas()));
+            default -> quorum.submit(command);
+        };
     }
 
     /** Commands about brokers come from their sessions and from the controller itself. */
@@ -227,7 +245,8 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
             case MetadataCommand.UnfenceBroker unfence -> false;
             case MetadataCommand.FenceBrokers fence -> false;
             case MetadataCommand.HandOverLeadership handOver -> false;
-            case MetadataCommand.RaiseMetadataVersion raise -> false;
+            case MetadataCommand.RaiseMetadataVersion raise -> true;
+            case MetadataCommand.AddMissingReplicas add -> false;
             case MetadataCommand.ForgetBroker forget -> true;
             case MetadataCommand.AnnounceKafkaAddresses announce -> true;
             case MetadataCommand.ElectLeaders elect -> true;

@@ -6,31 +6,38 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import java.util.Collection;
 import java.util.Map;
-import java.util.OptionalInt;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
- * Decides when the cluster goes on with a later {@link MetadataVersion}: once all voters and all live brokers know it. So a
- * rolling upgrade ends with it by itself, and an update can be taken back as long as one broker runs the former build.
+ * Decides whether the cluster can go on with a later {@link MetadataVersion}: once all voters and all live brokers know it.
  * A broker that is away and comes back with a build that is too old is refused. Pure.
  */
 final class MetadataUpgrade {
     private MetadataUpgrade() {}
 
     /**
-     * The version to raise the cluster's to; empty where it stays.
+     * Why the version cannot be raised to this one; empty where it can.
      *
      * @param known the last version that each broker with a session knows
      */
-    static OptionalInt decide(ClusterImage image, Collection<BrokerId> voters, Map<BrokerId, Integer> known) {
-        boolean isVoterMissing = voters.isEmpty() || !known.keySet().containsAll(voters);
-        boolean isLiveMissing = image.brokers().values().stream()
-                .filter(BrokerImage::isLive)
-                .anyMatch(broker -> !known.containsKey(broker.id()));
-        if (image.clusterId().isEmpty() || isVoterMissing || isLiveMissing) {
-            return OptionalInt.empty();
+    static Optional<String> obstacle(
+            int version, ClusterImage image, Collection<BrokerId> voters, Map<BrokerId, Integer> known) {
+        if (image.clusterId().isEmpty() || voters.isEmpty()) {
+            return Optional.of("the cluster is not formed yet");
         }
-        int common = known.values().stream().mapToInt(Integer::intValue).min().orElse(MetadataVersion.FIRST);
-        int wanted = Math.min(common, MetadataVersion.LATEST);
-        return wanted > image.metadataVersion() ? OptionalInt.of(wanted) : OptionalInt.empty();
+        SortedSet<BrokerId> needed = new TreeSet<>(voters);
+        needed.addAll(known.keySet());
+        image.brokers().values().stream().filter(BrokerImage::isLive).forEach(broker -> needed.add(broker.id()));
+        for (BrokerId broker : needed) {
+            if (!known.containsKey(broker)) {
+                return Optional.of("broker " + broker + " is away, so its build is not known; start it");
+            }
+            if (known.get(broker) < version) {
+                return Optional.of("broker " + broker + " runs a build that does not know metadata version " + version);
+            }
+        }
+        return Optional.empty();
     }
 }

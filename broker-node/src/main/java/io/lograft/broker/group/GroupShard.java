@@ -371,6 +371,13 @@ public final class GroupShard {
         return listed.values();
     }
 
+    /** The same groups with their offsets. */
+    public Collection<GroupStanding> standings() {
+        return list().stream()
+                .map(group -> new GroupStanding(group.groupId(), group.members().size(), offsets.of(group.groupId())))
+                .toList();
+    }
+
     /**
      * The time of one call: monotonic for deadlines, and as the wall clock has it.
      *

@@ -1,22 +1,32 @@
 package io.lograft.broker.http;
 
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * {@code /healthz} (200 while the process works), {@code /readyz} (200 once it serves, else 503 with the reason) and
- * {@code /metrics}. Reads requests and answers on the threads of the executor given; the suppliers are asked on these. A
+ * {@code /healthz} (200 while the process works), {@code /readyz} (200 once it serves, else 503 with the reason),
+ * {@code /metrics}, and the console at all other paths.
+ *
+ * <p>Reads requests and answers on the threads of the executor given; the suppliers are asked on these. A
  * thread waits for its client, so there must be enough of them.
  */
 public final class HttpEndpoints implements AutoCloseable {
 
     /** A state that is fine, or not, and one line for people. */
     public record State(boolean isFine, String text) {}
+
+    /** How much {@code /metrics} tells; topics are there by {@code ?detail=topic}. */
+    public enum Detail {
+        BROKER,
+        TOPICS
+    }
 
     /**
      * How long a client may take to send its request; the server waits for ever by default. Whatever sends half a request
@@ -29,6 +39,8 @@ public final class HttpEndpoints implements AutoCloseable {
         System.setProperty(
                 "sun.net.httpserver.maxReqTime",
                 System.getProperty("sun.net.httpserver.maxReqTime", REQUEST_SECONDS_MAX));
+        // Head and body of an answer are written one by one; the body would wait 40 ms for an acknowledgement.
+        System.setProperty("sun.net.httpserver.nodelay", "true");
     }
 
     private final HttpServer server;
@@ -39,20 +51,29 @@ public final class HttpEndpoints implements AutoCloseable {
             Executor threads,
             Supplier<State> health,
             Supplier<State> readiness,
-            Supplier<String> metrics)
+            Function<Detail, String> metrics,
+            HttpHandler console)
             throws IOException {
         server = HttpServer.create(address, 16);
         server.setExecutor(threads);
         server.createContext("/healthz", exchange -> answer(exchange, "/healthz", health.get()));
         server.createContext("/readyz", exchange -> answer(exchange, "/readyz", readiness.get()));
         server.createContext(
-                "/metrics", exchange -> answer(exchange, "/metrics", 200, "text/plain; version=0.0.4", metrics.get()));
+                "/metrics",
+                exchange -> answer(
+                        exchange, "/metrics", 200, "text/plain; version=0.0.4", metrics.apply(detail(exchange))));
+        server.createContext("/", console);
         server.start();
     }
 
     /** The port that it listens at. */
     public int port() {
         return server.getAddress().getPort();
+    }
+
+    private static Detail detail(HttpExchange exchange) {
+        String query = "&" + exchange.getRequestURI().getRawQuery() + "&";
+        return query.contains("&detail=topic&") ? Detail.TOPICS : Detail.BROKER;
     }
 
     private static void answer(HttpExchange exchange, String path, State state) throws IOException {

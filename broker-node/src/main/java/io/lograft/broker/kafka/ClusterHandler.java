@@ -40,6 +40,7 @@ final class ClusterHandler implements RequestHandler {
                                         .setBrokerId(broker.id().value())
                                         .setHost(address.host())
                                         .setPort(address.port())
+                                        .setRack(cluster.rack(broker.id()))
                                         .setIsFenced(broker.fenced())));
             }
         }

@@ -75,4 +75,10 @@ record ClusterView(ClusterState state, Supplier<List<BrokerAddress>> ownAddresse
     static Uuid uuid(TopicId id) {
         return new Uuid(id.high(), id.low());
     }
+
+    /** Null for none, as the protocol has it. */
+    String rack(BrokerId broker) {
+        String rack = image().rack(broker);
+        return rack.isEmpty() ? null : rack;
+    }
 }

@@ -6,12 +6,10 @@ import io.lograft.metadata.image.TopicImage;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
@@ -95,7 +93,7 @@ final class ConfigDescriptions implements RequestHandler {
     }
 
     List<DescribeConfigsResourceResult> ofTopic(TopicImage topic) {
-        SortedMap<String, String> own = ownSettings(topic);
+        SortedMap<String, String> own = topic.ownSettings();
         // Tools copy a topic's own settings to other clusters, and delete those that they did not set.
         OF_EVERY_TOPIC.forEach(key -> own.remove(key, defaults.topics().get(key)));
         return configs(
@@ -131,14 +129,6 @@ final class ConfigDescriptions implements RequestHandler {
 
     private static void refuse(DescribeConfigsResult result, Errors error, String message) {
         result.setErrorCode(error.code()).setErrorMessage(message);
-    }
-
-    /** Those of the topic itself; the minimum and the flush mode always are. */
-    static SortedMap<String, String> ownSettings(TopicImage topic) {
-        SortedMap<String, String> own = new TreeMap<>(topic.configs());
-        own.put("min.insync.replicas", Integer.toString(topic.minInsyncReplicas()));
-        own.put("flush.mode", topic.flushMode().name().toLowerCase(Locale.ROOT));
-        return own;
     }
 
     private static List<DescribeConfigsResourceResult> configs(Set<String> keys, Place... places) {

@@ -255,6 +255,7 @@ final class Fetch {
             if (position.bytes > 0 && position.answer.errorCode() == 0) {
                 position.answer.setRecords(new LogSlices(position.slices, position.bytes));
                 bytes += position.bytes;
+                position.partition.traffic().fetched(position.bytes);
             }
         }
         environment.metrics().fetched(bytes);

@@ -35,6 +35,7 @@ final class MetadataHandler implements RequestHandler {
         brokers.forEach((id, address) -> response.brokers()
                 .add(new MetadataResponseBroker()
                         .setNodeId(id.value())
+                        .setRack(cluster.rack(id))
                         .setHost(address.host())
                         .setPort(address.port())));
         // Any broker takes what is for the controller, so the client is sent to one that it can reach.

@@ -46,5 +46,17 @@ public final class MetricNames {
     public static final String COMPACTION_RECORDS_READ = "lograft_compaction_read_records";
     public static final String COMPACTION_RECORDS_KEPT = "lograft_compaction_kept_records";
 
+    public static final String VERSION = "lograft_version";
+    public static final String METADATA_VERSION = "lograft_metadata_version";
+    public static final String BROKERS_NOT_LIVE = "lograft_brokers_not_live";
+    public static final String OLDEST_PROBLEM = "lograft_oldest_problem_seconds";
+    public static final String GROUP_MEMBERS = "lograft_group_members";
+    public static final String GROUP_LAG_RECORDS = "lograft_group_lag_records";
+    public static final String GROUP_LAG_TIME = "lograft_group_lag_seconds";
+    public static final String TOPIC_RECORDS = "lograft_topic_produced_records";
+    public static final String TOPIC_PRODUCED = "lograft_topic_produced_bytes";
+    public static final String TOPIC_FETCHED = "lograft_topic_fetched_bytes";
+    public static final String TOPIC_BYTES = "lograft_topic_size_bytes";
+
     private MetricNames() {}
 }

@@ -119,6 +119,7 @@ public final class ProduceIntake {
         });
         if (!isTaken) {
             leftCodec();
+            partition.countRefusal(ErrorCode.BUSY);
             refuse(reply, ErrorCode.BUSY, "the loop that decompresses batches has too much to do");
         }
     }
@@ -152,6 +153,7 @@ public final class ProduceIntake {
                 reply,
                 answers);
         if (!partition.produce(work)) {
+            partition.countRefusal(ErrorCode.BUSY);
             refuse(reply, ErrorCode.BUSY, "the loop of " + partition.name() + " has too much to do");
         }
     }
@@ -161,6 +163,7 @@ public final class ProduceIntake {
                 ? ProduceCheck.withClock(
                         fault, leaderships.absence(partition.id()).leader(), clock())
                 : fault;
+        partition.countRefusal(told.code());
         refuse(reply, told.code(), partition.name() + ": " + told.message());
     }
 

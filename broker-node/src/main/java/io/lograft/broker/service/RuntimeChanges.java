@@ -1,8 +1,10 @@
 package io.lograft.broker.service;
 
+import io.lograft.metadata.command.BrokerKeys;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.model.ErrorCode;
 import java.util.Collection;
 import java.util.Map;
 import java.util.SortedSet;
@@ -22,11 +24,18 @@ public final class RuntimeChanges {
     /** Settings that are removed, or have an empty value, go back to the default. */
     public CompletableFuture<CommandReply> alter(
             SettingsOwner owner, Map<String, String> set, Collection<String> removed, boolean validateOnly) {
+        if (set.containsKey(BrokerKeys.RACK)) {
+            return CompletableFuture.completedFuture(
+                    CommandReply.refused(ErrorCode.INVALID_CONFIG, BrokerKeys.RACK + " is set in each broker's file"));
+        }
         return TopicChanges.checkSizes("'" + owner.name() + "'", set, removed)
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> {
                     SortedSet<String> emptied = TopicSettings.emptied(set);
                     emptied.addAll(removed);
+                    // Kafka's older call replaces all settings of a broker, and so names the rack among those to
+                    // remove.
+                    emptied.remove(BrokerKeys.RACK);
                     return controller.submit(
                             new MetadataCommand.AlterSettings(owner, TopicSettings.plain(set), emptied, validateOnly));
                 });

@@ -3,6 +3,8 @@ package io.lograft.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpHandlers;
 import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -15,6 +17,7 @@ import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.MetadataServiceGrpc;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -50,7 +53,7 @@ class EndpointsTest {
 
     @BeforeEach
     void start() throws Exception {
-        endpoints.start();
+        open(endpoints);
         channel = transport.channel("127.0.0.1", endpoints.grpcPort());
     }
 
@@ -116,7 +119,7 @@ class EndpointsTest {
         Endpoints others = new Endpoints(
                 network, transport, List.of(), peers, metrics, new BrokerReadiness(new BrokerId(2)), broken -> {});
         try {
-            return assertThrows(PortTakenException.class, others::start).getMessage();
+            return assertThrows(PortTakenException.class, () -> open(others)).getMessage();
         } finally {
             others.close();
         }
@@ -172,5 +175,9 @@ class EndpointsTest {
         public void onCompleted() {
             answer.completeExceptionally(new AssertionError("ended without an answer"));
         }
+    }
+
+    private static void open(Endpoints ports) throws IOException {
+        ports.start(detail -> "", HttpHandlers.of(404, new Headers(), ""));
     }
 }

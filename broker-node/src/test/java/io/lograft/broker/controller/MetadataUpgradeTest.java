@@ -10,7 +10,6 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -38,25 +37,24 @@ final class MetadataUpgradeTest {
     }
 
     @Test
-    void lastBrokerOfARollingUpgradeRaisesTheVersion() {
-        assertThat(MetadataUpgrade.decide(formed, VOTERS, known(NEW, NEW, OLD))).isEmpty();
-        assertThat(MetadataUpgrade.decide(formed, VOTERS, known(NEW, NEW, NEW))).isEqualTo(OptionalInt.of(NEW));
-        ClusterImage raised = apply(formed, new MetadataCommand.RaiseMetadataVersion(NEW));
-        assertThat(MetadataUpgrade.decide(raised, VOTERS, known(NEW, NEW, NEW))).isEmpty();
+    void waitsForTheLastBrokerOfARollingUpgrade() {
+        assertThat(MetadataUpgrade.obstacle(NEW, formed, VOTERS, known(NEW, NEW, OLD)))
+                .contains("broker 3 runs a build that does not know metadata version " + NEW);
+        assertThat(MetadataUpgrade.obstacle(NEW, formed, VOTERS, known(NEW, NEW, NEW + 1)))
+                .isEmpty();
     }
 
     @Test
-    void laterBuildsWaitForThisOne() {
-        assertThat(MetadataUpgrade.decide(formed, VOTERS, known(NEW, NEW + 1, NEW + 5)))
-                .isEqualTo(OptionalInt.of(NEW));
+    void waitsForBrokersWithoutAVoteToo() {
+        assertThat(MetadataUpgrade.obstacle(NEW, formed, ids(1), known(NEW, OLD, NEW)))
+                .isPresent();
     }
 
     @Test
-    void voterThatIsAwayHoldsItUp() {
-        assertThat(MetadataUpgrade.decide(formed, VOTERS, Map.of(new BrokerId(1), NEW, new BrokerId(2), NEW)))
-                .isEmpty();
-        assertThat(MetadataUpgrade.decide(formed, List.of(), known(NEW, NEW, NEW)))
-                .as("the voters are not known yet")
-                .isEmpty();
+    void aVoterThatIsAwayMayRunAnyBuild() {
+        assertThat(MetadataUpgrade.obstacle(NEW, formed, ids(1, 2, 4), known(NEW, NEW, NEW)))
+                .contains("broker 4 is away, so its build is not known; start it");
+        assertThat(MetadataUpgrade.obstacle(NEW, formed, List.of(), known(NEW, NEW, NEW)))
+                .isPresent();
     }
 }

@@ -2,6 +2,8 @@ package io.lograft.broker.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpHandlers;
 import io.lograft.broker.http.HttpEndpoints.State;
 import io.lograft.broker.metrics.MetricNames;
 import io.lograft.broker.metrics.MicrometerMetrics;
@@ -28,7 +30,8 @@ class HttpEndpointsTest {
                 Runnable::run,
                 () -> new State(true, "ok"),
                 () -> readiness,
-                metrics::scrape);
+                detail -> metrics.scrape(),
+                HttpHandlers.of(404, new Headers(), ""));
     }
 
     @AfterEach

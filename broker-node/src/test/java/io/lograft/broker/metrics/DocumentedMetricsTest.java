@@ -37,7 +37,7 @@ class DocumentedMetricsTest {
     @Test
     void eachAlertIsExplainedAndAsksForMetricsThatThereAre() throws IOException {
         String rules = "config/prometheus/lograft-rules.yml";
-        assertThat(found(ALERT, rules)).isNotEmpty().isEqualTo(found(ALERT, "docs/metrics.md"));
+        assertThat(found(ALERT, rules)).isNotEmpty().isEqualTo(found(ALERT, "docs/operations.md"));
         assertThat(found(METRIC, "docs/metrics.md")).containsAll(found(METRIC, rules));
     }
 }

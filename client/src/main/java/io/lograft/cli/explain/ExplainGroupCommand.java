@@ -3,7 +3,9 @@ package io.lograft.cli.explain;
 import io.lograft.cli.CliContext;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
 import io.lograft.client.group.GroupDescription;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.HashMap;
@@ -42,12 +44,29 @@ public final class ExplainGroupCommand implements Callable<Integer> {
         Duration passed = Duration.ofSeconds(Math.max(0, seconds));
         try (Lograft cluster = context.connect()) {
             Admin admin = cluster.admin();
-            GroupDescription before = admin.groups().describe(group);
+            GroupDescription before = describe(admin);
             Thread.sleep(passed.toMillis());
             GroupDescription now = admin.groups().describe(group);
             Finding.print(context, "group " + group, GroupFindings.of(before, now, passed, starts(admin, now)));
         }
         return 0;
+    }
+
+    /** A group whose offsets have expired leaves no trace, so that cause can only be named beside the others. */
+    private GroupDescription describe(Admin admin) {
+        try {
+            return admin.groups().describe(group);
+        } catch (LograftException failed) {
+            if (failed.code() != ErrorCode.UNKNOWN_GROUP) {
+                throw failed;
+            }
+            throw new LograftException(
+                    failed.code(),
+                    failed.reason()
+                            + ": it never committed, was deleted, or its offsets expired as it had no members for"
+                            + " offsets.retention.minutes; lograft group reset-offsets sets where it begins",
+                    failed);
+        }
     }
 
     /** Only of partitions whose leaders answer: the others have a finding of their own. */

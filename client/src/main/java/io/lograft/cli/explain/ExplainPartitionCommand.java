@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "explain",
         description = "Say why a partition refuses records, has no leader or lacks replicas, and what to do.",
-        footer = {"", "Example:", "  lograft partition explain orders 3"})
+        footer = {"", "Example:", "  lograft partition explain orders:3"})
 public final class ExplainPartitionCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
@@ -26,7 +26,7 @@ public final class ExplainPartitionCommand implements Callable<Integer> {
     @Parameters(paramLabel = "TOPIC", description = "Name of the topic.")
     private String topic;
 
-    @Parameters(paramLabel = "P", description = "Number of the partition.")
+    @Parameters(paramLabel = "PARTITION", description = "Number of the partition.")
     private int number;
 
     @Override

@@ -4,8 +4,6 @@ import io.lograft.cli.CliContext;
 import io.lograft.cli.Json;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Something that is not as it should be.
@@ -14,7 +12,6 @@ import java.util.stream.Stream;
  * @param next what to do about it; empty where it passes by itself
  */
 record Finding(String what, String next) {
-    private static final int NAMES_MAX = 3;
 
     static Finding passing(String what) {
         return new Finding(what, "");
@@ -43,13 +40,5 @@ record Finding(String what, String next) {
 
     private Map<String, Object> json() {
         return Json.object("what", what, "next", next.isEmpty() ? null : next);
-    }
-
-    /** The first few of them, and how many more there are. */
-    static String names(List<?> all) {
-        return Stream.concat(
-                        all.stream().limit(NAMES_MAX).map(Object::toString),
-                        all.size() > NAMES_MAX ? Stream.of((all.size() - NAMES_MAX) + " more") : Stream.of())
-                .collect(Collectors.joining(", "));
     }
 }

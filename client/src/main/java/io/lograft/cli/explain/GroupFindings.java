@@ -46,7 +46,7 @@ final class GroupFindings {
             findings.add(new Finding(
                     waiting.isEmpty()
                             ? "has no members"
-                            : "has no members, and records wait in " + Finding.names(waiting),
+                            : "has no members, and records wait in " + Amount.some(waiting),
                     "start its consumers; offsets of a group without members are forgotten after"
                             + " offsets.retention.minutes"));
             return;
@@ -58,7 +58,7 @@ final class GroupFindings {
                         .noneMatch(partition.topicPartition()::equals));
         if (!ownerless.isEmpty() && isSettled(now)) {
             findings.add(new Finding(
-                    "has records that wait in " + Finding.names(ownerless) + ", which no member reads",
+                    "has records that wait in " + Amount.some(ownerless) + ", which no member reads",
                     "subscribe a member to them, or delete these offsets"));
         }
     }
@@ -87,7 +87,7 @@ final class GroupFindings {
                             - partition.committed().getAsLong())
                     .sum();
             findings.add(new Finding(
-                    "was too slow for " + Finding.names(lost) + ": " + Amount.of(records, "record")
+                    "was too slow for " + Amount.some(lost) + ": " + Amount.of(records, "record")
                             + " were deleted before it read them",
                     "keep records longer (retention.ms, retention.bytes), or read faster"));
         }
@@ -106,7 +106,7 @@ final class GroupFindings {
         Map<String, GroupDescription.Member> members = now.members().stream()
                 .collect(Collectors.toMap(GroupDescription.Member::memberId, Function.identity()));
         stuck.forEach((id, partitions) -> findings.add(new Finding(
-                "stands still in " + Finding.names(partitions) + ": records wait, and member " + id
+                "stands still in " + Amount.some(partitions) + ": records wait, and member " + id
                         + (members.containsKey(id) ? " at " + members.get(id).host() : "")
                         + " has committed nothing for " + passed.toSeconds() + " s",
                 "look at that consumer: it is busy with a record, or does not commit")));
@@ -117,7 +117,7 @@ final class GroupFindings {
         if (!silent.isEmpty()) {
             TopicPartition first = silent.get(0);
             findings.add(new Finding(
-                    "cannot be judged in " + Finding.names(silent) + ", whose leaders do not answer",
+                    "cannot be judged in " + Amount.some(silent) + ", whose leaders do not answer",
                     "lograft partition explain " + first.topic() + " " + first.partition()));
         }
     }

@@ -64,7 +64,7 @@ final class PartitionFindings {
                 .distinct()
                 .toList();
         findings.add(new Finding(
-                "has no leader: neither reads nor writes are served until broker " + Finding.names(candidates)
+                "has no leader: neither reads nor writes are served until broker " + Amount.some(candidates)
                         + " is back, which " + (candidates.size() == 1 ? "has" : "have")
                         + " all acknowledged records",
                 "start " + (candidates.size() == 1 ? "it" : "one of them")
@@ -151,7 +151,7 @@ final class PartitionFindings {
                         missing(id, TopicDescription.Log::sizeBytes, TopicDescription.Replica::sizeBytes).stream())
                 .mapToLong(Long::longValue)
                 .sum();
-        String what = "is on its way to replicas at brokers " + Finding.names(move.targetReplicas()) + ": "
+        String what = "is on its way to replicas at brokers " + Amount.some(move.targetReplicas()) + ": "
                 + megabytes(bytes) + " MB are missing";
         findings.add(
                 move.throttleBytesPerSecond() == 0

@@ -18,8 +18,8 @@ final class StopSafety {
         List<String> leaderless =
                 names(topics, (topic, partition) -> partition.isr().equals(List.of(broker)));
         if (!leaderless.isEmpty()) {
-            troubles.add(Amount.of(leaderless.size(), "partition") + " would have no leader ("
-                    + Finding.names(leaderless) + ")");
+            troubles.add(Amount.of(leaderless.size(), "partition") + " would have no leader (" + Amount.some(leaderless)
+                    + ")");
         }
         List<String> refusing = names(
                 topics,
@@ -28,7 +28,7 @@ final class StopSafety {
                         && partition.isr().size() - 1 < minimum(topic, partition));
         if (!refusing.isEmpty()) {
             troubles.add(Amount.of(refusing.size(), "partition") + " would refuse records with acks=all ("
-                    + Finding.names(refusing) + ")");
+                    + Amount.some(refusing) + ")");
         }
         boolean isVoter = quorum.voters().stream().anyMatch(voter -> voter.brokerId() == broker);
         long others = quorum.voters().stream()

@@ -32,7 +32,8 @@ import picocli.CommandLine.Spec;
             "Kill, pause, stop and restart brokers of a local cluster under a steady load, and measure it.",
             "The load is acks=all, on a topic of its own. Latency counts from the moment at which a record was due.",
             "With --event command it is any cluster at --bootstrap, and --run says what to do to it."
-        })
+        },
+        footer = {"", "Example:", "  lograft perf failover --dir data/local"})
 public final class FailoverCommand implements Callable<Integer> {
     private static final Duration START_MAX = Duration.ofSeconds(60);
     private static final int WARM_UP_MS = 5_000;

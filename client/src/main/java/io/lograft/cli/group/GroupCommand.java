@@ -60,7 +60,10 @@ public final class GroupCommand implements Callable<Integer> {
     }
 
     /** {@code group list}. */
-    @Command(name = "list", description = "List all consumer groups.")
+    @Command(
+            name = "list",
+            description = "List all consumer groups.",
+            footer = {"", "Example:", "  lograft group list"})
     static final class ListGroups extends Verb {
         @Override
         void run(CliContext context, Lograft cluster) {
@@ -93,7 +96,10 @@ public final class GroupCommand implements Callable<Integer> {
     }
 
     /** {@code group delete}. */
-    @Command(name = "delete", description = "Delete a group without members, with its offsets.")
+    @Command(
+            name = "delete",
+            description = "Delete a group without members, with its offsets.",
+            footer = {"", "Example:", "  lograft group delete billing"})
     static final class Delete extends Verb {
         @Mixin
         private GroupName name;

@@ -44,7 +44,8 @@ import picocli.CommandLine.Option;
             "Move a group's committed offsets. The group must have no members.",
             "A target outside a partition's log is brought to its start or end.",
             "On a terminal it asks before it changes anything, in a script it does not."
-        })
+        },
+        footer = {"", "Example:", "  lograft group reset-offsets billing --topic orders:3 --to-earliest --dry-run"})
 final class ResetOffsetsCommand extends GroupCommand.Verb {
     private static final Pattern TOPIC = Pattern.compile("([^:]+)(?::([0-9]{1,9}(?:,[0-9]{1,9})*))?");
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_./:@%+=,-]+");

@@ -16,7 +16,7 @@ final class ReplicaTools {
             .passedOver("what is under way goes on beside it", "additional")
             .passedOver("a limit ends with the move it was for", "preserve-throttles")
             .passedOver("commands end by themselves where nobody answers", "timeout")
-            .passedOver("racks are not known here", "disable-rack-aware")
+            .passedOver("this plan does not look at racks; lograft cluster rebalance does", "disable-rack-aware")
             .refused(
                     "replica.alter.log.dirs.io.max.bytes.per.second in the broker's file limits moves between directories",
                     "replica-alter-log-dirs-throttle")

@@ -11,7 +11,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code broker stop}: hands over to the broker's own main class. */
-@Command(name = "stop", description = "Stop the broker that was started with the same configuration.")
+@Command(
+        name = "stop",
+        description = "Stop the broker that was started with the same configuration.",
+        footer = {"", "Example:", "  lograft broker stop -c broker.properties"})
 public final class BrokerStopCommand implements Callable<Integer> {
     @Option(
             names = {"-c", "--config"},

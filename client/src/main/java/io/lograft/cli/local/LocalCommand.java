@@ -55,7 +55,9 @@ public final class LocalCommand implements Callable<Integer> {
         throw new ParameterException(spec.commandLine(), "a verb is missing");
     }
 
-    @Command(description = "Start the brokers that do not run, and return once all are ready.")
+    @Command(
+            description = "Start the brokers that do not run, and return once all are ready.",
+            footer = {"", "Example:", "  lograft local start --brokers 3"})
     int start(
             @Mixin Place place,
             @Option(
@@ -118,7 +120,9 @@ public final class LocalCommand implements Callable<Integer> {
         return 0;
     }
 
-    @Command(description = "Stop the brokers in an orderly way; their data stay.")
+    @Command(
+            description = "Stop the brokers in an orderly way; their data stay.",
+            footer = {"", "Example:", "  lograft local stop"})
     int stop(@Mixin Place place) throws IOException, InterruptedException {
         List<Integer> stopped = LocalCluster.open(place.directory, place.port()).stop(TIMEOUT);
         CliContext context = CliContext.of(spec);
@@ -134,7 +138,9 @@ public final class LocalCommand implements Callable<Integer> {
         return 0;
     }
 
-    @Command(description = "Show what each broker does.")
+    @Command(
+            description = "Show what each broker does.",
+            footer = {"", "Example:", "  lograft local status"})
     int status(@Mixin Place place) throws IOException {
         List<BrokerStatus> brokers =
                 LocalCluster.open(place.directory, place.port()).status();
@@ -168,7 +174,9 @@ public final class LocalCommand implements Callable<Integer> {
         return 0;
     }
 
-    @Command(description = "Kill a broker at once, as kill -9 does.")
+    @Command(
+            description = "Kill a broker at once, as kill -9 does.",
+            footer = {"", "Example:", "  lograft local kill 2"})
     int kill(@Mixin Place place, @Parameters(paramLabel = "ID") int brokerId) throws IOException, InterruptedException {
         long pid = LocalCluster.open(place.directory, place.port()).kill(brokerId);
         CliContext context = CliContext.of(spec);
@@ -180,7 +188,9 @@ public final class LocalCommand implements Callable<Integer> {
         return 0;
     }
 
-    @Command(description = "Stop a broker in an orderly way, if it runs, and start it.")
+    @Command(
+            description = "Stop a broker in an orderly way, if it runs, and start it.",
+            footer = {"", "Example:", "  lograft local restart 2"})
     int restart(@Mixin Place place, @Parameters(paramLabel = "ID") int brokerId)
             throws IOException, InterruptedException {
         long start = System.nanoTime();

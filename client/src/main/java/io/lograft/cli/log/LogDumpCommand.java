@@ -17,7 +17,8 @@ import picocli.CommandLine.Spec;
         name = "dump",
         description = "Show what is in a file or directory of a broker: segments, indexes, producer snapshots,"
                 + " checkpoints, a partition, a log directory, a metadata directory. Reads only, takes no lock, and may run"
-                + " beside a live broker.")
+                + " beside a live broker.",
+        footer = {"", "Example:", "  lograft log dump data/log/orders-3 --verify"})
 final class LogDumpCommand implements Callable<Integer> {
     private static final String DUMP = "io.lograft.broker.dump.LogDump";
 

@@ -38,7 +38,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Take over topics, records and committed offsets from the log directories of a stopped Kafka.",
             "May be repeated: it goes on where it was interrupted."
-        })
+        },
+        footer = {"", "Example:", "  lograft kafka import /var/lib/kafka"})
 final class ImportCommand implements Callable<Integer> {
     private static final int THREADS = 4;
     /** Of the metadata, which they have once each broker takes batches of other logs. */
@@ -126,15 +127,15 @@ final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    /** A cluster whose brokers are all new enough agrees on that a moment after its start. */
+    /** A new cluster takes the latest version a moment after its start. */
     private static void awaitVersion(Lograft cluster) throws InterruptedException {
         long deadlineNs = System.nanoTime() + VERSION_WAIT_NS;
         while (cluster.admin().describeCluster().metadataVersion() < VERSION_MIN) {
             if (System.nanoTime() > deadlineNs) {
                 throw new LograftException(
                         ErrorCode.UNSUPPORTED_VERSION,
-                        "some broker of this cluster runs an earlier version, which cannot import; upgrade all of them"
-                                + " first. Nothing was written");
+                        "the cluster's metadata version has no import: upgrade all brokers, then run lograft metadata"
+                                + " upgrade. Nothing was written");
             }
             Thread.sleep(VERSION_POLL_MS);
         }

@@ -27,7 +27,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Read a topic from its beginning, check count and order, and measure it.",
             "Without --records it reads what is there at the start."
-        })
+        },
+        footer = {"", "Example:", "  lograft perf consume load --records 1000000"})
 final class PerfConsumeCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;

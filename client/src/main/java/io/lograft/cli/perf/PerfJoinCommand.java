@@ -25,7 +25,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Join new groups on a topic of its own, and measure the time from connecting to the first record.",
             "Each run is a new connection and a new group; the first one may have to make __consumer_offsets."
-        })
+        },
+        footer = {"", "Example:", "  lograft perf join --runs 10"})
 final class PerfJoinCommand implements Callable<Integer> {
     private static final int RUNS_MAX = 1_000;
     private static final int PARTITIONS = 6;

@@ -30,7 +30,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Write records at a fixed rate, read them at the topic's end, and measure how long both take.",
             "Latency counts from the moment at which a record was due, whenever it could be sent."
-        })
+        },
+        footer = {"", "Example:", "  lograft perf latency load --records 20000 --rate 2000"})
 final class PerfLatencyCommand implements Callable<Integer> {
     private static final double RATE_MIN = 0.01;
     private static final double RATE_MAX = 10_000_000;

@@ -35,7 +35,8 @@ import picocli.CommandLine.Spec;
             "Write records of one size, or the lines of a file, and measure it.",
             "At a rate, latency counts from the moment at which a record was due. Flat out, from the call that sends"
                     + " it."
-        })
+        },
+        footer = {"", "Example:", "  lograft perf produce load --create --records 1000000 --size 200"})
 final class PerfProduceCommand implements Callable<Integer> {
     private static final long RECORDS_DEFAULT = 1_000_000;
 

@@ -24,7 +24,8 @@ import picocli.CommandLine.Spec;
 /** {@code quickstart}: shows, and proves, what Lograft is for. */
 @Command(
         name = "quickstart",
-        description = "Stream a file through three brokers on this machine, kill one on the way, and check every line.")
+        description = "Stream a file through three brokers on this machine, kill one on the way, and check every line.",
+        footer = {"", "Example:", "  lograft quickstart --once"})
 public final class QuickstartCommand implements Callable<Integer> {
     private static final int BROKERS = 3;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

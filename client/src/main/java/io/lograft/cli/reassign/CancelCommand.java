@@ -24,7 +24,8 @@ import picocli.CommandLine.Option;
         description = {
             "End what is under way: partitions go back to the replicas from before.",
             "Partitions of a file or topic that are not on their way are passed over."
-        })
+        },
+        footer = {"", "Example:", "  lograft partition reassign cancel --topic orders:3"})
 final class CancelCommand extends ReassignVerb {
     @ArgGroup(multiplicity = "1")
     private Which which;

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -34,7 +35,8 @@ import picocli.CommandLine.Parameters;
                     + " no new ones.",
             "Refused before anything changes where a partition would have fewer replicas, or has no leader.",
             "If this command ends early, the moves go on; the same command waits for them and does the rest."
-        })
+        },
+        footer = {"", "Example:", "  lograft broker decommission 4 --throttle 50000000"})
 public final class DecommissionCommand extends ReassignVerb {
     /** Of plans: one is enough where nobody makes topics meanwhile, and no other broker fails. */
     private static final int ROUNDS_MAX = 20;
@@ -107,7 +109,9 @@ public final class DecommissionCommand extends ReassignVerb {
         cluster.brokers().stream()
                 .filter(broker -> !broker.isFenced() && !broker.isDraining() && broker.id() != brokerId)
                 .forEach(broker -> takers.add(broker.id()));
-        DecommissionPlan plan = DecommissionPlan.of(topics, brokerId, takers);
+        Map<Integer, String> racks = cluster.brokers().stream()
+                .collect(Collectors.toMap(ClusterDescription.Broker::id, ClusterDescription.Broker::rack));
+        DecommissionPlan plan = DecommissionPlan.of(topics, brokerId, takers, racks);
         if (!plan.unplaced().isEmpty()) {
             String none = takers.isEmpty()
                     ? "no other broker is live and not draining, which leaves no place for "

@@ -4,6 +4,7 @@ import io.lograft.client.TopicDescription;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -13,8 +14,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * Who takes the replicas of a broker that leaves: at each place the broker that has the fewest replicas, and is not in the
- * partition. What is on its way already to brokers that can take it stays so. Pure.
+ * Who takes the replicas of a broker that leaves: at each place the broker that has the fewest replicas, of those that are not
+ * in the partition and share a rack with the fewest of its other replicas.
+ * What is on its way already to brokers that can take it stays so. Pure.
  *
  * @param targets replicas in assignment order of the partitions that somebody else is found for
  * @param unplaced partitions that nobody can take
@@ -26,10 +28,12 @@ record DecommissionPlan(SortedMap<TopicPartition, List<Integer>> targets, List<T
      *
      * @param topics all of the cluster
      * @param takers live brokers that can take replicas; whether the leaving one is among them does not matter
+     * @param racks of brokers; those without one count as one rack
      */
-    static DecommissionPlan of(Collection<TopicDescription> topics, int leaving, SortedSet<Integer> takers) {
+    static DecommissionPlan of(
+            Collection<TopicDescription> topics, int leaving, SortedSet<Integer> takers, Map<Integer, String> racks) {
         DecommissionPlan plan = new DecommissionPlan(new TreeMap<>(), new ArrayList<>());
-        Loads loads = new Loads();
+        Loads loads = new Loads(racks);
         for (TopicDescription topic : topics) {
             topic.partitions().forEach(partition -> loads.add(topic.name(), partition.settledReplicas(), 1));
         }
@@ -70,7 +74,11 @@ record DecommissionPlan(SortedMap<TopicPartition, List<Integer>> targets, List<T
         for (Integer leaver : leavers) {
             Integer taker = takers.stream()
                     .filter(broker -> !leavers.contains(broker) && !replicas.contains(broker))
-                    .min(loads.order(name.topic()))
+                    .min(loads.order(
+                            name.topic(),
+                            replicas.stream()
+                                    .filter(broker -> !leavers.contains(broker))
+                                    .toList()))
                     .orElse(null);
             if (taker == null) {
                 unplaced.add(name);
@@ -87,6 +95,11 @@ record DecommissionPlan(SortedMap<TopicPartition, List<Integer>> targets, List<T
     private static final class Loads {
         private final Map<Integer, Integer> all = new HashMap<>();
         private final Map<String, Map<Integer, Integer>> ofTopic = new HashMap<>();
+        private final Map<Integer, String> racks;
+
+        Loads(Map<Integer, String> racks) {
+            this.racks = racks;
+        }
 
         void add(String topic, List<Integer> brokers, int count) {
             for (Integer broker : brokers) {
@@ -95,8 +108,13 @@ record DecommissionPlan(SortedMap<TopicPartition, List<Integer>> targets, List<T
             }
         }
 
-        Comparator<Integer> order(String topic) {
-            return Comparator.comparingInt((Integer broker) -> all.getOrDefault(broker, 0))
+        Comparator<Integer> order(String topic, List<Integer> staying) {
+            List<String> used = staying.stream()
+                    .map(broker -> racks.getOrDefault(broker, ""))
+                    .toList();
+            return Comparator.comparingInt(
+                            (Integer broker) -> Collections.frequency(used, racks.getOrDefault(broker, "")))
+                    .thenComparingInt(broker -> all.getOrDefault(broker, 0))
                     .thenComparingInt(broker -> ofTopic.get(topic).getOrDefault(broker, 0))
                     .thenComparing(Comparator.naturalOrder());
         }

@@ -28,7 +28,8 @@ import picocli.CommandLine.Option;
             "Begin to move replicas as a file says. All of it is checked before anything begins.",
             "The brokers go on by themselves, whatever becomes of this command. Given again with another --throttle, it"
                     + " changes the limit."
-        })
+        },
+        footer = {"", "Example:", "  lograft partition reassign execute --file plan.json --wait"})
 final class ExecuteCommand extends ReassignVerb {
     @Option(
             names = {"--file", "--reassignment-json-file"},
@@ -65,6 +66,9 @@ final class ExecuteCommand extends ReassignVerb {
             failOnRefusal(outcomes, isBegun);
             if (isBegun && isWaiting) {
                 await(context, cluster, targets);
+                if (!context.isJson()) {
+                    context.out().println(Amount.present(targets.size(), "partition") + " as in the file");
+                }
             }
         } finally {
             if (context.isJson()) {
@@ -97,7 +101,7 @@ final class ExecuteCommand extends ReassignVerb {
         return settled;
     }
 
-    private static void failOnRefusal(List<ReassignmentOutcome> outcomes, boolean isBegun) {
+    static void failOnRefusal(List<ReassignmentOutcome> outcomes, boolean isBegun) {
         List<LograftException> refusals =
                 outcomes.stream().flatMap(outcome -> outcome.refusal().stream()).toList();
         if (!refusals.isEmpty()) {
@@ -111,7 +115,7 @@ final class ExecuteCommand extends ReassignVerb {
         }
     }
 
-    private static void await(CliContext context, Lograft cluster, Map<TopicPartition, List<Integer>> targets)
+    static void await(CliContext context, Lograft cluster, Map<TopicPartition, List<Integer>> targets)
             throws InterruptedException {
         try (MoveProgress progress = new MoveProgress("reassign", context.err())) {
             List<Move> moves = Moves.underWay(cluster.admin(), targets::containsKey);
@@ -126,9 +130,6 @@ final class ExecuteCommand extends ReassignVerb {
                 .filter(partition -> !now.get(partition).equals(targets.get(partition)))
                 .toList();
         StatusCommand.failOnDifferent(others, targets.size());
-        if (!context.isJson()) {
-            context.out().println(Amount.present(targets.size(), "partition") + " as in the file");
-        }
     }
 
     private void print(

@@ -13,7 +13,7 @@ import java.util.Optional;
  *
  * @param joining the replicas that it is to have and had not
  */
-record Move(TopicPartition partition, TopicDescription.Partition state, List<Joining> joining) {
+public record Move(TopicPartition partition, TopicDescription.Partition state, List<Joining> joining) {
     private static final int ALL = 100;
 
     /**
@@ -22,10 +22,10 @@ record Move(TopicPartition partition, TopicDescription.Partition state, List<Joi
      * @param percent of the leader's log that it has; -1 where the leader did not answer
      * @param bytesLeft that it still lacks, about; -1 where the leader did not answer
      */
-    record Joining(int brokerId, boolean isInSync, int percent, long bytesLeft) {}
+    public record Joining(int brokerId, boolean isInSync, int percent, long bytesLeft) {}
 
     /** The move of a partition that has one under way. */
-    static Move of(String topic, TopicDescription.Partition state) {
+    public static Move of(String topic, TopicDescription.Partition state) {
         return new Move(
                 new TopicPartition(topic, state.number()),
                 state,
@@ -91,7 +91,7 @@ record Move(TopicPartition partition, TopicDescription.Partition state, List<Joi
                 .findFirst();
     }
 
-    Map<String, Object> json() {
+    public Map<String, Object> json() {
         return Json.object(
                 "topic", partition.topic(),
                 "partition", partition.partition(),

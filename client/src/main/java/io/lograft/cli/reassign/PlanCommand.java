@@ -33,7 +33,8 @@ import picocli.CommandLine.Option;
             "Propose replicas that spread topics evenly over brokers, and change nothing.",
             "Replicas that need not move stay where they are. With --output json only the proposal is printed, for"
                     + " partition reassign execute --file."
-        })
+        },
+        footer = {"", "Example:", "  lograft partition reassign plan --topic orders --brokers 1,2,4"})
 final class PlanCommand extends ReassignVerb {
     @ArgGroup(multiplicity = "1")
     private Topics topics;

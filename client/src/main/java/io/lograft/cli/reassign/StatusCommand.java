@@ -25,7 +25,8 @@ import picocli.CommandLine.Option;
         description = {
             "Show which partitions are on their way to other replicas, and how far they are.",
             "With --file: exit status 1 if a partition is neither as in the file nor on its way."
-        })
+        },
+        footer = {"", "Example:", "  lograft partition reassign status --wait"})
 final class StatusCommand extends ReassignVerb {
     private static final int NAMES_MAX = 5;
 

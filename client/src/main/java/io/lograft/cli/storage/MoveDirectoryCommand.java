@@ -17,7 +17,8 @@ import picocli.CommandLine.Spec;
 /** {@code partition move-dir}. */
 @Command(
         name = "move-dir",
-        description = "Move a replica to another log directory of its broker, and wait until it is there.")
+        description = "Move a replica to another log directory of its broker, and wait until it is there.",
+        footer = {"", "Example:", "  lograft partition move-dir orders:3 --broker 1 --to /disk2/log"})
 final class MoveDirectoryCommand implements Callable<Integer> {
     private static final long POLL_MS = 300;
     private static final long TELL_MS = 2_000;

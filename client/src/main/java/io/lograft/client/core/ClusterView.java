@@ -20,8 +20,23 @@ public record ClusterView(
     /** A broker's address as it told it. */
     public record Broker(int id, String host, int port, boolean isFenced) {}
 
-    /** A topic with its partitions, in order of their numbers. */
-    public record Topic(String name, TopicId id, List<Partition> partitions) {}
+    /**
+     * A topic with its partitions, in order of their numbers.
+     *
+     * @param partitionsAddedMs when partitions were added, by the first number of each addition
+     */
+    public record Topic(String name, TopicId id, List<Partition> partitions, Map<Integer, Long> partitionsAddedMs) {
+        /** With the partitions that it was made with. */
+        public Topic(String name, TopicId id, List<Partition> partitions) {
+            this(name, id, partitions, Map.of());
+        }
+
+        /** True where the partition is known to have come after this time. */
+        public boolean isAddedAfter(int partition, long timeMs) {
+            return partitionsAddedMs.entrySet().stream()
+                    .anyMatch(added -> added.getKey() <= partition && added.getValue() > timeMs);
+        }
+    }
 
     /**
      * A partition's leader.

@@ -62,7 +62,9 @@ public final class MetadataCache {
         List<ClusterView.Partition> partitions = new ArrayList<>(topic.partitions());
         partitions.set(partition, new ClusterView.Partition(broker == null ? -1 : broker.id(), leaderEpoch));
         Map<String, ClusterView.Topic> topics = new HashMap<>(view.topics());
-        topics.put(topic.name(), new ClusterView.Topic(topic.name(), topicId, List.copyOf(partitions)));
+        topics.put(
+                topic.name(),
+                new ClusterView.Topic(topic.name(), topicId, List.copyOf(partitions), topic.partitionsAddedMs()));
         Map<Integer, ClusterView.Broker> brokers = new HashMap<>(view.brokers());
         if (broker != null) {
             brokers.putIfAbsent(broker.id(), broker);
@@ -84,6 +86,6 @@ public final class MetadataCache {
                 partitions.set(i, known.partitions().get(i));
             }
         }
-        return new ClusterView.Topic(topic.name(), topic.id(), List.copyOf(partitions));
+        return new ClusterView.Topic(topic.name(), topic.id(), List.copyOf(partitions), topic.partitionsAddedMs());
     }
 }

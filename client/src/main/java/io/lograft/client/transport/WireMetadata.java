@@ -10,6 +10,7 @@ import io.lograft.proto.v1.TopicDescription;
 import io.lograft.proto.v1.WatchMetadataResponse;
 import io.lograft.wire.WireBytes;
 import java.util.List;
+import java.util.Map;
 
 /** Metadata messages as the core's values. Pure. */
 final class WireMetadata {
@@ -46,7 +47,11 @@ final class WireMetadata {
         List<ClusterView.Partition> partitions = message.getPartitionsList().stream()
                 .map(WireMetadata::partition)
                 .toList();
-        return new ClusterView.Topic(message.getName(), WireBytes.topicId(message.getTopicId()), partitions);
+        return new ClusterView.Topic(
+                message.getName(),
+                WireBytes.topicId(message.getTopicId()),
+                partitions,
+                Map.copyOf(message.getPartitionsAddedMsMap()));
     }
 
     private static ClusterView.Partition partition(PartitionDescription message) {

@@ -88,9 +88,19 @@ class DecommissionPlanTest {
         }
     }
 
+    @Test
+    void aFreeRackComesBeforeAnEmptyBroker() {
+        List<TopicDescription> topics = List.of(topic("t", partition(0, LEAVING, 11), partition(1, 13)));
+
+        DecommissionPlan plan = DecommissionPlan.of(
+                topics, LEAVING, new TreeSet<>(List.of(11, 12, 13)), Map.of(11, "a", 12, "a", 13, "b"));
+
+        assertThat(plan.targets()).isEqualTo(Map.of(name(0), List.of(13, 11)));
+    }
+
     private static DecommissionPlan plan(List<TopicDescription> topics, Integer... takers) {
         SortedSet<Integer> set = new TreeSet<>(Arrays.asList(takers));
-        return DecommissionPlan.of(topics, LEAVING, set);
+        return DecommissionPlan.of(topics, LEAVING, set, Map.of());
     }
 
     private static TopicPartition name(int number) {

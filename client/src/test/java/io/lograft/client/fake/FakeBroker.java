@@ -73,6 +73,7 @@ final class FakeBroker {
                 new MetadataApi().bindService(),
                 new FakeAdminService(cluster).bindService(),
                 new FakeDirectoryService().bindService(),
+                new FakeOperationsService().bindService(),
                 produce.bindService(),
                 fetch.bindService(),
                 new FakeGroupService(cluster, id).bindService());

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.SynchronizedHistogram;
 
 /**
  * A continuous load of records that can be told apart, with consumers that watch it, and the audit of what became of
@@ -25,6 +27,7 @@ public final class RecordLoad implements AutoCloseable {
     private final Lograft cluster;
     private final String topic;
     private final LoadShape shape;
+    private final Histogram latenciesMs = new SynchronizedHistogram(2);
     private final Ledger ledger;
     private final List<Producer> producers = new ArrayList<>();
     private final List<Thread> writers = new ArrayList<>();
@@ -100,13 +103,24 @@ public final class RecordLoad implements AutoCloseable {
     }
 
     private io.lograft.client.SendCallback callback(int number) {
+        long sentNs = System.nanoTime();
         return (written, failure) -> {
             if (failure == null) {
+                latenciesMs.recordValue((System.nanoTime() - sentNs) / 1_000_000);
                 ledger.acknowledged(number, written.partition(), written.offset());
             } else {
                 ledger.failed(number, failure.getMessage());
             }
         };
+    }
+
+    /** From a record's send to its acknowledgement. */
+    public String latencies() {
+        return "p50 %d ms, p99 %d ms, max %d ms"
+                .formatted(
+                        latenciesMs.getValueAtPercentile(50),
+                        latenciesMs.getValueAtPercentile(99),
+                        latenciesMs.getMaxValue());
     }
 
     public long acknowledgedCount() {

@@ -2,26 +2,22 @@ package io.lograft.it.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.cli.Main;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
 import io.lograft.client.TopicListing;
 import io.lograft.it.ClusterProcesses;
 import io.lograft.it.Eventually;
+import io.lograft.it.Operator;
 import io.lograft.it.load.LoadShape;
 import io.lograft.it.load.NamedLoad;
 import io.lograft.it.load.RecordLoad;
 import io.lograft.metadata.command.MetadataVersion;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +26,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Three brokers of a released version become three of this one, one after the other and under load. Old and new ones
- * replicate to each other and vote together meanwhile, and the metadata change in each mixture.
+ * replicate to each other and vote together meanwhile, and the metadata change in each mixture. All go back
+ * and forth once more before the metadata version is raised.
  */
 @Tag("it")
 class RollingUpgradeTest {
@@ -40,6 +37,8 @@ class RollingUpgradeTest {
 
     @RegisterExtension
     final ClusterProcesses brokers = new ClusterProcesses(3);
+
+    private final Operator operator = new Operator(brokers);
 
     @TempDir
     Path directory;
@@ -69,8 +68,17 @@ class RollingUpgradeTest {
                             NewTopic.of("with-" + id).withPartitions(2).withReplication(3));
                     if (id == brokers.ids().getFirst()) {
                         refusesAnImport();
+                        assertThat(operator.tries("metadata upgrade -b " + brokers.address(id))
+                                        .err())
+                                .contains("UNSUPPORTED_VERSION");
                     }
                 }
+                // Commands of the new build must still be such that the old one can read them.
+                admin.addPartitions("with-1", 3);
+                replaceAll(release.classPath());
+                assertThat(admin.describeCluster().metadataVersion()).isEqualTo(MetadataVersion.FIRST);
+                replaceAll(ClusterProcesses.todaysClassPath());
+                operator.sees("metadata upgrade", "the metadata version is " + MetadataVersion.LATEST);
                 load.finish(WAIT);
                 named.finish(WAIT);
                 load.audit(cluster);
@@ -78,7 +86,7 @@ class RollingUpgradeTest {
             }
             Eventually.holds(
                     WAIT,
-                    "the metadata version is raised once all brokers know it",
+                    "the metadata version is raised",
                     () -> admin.describeCluster().metadataVersion() == MetadataVersion.LATEST);
             assertThat(admin.listTopics())
                     .extracting(TopicListing::name)
@@ -87,15 +95,20 @@ class RollingUpgradeTest {
         }
     }
 
+    private void replaceAll(String classPath) {
+        for (int id : brokers.ids()) {
+            brokers.stop(List.of(id));
+            brokers.use(id, classPath);
+            brokers.restart(List.of(id));
+        }
+    }
+
     /** The brokers of before do not know what it asks of them. */
     private void refusesAnImport() throws IOException {
         Path kafka = directory.resolve("kafka");
         Files.createDirectories(kafka.resolve("imported-0"));
         Files.createFile(kafka.resolve("imported-0/00000000000000000000.log"));
-        ByteArrayOutputStream said = new ByteArrayOutputStream();
-        PrintStream print = new PrintStream(said, true, StandardCharsets.UTF_8);
-        String[] arguments = {"-b", brokers.bootstrap(), "kafka", "import", kafka.toString()};
-        assertThat(Main.run(arguments, Map.of(), print, print)).isOne();
-        assertThat(said.toString(StandardCharsets.UTF_8)).contains("UNSUPPORTED_VERSION: some broker of this cluster");
+        assertThat(operator.tries("kafka import", kafka.toString()).err())
+                .contains("UNSUPPORTED_VERSION: the cluster's metadata version");
     }
 }

@@ -41,6 +41,8 @@ public final class CommandCodec {
         StoredCommand.Builder stored = StoredCommand.newBuilder();
         switch (command) {
             case MetadataCommand.NoOp noOp -> stored.setNoOp(StoredCommand.NoOp.getDefaultInstance());
+            case MetadataCommand.AddMissingReplicas add ->
+                stored.setAddMissingReplicas(StoredCommand.AddMissingReplicas.getDefaultInstance());
             case MetadataCommand.FormCluster form ->
                 stored.getFormClusterBuilder()
                         .setClusterId(form.clusterId())
@@ -115,6 +117,7 @@ public final class CommandCodec {
     private static MetadataCommand known(StoredCommand stored) {
         return switch (stored.getCommandCase()) {
             case NO_OP -> new MetadataCommand.NoOp();
+            case ADD_MISSING_REPLICAS -> new MetadataCommand.AddMissingReplicas();
             case FORM_CLUSTER ->
                 new MetadataCommand.FormCluster(
                         stored.getFormCluster().getClusterId(),

@@ -157,6 +157,8 @@ public final class RecordCodec {
                 .setFlushMode(ProtoFields.flushMode(topic.flushMode()))
                 .addAllConfigs(ProtoFields.configs(topic.configs()))
                 .setInternal(topic.internal())
+                .setWantedReplicaCount(topic.growth().wantedReplicaCount())
+                .addAllAdditions(TopicCodec.additions(topic.growth()))
                 .build();
     }
 
@@ -167,7 +169,8 @@ public final class RecordCodec {
                 stored.getMinInsyncReplicas(),
                 ProtoFields.flushMode(stored.getFlushMode()),
                 ProtoFields.configs(stored.getConfigsList()),
-                stored.getInternal());
+                stored.getInternal(),
+                TopicCodec.growth(stored));
     }
 
     private static StoredRecord.Partition partition(MetadataRecord.PartitionRecord partition) {

@@ -4,9 +4,13 @@ import static io.lograft.metadata.codec.ProtoFields.topicId;
 
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.command.TopicGrowth;
 import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.StoredCommand;
+import io.lograft.proto.v1.StoredRecord;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** New topics and partitions, in the form of the metadata log. Stateless; any thread. */
 final class TopicCodec {
@@ -54,12 +58,13 @@ final class TopicCodec {
                 .setName(add.name())
                 .setPartitionCount(add.partitionCount())
                 .setPlacementSeed(add.placementSeed())
+                .setTimeMs(add.timeMs())
                 .build();
     }
 
     static MetadataCommand.AddPartitions fromProto(StoredCommand.AddPartitions stored) {
         return new MetadataCommand.AddPartitions(
-                stored.getName(), stored.getPartitionCount(), stored.getPlacementSeed());
+                stored.getName(), stored.getPartitionCount(), stored.getPlacementSeed(), stored.getTimeMs());
     }
 
     static MetadataCommand.PlaceTopic fromProto(StoredCommand.PlaceTopic stored) {
@@ -101,5 +106,23 @@ final class TopicCodec {
                 .setPartitions(toProto(place.partitions()))
                 .addAllReplicas(replicas(place.replicas()))
                 .build();
+    }
+
+    static List<StoredRecord.Topic.Addition> additions(TopicGrowth growth) {
+        return growth.partitionsAddedMs().entrySet().stream()
+                .map(added -> StoredRecord.Topic.Addition.newBuilder()
+                        .setFirstPartition(added.getKey())
+                        .setTimeMs(added.getValue())
+                        .build())
+                .toList();
+    }
+
+    static TopicGrowth growth(StoredRecord.Topic stored) {
+        SortedMap<Integer, Long> addedMs = new TreeMap<>();
+        for (StoredRecord.Topic.Addition addition : stored.getAdditionsList()) {
+            ProtoFields.requireKnown("record TOPIC", addition);
+            addedMs.put(addition.getFirstPartition(), addition.getTimeMs());
+        }
+        return new TopicGrowth(stored.getWantedReplicaCount(), addedMs);
     }
 }

@@ -169,8 +169,25 @@ public sealed interface MetadataCommand {
      *
      * @param partitionCount what the topic has afterwards
      * @param placementSeed random, as for a new topic
+     * @param timeMs set by the controller from {@link MetadataVersion#TOPIC_GROWTH} on, else 0
      */
-    record AddPartitions(String name, int partitionCount, long placementSeed) implements MetadataCommand {}
+    record AddPartitions(String name, int partitionCount, long placementSeed, long timeMs) implements MetadataCommand {
+        public AddPartitions(String name, int partitionCount, long placementSeed) {
+            this(name, partitionCount, placementSeed, 0);
+        }
+
+        public AddPartitions at(long wallMs) {
+            return new AddPartitions(name, partitionCount, placementSeed, wallMs);
+        }
+    }
+
+    /** Begins to give topics the replicas that they did not get as brokers were down when they were made. */
+    record AddMissingReplicas() implements MetadataCommand {
+        @Override
+        public int neededVersion() {
+            return MetadataVersion.TOPIC_GROWTH;
+        }
+    }
 
     /**
      * Makes a topic whose replicas are where somebody wants them.
@@ -233,7 +250,9 @@ public sealed interface MetadataCommand {
 
         @Override
         public int neededVersion() {
-            return MetadataVersion.SETTINGS;
+            return set.keySet().stream().anyMatch(MetadataVersion.OPERATIONS_KEYS::contains)
+                    ? MetadataVersion.OPERATIONS
+                    : MetadataVersion.SETTINGS;
         }
     }
 

@@ -138,8 +138,20 @@ public sealed interface MetadataRecord {
             int minInsyncReplicas,
             FlushMode flushMode,
             SortedMap<String, String> configs,
-            boolean internal)
+            boolean internal,
+            TopicGrowth growth)
             implements MetadataRecord {
+        /** A topic that has not grown. */
+        public TopicRecord(
+                TopicId id,
+                String name,
+                int minInsyncReplicas,
+                FlushMode flushMode,
+                SortedMap<String, String> configs,
+                boolean internal) {
+            this(id, name, minInsyncReplicas, flushMode, configs, internal, TopicGrowth.NONE);
+        }
+
         public TopicRecord {
             configs = Collections.unmodifiableSortedMap(new TreeMap<>(configs));
         }

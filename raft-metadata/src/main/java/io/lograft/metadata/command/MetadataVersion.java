@@ -1,8 +1,10 @@
 package io.lograft.metadata.command;
 
+import java.util.Set;
+
 /**
  * Versions of what the metadata log may hold, and of what clients may ask of every broker. The cluster's version is in its
- * metadata; a command or record of a later one is written only once the controller has raised it, which it does when all
+ * metadata; a command or record of a later one is written only once it was raised, which is possible when all
  * voters and all live brokers know that version.
  *
  * <table>
@@ -12,6 +14,7 @@ package io.lograft.metadata.command;
  *       MetadataCommand.AnnounceKafkaAddresses}, {@link MetadataCommand.PlaceTopic}, {@link
  *       MetadataCommand.PlacePartitions}, {@link MetadataCommand.AlterSettings}, gaps within the batches of producers with names,
  *       batches of other logs</td></tr>
+ *   <tr><td>3</td><td>{@link TopicGrowth}, {@link MetadataCommand.AddMissingReplicas}, racks, settings of logging</td></tr>
  * </table>
  */
 public final class MetadataVersion {
@@ -33,8 +36,17 @@ public final class MetadataVersion {
     /** From this one on brokers and groups have settings that are changed while they run. */
     public static final int SETTINGS = 2;
 
+    /** From this one on topics have a {@link TopicGrowth}. */
+    public static final int TOPIC_GROWTH = 3;
+
+    /** From this one on the metadata have racks, and how brokers log. */
+    public static final int OPERATIONS = 3;
+
+    static final Set<String> OPERATIONS_KEYS =
+            Set.of(BrokerKeys.RACK, BrokerKeys.LOGGING_LEVEL, BrokerKeys.LOGGING_FORMAT);
+
     /** The last one that this build knows. */
-    public static final int LATEST = 2;
+    public static final int LATEST = 3;
 
     private MetadataVersion() {}
 }

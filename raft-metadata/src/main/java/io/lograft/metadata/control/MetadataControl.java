@@ -45,6 +45,7 @@ public final class MetadataControl {
             case MetadataCommand.PlacePartitions place -> TopicChange.addPartitions(image, place);
             case MetadataCommand.DeleteTopic delete -> TopicChange.delete(image, delete);
             case MetadataCommand.AddPartitions add -> TopicChange.addPartitions(image, add);
+            case MetadataCommand.AddMissingReplicas add -> MissingReplicas.decide(image);
             case MetadataCommand.AlterTopic alter -> TopicSettings.alter(image, alter);
             case MetadataCommand.AlterSettings alter -> RuntimeSettings.alter(image, alter);
             case MetadataCommand.AlterIsr alter -> IsrChange.decide(image, alter);

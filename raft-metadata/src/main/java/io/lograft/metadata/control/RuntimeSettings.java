@@ -1,5 +1,6 @@
 package io.lograft.metadata.control;
 
+import io.lograft.metadata.command.BrokerKeys;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand.AlterSettings;
 import io.lograft.metadata.command.MetadataRecord;
@@ -28,8 +29,10 @@ public final class RuntimeSettings {
     /** How long a member of a group is missed before it counts as gone, in milliseconds. */
     public static final String GROUP_SESSION_MS = "consumer.session.timeout.ms";
 
-    private static final Set<String> BROKER_KEYS = Set.of(LEADER_RATE, FOLLOWER_RATE);
-    private static final Set<String> GROUP_KEYS = Set.of(GROUP_SESSION_MS);
+    private static final Set<String> RATES = Set.of(LEADER_RATE, FOLLOWER_RATE);
+    private static final List<String> BROKER_KEYS =
+            List.of(LEADER_RATE, FOLLOWER_RATE, BrokerKeys.LOGGING_LEVEL, BrokerKeys.LOGGING_FORMAT);
+    private static final List<String> GROUP_KEYS = List.of(GROUP_SESSION_MS);
     private static final SortedMap<String, String> TOPIC_DEFAULTS = topicDefaults();
 
     private RuntimeSettings() {}
@@ -87,7 +90,7 @@ public final class RuntimeSettings {
                         Stream.of(SettingsOwner.ALL_BROKERS),
                         image.brokers().keySet().stream().map(SettingsOwner::broker))
                 .flatMap(owner -> image.settings(owner).entrySet().stream())
-                .filter(setting -> BROKER_KEYS.contains(setting.getKey()))
+                .filter(setting -> RATES.contains(setting.getKey()))
                 .mapToLong(setting -> Long.parseLong(setting.getValue()))
                 .min()
                 .orElse(0);
@@ -139,9 +142,19 @@ public final class RuntimeSettings {
             return TopicRules.checkConfigs(new TreeMap<>(Map.of(TOPIC_DEFAULTS.get(key), value)))
                     .map(refusal -> new Decision(List.of(), refusal));
         }
-        Set<String> known = owner.kind() == SettingsOwner.Kind.GROUP ? GROUP_KEYS : BROKER_KEYS;
-        if (!known.contains(key)) {
+        List<String> known = owner.kind() == SettingsOwner.Kind.GROUP ? GROUP_KEYS : BROKER_KEYS;
+        boolean isRack = owner.kind() == SettingsOwner.Kind.BROKER && key.equals(BrokerKeys.RACK);
+        if (!known.contains(key) && !isRack) {
             return refused(ErrorCode.INVALID_CONFIG, unknown(owner, key, known));
+        }
+        Optional<BrokerKeys.Rule> rule = BrokerKeys.rule(key);
+        if (rule.isPresent()) {
+            return rule.get().allows(value)
+                    ? Optional.empty()
+                    : refused(
+                            ErrorCode.INVALID_CONFIG,
+                            key + " is '" + TopicRules.abbreviate(value) + "', allowed is "
+                                    + rule.get().allowed());
         }
         long max = owner.kind() == SettingsOwner.Kind.GROUP ? Integer.MAX_VALUE : Long.MAX_VALUE;
         return isAmount(value, max)
@@ -151,7 +164,7 @@ public final class RuntimeSettings {
                         key + " is '" + TopicRules.abbreviate(value) + "', allowed is a number from 1 to " + max);
     }
 
-    private static String unknown(SettingsOwner owner, String key, Set<String> known) {
+    private static String unknown(SettingsOwner owner, String key, List<String> known) {
         String setting = "setting '" + TopicRules.abbreviate(key) + "'";
         return switch (owner.kind()) {
             case GROUP -> "a group has no " + setting + ", only " + String.join(", ", known);

@@ -12,6 +12,7 @@ import io.lograft.metadata.command.MetadataRecord.RemoveTopicRecord;
 import io.lograft.metadata.command.MetadataRecord.TopicRecord;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.command.TopicGrowth;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.Amount;
@@ -93,7 +94,9 @@ final class TopicChange {
             return new Decision(List.of(), reply);
         }
         List<MetadataRecord> records = new ArrayList<>(partitionCount + 1);
-        records.add(topicRecord(command));
+        records.add(topicRecord(
+                command,
+                chosenReplicas.isPresent() ? TopicGrowth.NONE : MissingReplicas.of(image, command, replicationFactor)));
         List<List<ReplicaAssignment>> placement = chosenReplicas
                 .map(replicas -> ChosenReplicas.place(image, replicas))
                 .orElseGet(
@@ -193,6 +196,10 @@ final class TopicChange {
                             + ", new partitions have the same");
         }
         List<MetadataRecord> records = new ArrayList<>(added);
+        if (added > 0 && command.timeMs() > 0) {
+            TopicGrowth growth = topic.get().growth().withAddition(present, command.timeMs());
+            records.add(topic.get().withGrowth(growth).toRecord());
+        }
         List<List<ReplicaAssignment>> placement = chosenReplicas
                 .map(replicas -> ChosenReplicas.place(image, replicas))
                 .orElseGet(() -> added == 0
@@ -214,11 +221,11 @@ final class TopicChange {
     }
 
     /** The two settings that every topic has of its own stand in the record by themselves. */
-    private static TopicRecord topicRecord(CreateTopic command) {
+    private static TopicRecord topicRecord(CreateTopic command, TopicGrowth growth) {
         SortedMap<String, String> configs = new TreeMap<>(command.configs());
         int minimum = TopicRules.takeMinimum(configs, command.defaults().minInsyncReplicas());
         FlushMode flushMode =
                 TopicRules.takeFlushMode(configs, command.defaults().flushMode());
-        return new TopicRecord(command.id(), command.name(), minimum, flushMode, configs, command.internal());
+        return new TopicRecord(command.id(), command.name(), minimum, flushMode, configs, command.internal(), growth);
     }
 }

@@ -16,7 +16,8 @@ import java.util.Map;
  * Where the replicas of a new topic go. The partitions go round the live brokers, so that a topic's leaders and replicas
  * are spread evenly (no two brokers differ by more than one leader); the round starts at the broker that is the
  * preferred leader of the fewest partitions, so that many small topics are spread evenly, too; the distance from leader
- * to followers grows with each round, so that the followers of one broker are not always the same.
+ * to followers grows with each round, so that the followers of one broker are not always the same. A follower is passed
+ * over where another one is in a {@linkplain Racks rack} with fewer replicas of the partition.
  */
 public final class TopicPlacement {
     private TopicPlacement() {}
@@ -36,7 +37,7 @@ public final class TopicPlacement {
      */
     static List<List<ReplicaAssignment>> place(
             ClusterImage image, int partitionCount, int replicationFactor, long seed) {
-        List<BrokerImage> brokers = withRoom(candidates(image), replicationFactor);
+        List<BrokerImage> brokers = Racks.alternating(image, withRoom(candidates(image), replicationFactor));
         int count = brokers.size();
         int start = start(image, brokers, seed);
         long distance = Math.floorMod(Long.rotateRight(seed, 32), Math.max(1, count - 1));
@@ -44,11 +45,14 @@ public final class TopicPlacement {
         for (int partition = 0; partition < partitionCount; partition++) {
             int first = (start + partition) % count;
             long shift = distance + partition / count;
-            List<ReplicaAssignment> replicas = new ArrayList<>(replicationFactor);
-            replicas.add(replica(brokers.get(first)));
-            for (int follower = 0; follower < replicationFactor - 1; follower++) {
+            List<BrokerId> followers = new ArrayList<>(count - 1);
+            for (int follower = 0; follower < count - 1; follower++) {
                 int step = 1 + (int) ((shift + follower) % (count - 1));
-                replicas.add(replica(brokers.get((first + step) % count)));
+                followers.add(brokers.get((first + step) % count).id());
+            }
+            List<ReplicaAssignment> replicas = new ArrayList<>(replicationFactor);
+            for (BrokerId chosen : Racks.fill(image, List.of(brokers.get(first).id()), followers, replicationFactor)) {
+                replicas.add(replica(image.brokers().get(chosen)));
             }
             // Who has no room for a log leads only where nobody else could.
             replicas.sort(Comparator.comparing(replica -> !hasRoom(image, replica.broker())));

@@ -54,7 +54,14 @@ final class TopicSettings {
         int minimum = TopicRules.takeMinimum(configs, topic.minInsyncReplicas());
         FlushMode flushMode = TopicRules.takeFlushMode(configs, topic.flushMode());
         return new TopicImage(
-                topic.id(), topic.name(), minimum, flushMode, configs, topic.internal(), topic.partitions());
+                topic.id(),
+                topic.name(),
+                minimum,
+                flushMode,
+                configs,
+                topic.internal(),
+                topic.growth(),
+                topic.partitions());
     }
 
     /**

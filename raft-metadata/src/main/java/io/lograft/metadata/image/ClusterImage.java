@@ -1,5 +1,6 @@
 package io.lograft.metadata.image;
 
+import io.lograft.metadata.command.BrokerKeys;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.ClusterRecord;
 import io.lograft.metadata.command.MetadataRecord.ProducerIdsRecord;
@@ -119,6 +120,11 @@ public final class ClusterImage {
         return settings.getOrDefault(owner, Collections.emptySortedMap());
     }
 
+    /** The rack that a broker has named; empty for none. */
+    public String rack(BrokerId broker) {
+        return settings(SettingsOwner.broker(broker)).getOrDefault(BrokerKeys.RACK, "");
+    }
+
     /** For whom something is set. */
     public Collection<SettingsOwner> settingsOwners() {
         return settings.keySet();
@@ -190,6 +196,14 @@ public final class ClusterImage {
     /** Number of partitions whose present leader was elected uncleanly; walks over all partitions. */
     public int uncleanCount() {
         return count(PartitionImage::isUnclean);
+    }
+
+    /** Number of brokers that are not live, but for those that stopped in an orderly way and have no replica. */
+    public long missedBrokerCount() {
+        return brokers.values().stream()
+                .filter(BrokerImage::fenced)
+                .filter(broker -> !broker.draining() || count(partition -> partition.isReplica(broker.id())) > 0)
+                .count();
     }
 
     private int count(Predicate<PartitionImage> condition) {

@@ -1,11 +1,14 @@
 package io.lograft.metadata.image;
 
 import io.lograft.metadata.command.MetadataRecord.TopicRecord;
+import io.lograft.metadata.command.TopicGrowth;
 import io.lograft.model.FlushMode;
 import io.lograft.model.TopicId;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** A topic with its partitions, the partition of number n at index n. */
 public record TopicImage(
@@ -15,6 +18,7 @@ public record TopicImage(
         FlushMode flushMode,
         SortedMap<String, String> configs,
         boolean internal,
+        TopicGrowth growth,
         List<PartitionImage> partitions) {
 
     static TopicImage of(TopicRecord record, List<PartitionImage> partitions) {
@@ -25,11 +29,24 @@ public record TopicImage(
                 record.flushMode(),
                 record.configs(),
                 record.internal(),
+                record.growth(),
                 partitions);
     }
 
     public TopicRecord toRecord() {
-        return new TopicRecord(id, name, minInsyncReplicas, flushMode, configs, internal);
+        return new TopicRecord(id, name, minInsyncReplicas, flushMode, configs, internal, growth);
+    }
+
+    public TopicImage withGrowth(TopicGrowth changed) {
+        return new TopicImage(id, name, minInsyncReplicas, flushMode, configs, internal, changed, partitions);
+    }
+
+    /** A copy of the settings of the topic itself; the minimum and the flush mode always are. */
+    public SortedMap<String, String> ownSettings() {
+        SortedMap<String, String> own = new TreeMap<>(configs);
+        own.put("min.insync.replicas", Integer.toString(minInsyncReplicas));
+        own.put("flush.mode", flushMode.name().toLowerCase(Locale.ROOT));
+        return own;
     }
 
     /** The partition of that number; empty where there is none. */
@@ -61,6 +78,6 @@ public record TopicImage(
     }
 
     TopicImage withPartitions(List<PartitionImage> changed) {
-        return new TopicImage(id, name, minInsyncReplicas, flushMode, configs, internal, changed);
+        return new TopicImage(id, name, minInsyncReplicas, flushMode, configs, internal, growth, changed);
     }
 }

@@ -106,7 +106,7 @@ final class CheckpointStorage implements StateMachineStorage {
     /** Makes a checkpoint of the store's present state, complete under its name or not there at all. */
     void make(MetadataStore store) throws IOException {
         MetadataStore.Position position = store.position();
-        Path target = dir.resolve("ckpt." + position.term() + "_" + position.index());
+        Path target = dir.resolve(nameOf(position));
         if (Files.exists(target)) {
             return;
         }
@@ -117,6 +117,10 @@ final class CheckpointStorage implements StateMachineStorage {
         // The log up to here may be deleted from now on.
         force(dir);
         refresh();
+    }
+
+    static String nameOf(MetadataStore.Position position) {
+        return "ckpt." + position.term() + "_" + position.index();
     }
 
     /** Brings to the disk what Ratis has received of another voter's checkpoint, which it leaves in the page cache. */
@@ -156,7 +160,7 @@ final class CheckpointStorage implements StateMachineStorage {
         force(storeDir.toAbsolutePath().getParent());
     }
 
-    private static void forceTree(Path root) throws IOException {
+    static void forceTree(Path root) throws IOException {
         if (!Files.exists(root)) {
             return;
         }

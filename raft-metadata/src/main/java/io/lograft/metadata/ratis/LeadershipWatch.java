@@ -24,6 +24,7 @@ final class LeadershipWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipWatch.class);
     private static final long LOOK_PERIOD_MS = 500;
     private static final long NO_TERM = -1;
+    private static final long HAND_OVER_MS = 3_000;
 
     private final MetadataQuorum quorum;
     private final LeadershipListener listener;
@@ -186,6 +187,8 @@ final class LeadershipWatch implements AutoCloseable {
             var unused = quorum.submit(new MetadataCommand.NoOp()).whenComplete((reply, failure) -> {
                 if (failure != null || !reply.isOk()) {
                     LOG.warn("the periodic empty command was not committed: {}", failure == null ? reply : failure);
+                    // A leader whose disk hangs commits nothing, while its heartbeats keep all others from an election.
+                    quorum.handOver(HAND_OVER_MS);
                 }
             });
         }

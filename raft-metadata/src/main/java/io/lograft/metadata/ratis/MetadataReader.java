@@ -82,6 +82,10 @@ public final class MetadataReader {
      * @throws IOException at the first entry that is damaged or cut
      */
     public static void readRaftLog(String path, Consumer<RaftEntry> consumer) throws IOException {
+        readEntries(path, entry -> consumer.accept(decode(entry)));
+    }
+
+    static void readEntries(String path, Consumer<LogEntryProto> consumer) throws IOException {
         // Ratis deletes an open file that is still empty as soon as it is asked about its name.
         if (Files.size(Path.of(path)) == 0) {
             return;
@@ -97,7 +101,7 @@ public final class MetadataReader {
                     ENTRY_BYTES_MAX,
                     CorruptionPolicy.EXCEPTION,
                     null,
-                    entry -> consumer.accept(decode(entry)));
+                    consumer);
         } catch (IllegalStateException outOfOrder) {
             throw new IOException(path + ": " + outOfOrder.getMessage(), outOfOrder);
         }

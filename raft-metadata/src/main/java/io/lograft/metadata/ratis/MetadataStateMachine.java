@@ -169,7 +169,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
 
     /** A voter of an earlier build must not decide what it cannot know. */
-    private static ClusterImage requireKnown(ClusterImage image) {
+    static ClusterImage requireKnown(ClusterImage image) {
         if (image.metadataVersion() > MetadataVersion.LATEST) {
             throw new UnknownMetadataException("the cluster has metadata version " + image.metadataVersion()
                     + ", this build of Lograft knows them up to " + MetadataVersion.LATEST
@@ -178,7 +178,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         return image;
     }
 
-    private static ClusterImage load(MetadataStore store) throws IOException {
+    static ClusterImage load(MetadataStore store) throws IOException {
         long index = store.position().imageIndex();
         if (index == 0) {
             return ClusterImage.empty();
@@ -208,7 +208,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         }
     }
 
-    private static byte[] commandBytes(LogEntryProto entry) {
+    static byte[] commandBytes(LogEntryProto entry) {
         return entry.getStateMachineLogEntry().getLogData().toByteArray();
     }
 
@@ -236,7 +236,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         return encode(decision.reply());
     }
 
-    private static List<MetadataStore.Change> changes(List<MetadataRecord> records) {
+    static List<MetadataStore.Change> changes(List<MetadataRecord> records) {
         List<MetadataStore.Change> changes = new ArrayList<>(records.size());
         for (MetadataRecord record : records) {
             if (record instanceof MetadataRecord.Removal removal) {

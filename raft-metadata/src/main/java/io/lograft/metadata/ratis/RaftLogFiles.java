@@ -139,7 +139,7 @@ final class RaftLogFiles {
         }
     }
 
-    private static List<Path> files(Path raftDir) throws IOException {
+    static List<Path> files(Path raftDir) throws IOException {
         if (!Files.isDirectory(raftDir)) {
             return List.of();
         }

@@ -237,6 +237,7 @@ final class CodecGoldenTest {
                 new MetadataCommand.ReportDirectories(REF, List.of(DIRECTORY), List.of(DIRECTORY)),
                 new MetadataCommand.AssignDirectories(REF, List.of(new DirectoryAssignment(PARTITION, DIRECTORY))),
                 new MetadataCommand.RaiseMetadataVersion(2),
+                new MetadataCommand.AddMissingReplicas(),
                 new MetadataCommand.ForgetBroker(REF),
                 new MetadataCommand.AnnounceKafkaAddresses(REF, List.of(ADDRESS)),
                 new MetadataCommand.PlaceTopic(

@@ -8,6 +8,7 @@ import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.service.TopicChanges;
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.metadata.image.BrokerImage;
@@ -137,7 +138,7 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
                 all -> CreateTopicsResponse.newBuilder().addAllResults(all).build());
     }
 
-    /** A topic keeps the replicas that it is made with, also where a broker that was down for a moment got none. */
+    /** A broker that is down gets no replica of a new topic, which is less safe until it has got one. */
     private TopicResult withWarning(NewTopic asked, TopicResult made) {
         ClusterImage image = state.image();
         int known = image.brokers().size();
@@ -148,11 +149,14 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
         long available = image.brokers().values().stream()
                 .filter(BrokerImage::isAvailable)
                 .count();
+        String later = image.metadataVersion() >= MetadataVersion.TOPIC_GROWTH
+                ? "; it gets the others once they are back"
+                : ", and keeps that number; once they are back: lograft partition reassign plan --topic "
+                        + made.getName() + " --replication-factor " + usual;
         String warning =
                 "topic " + made.getName() + " has " + Amount.of(made.getReplicationFactor(), "replica") + " instead of "
                         + usual + ", as " + available + " of " + Amount.present(known, "broker")
-                        + " available, and keeps that number; once they are back: lograft partition reassign plan"
-                        + " --topic " + made.getName() + " --replication-factor " + usual;
+                        + " available" + later;
         LOG.warn("{}", warning);
         return made.toBuilder().setWarning(warning).build();
     }

@@ -323,6 +323,7 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
         ByteString records = LogBytes.of(batches);
         state.offset = batches.nextOffset();
         creditBytes -= batches.sizeBytes();
+        state.partition.traffic().fetched(batches.sizeBytes());
         environment.metrics().fetched(batches.sizeBytes());
         send(FetchedPartition.newBuilder()
                 .setTopicId(state.topicId)

@@ -16,7 +16,6 @@ import io.lograft.proto.v1.TopicDescription;
 import io.lograft.proto.v1.TopicSummary;
 import io.lograft.wire.WireBytes;
 import java.util.List;
-import java.util.Locale;
 
 /** The parts of an image as clients see them. */
 public final class ImageMessages {
@@ -34,6 +33,7 @@ public final class ImageMessages {
                 .setIsVoter(state.voters().contains(broker.id()))
                 .setIsController(state.controller().filter(broker.id()::equals).isPresent())
                 .setDraining(broker.draining())
+                .setRack(state.image().rack(broker.id()))
                 .setOfflineDirectories(broker.directories().offlineIds().size())
                 .setFullDirectories(broker.directories().full().size());
     }
@@ -53,9 +53,8 @@ public final class ImageMessages {
                 .setName(topic.name())
                 .setTopicId(WireBytes.topicId(topic.id()))
                 .setInternal(topic.internal())
-                .putAllConfigs(topic.configs())
-                .putConfigs("min.insync.replicas", Integer.toString(topic.minInsyncReplicas()))
-                .putConfigs("flush.mode", topic.flushMode().name().toLowerCase(Locale.ROOT));
+                .putAllPartitionsAddedMs(topic.growth().partitionsAddedMs())
+                .putAllConfigs(topic.ownSettings());
         for (PartitionImage partition : topic.partitions()) {
             description.addPartitions(partition(partition));
         }

@@ -15,6 +15,7 @@ import io.lograft.model.BrokerId;
  * @param storage the logs on disk
  * @param liveness timeouts between brokers
  * @param groups consumer groups
+ * @param operations rack, logging and console
  */
 public record BrokerConfig(
         BrokerId brokerId,
@@ -23,7 +24,8 @@ public record BrokerConfig(
         TopicDefaults topics,
         StorageConfig storage,
         LivenessConfig liveness,
-        GroupConfig groups) {
+        GroupConfig groups,
+        OperationsConfig operations) {
 
     /** True where this broker is to carry the metadata from the start. */
     public boolean isVoter() {

@@ -3,6 +3,7 @@ package io.lograft.broker.app.config;
 import io.lograft.broker.log.config.LogConfig.Timestamps;
 import io.lograft.broker.produce.CompressionRules;
 import io.lograft.broker.produce.TimestampRules;
+import io.lograft.metadata.command.BrokerKeys;
 import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
@@ -125,6 +126,12 @@ final class ConfigKeys {
     static final ConfigKey<Integer> GROUP_INITIAL_DELAY = integer("group.initial.rebalance.delay.ms", "50", 0, 600_000);
     static final ConfigKey<Integer> GROUP_MEMBERS_MAX = integer("group.max.size", "1000", 1, 100_000);
 
+    static final ConfigKey<String> RACK = ruled(BrokerKeys.RACK, null);
+    static final ConfigKey<String> LOGGING_LEVEL = ruled(BrokerKeys.LOGGING_LEVEL, "info");
+    static final ConfigKey<String> LOGGING_FORMAT = ruled(BrokerKeys.LOGGING_FORMAT, "text");
+    static final ConfigKey<Boolean> HAS_CONSOLE =
+            new ConfigKey<>("console.enable", "true", "true or false", ConfigKeys::yesOrNo);
+
     static final List<ConfigKey<?>> ALL = List.of(
             BROKER_ID,
             LISTENERS,
@@ -181,7 +188,11 @@ final class ConfigKeys {
             GROUP_SESSION_MIN,
             GROUP_SESSION_MAX,
             GROUP_INITIAL_DELAY,
-            GROUP_MEMBERS_MAX);
+            GROUP_MEMBERS_MAX,
+            RACK,
+            LOGGING_LEVEL,
+            LOGGING_FORMAT,
+            HAS_CONSOLE);
 
     private ConfigKeys() {}
 
@@ -244,6 +255,16 @@ final class ConfigKeys {
         };
         String allowed = String.join(" or ", values.keySet().stream().sorted().toList());
         return new ConfigKey<>(name, defaultText, allowed, parser);
+    }
+
+    private static ConfigKey<String> ruled(String name, String defaultText) {
+        BrokerKeys.Rule rule = BrokerKeys.rule(name).orElseThrow();
+        return new ConfigKey<>(name, defaultText, rule.allowed(), text -> {
+            if (!rule.allows(text)) {
+                throw new IllegalArgumentException();
+            }
+            return text;
+        });
     }
 
     private static double ratio(String text) {

@@ -1,5 +1,6 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.broker.app.config.ConfigReading.Setting;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
@@ -25,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -57,8 +59,6 @@ public final class ConfigLoader {
     /** What Kubernetes and Docker links set for a service that is called "lograft". */
     private static final Pattern SERVICE_LINK = Pattern.compile(
             "LOGRAFT_([A-Z0-9_]+_)?(SERVICE_HOST|SERVICE_PORT(_.*)?|PORT(_\\d+_(TCP|UDP)(_(PROTO|PORT|ADDR))?)?)");
-
-    private record Setting(String text, String origin) {}
 
     private static final Map<String, ConfigKey<?>> KEYS =
             ConfigKeys.ALL.stream().collect(Collectors.toUnmodifiableMap(ConfigKey::name, key -> key));
@@ -215,7 +215,10 @@ public final class ConfigLoader {
             notes.add("passed over, as a Lograft broker does without these settings of Kafka: "
                     + String.join(", ", passedOver));
         }
-        return new ConfigReading(build(), changes, notes);
+        Map<String, Setting> all = new HashMap<>(settings);
+        ConfigKeys.ALL.forEach(key ->
+                all.putIfAbsent(key.name(), new Setting(Objects.toString(key.defaultText(), ""), "default")));
+        return new ConfigReading(build(), changes, notes, all);
     }
 
     /** What was meant by the text of a setting; notes where that is not what is written. */
@@ -244,7 +247,22 @@ public final class ConfigLoader {
         BrokerId brokerId = value(ConfigKeys.BROKER_ID);
         NetworkConfig network = network();
         return new BrokerConfig(
-                brokerId, network, metadata(brokerId, network), topics(), storage(), liveness(), groups());
+                brokerId,
+                network,
+                metadata(brokerId, network),
+                topics(),
+                storage(),
+                liveness(),
+                groups(),
+                operations());
+    }
+
+    private OperationsConfig operations() throws ConfigException {
+        return new OperationsConfig(
+                optional(ConfigKeys.RACK).orElse(""),
+                value(ConfigKeys.LOGGING_LEVEL),
+                value(ConfigKeys.LOGGING_FORMAT),
+                value(ConfigKeys.HAS_CONSOLE));
     }
 
     private NetworkConfig network() throws ConfigException {

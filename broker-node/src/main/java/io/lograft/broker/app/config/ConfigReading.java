@@ -2,6 +2,7 @@ package io.lograft.broker.app.config;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -10,10 +11,16 @@ import java.util.TreeMap;
  *
  * @param changes settings that differ from their defaults, by key; none of them is a secret
  * @param notes a line each for what was taken in another way than it is written, or passed over
+ * @param settings all that there are, by key
  */
-public record ConfigReading(BrokerConfig config, SortedMap<String, String> changes, List<String> notes) {
+public record ConfigReading(
+        BrokerConfig config, SortedMap<String, String> changes, List<String> notes, Map<String, Setting> settings) {
+    /** A value as it is written, and where. */
+    public record Setting(String text, String origin) {}
+
     public ConfigReading {
         changes = Collections.unmodifiableSortedMap(new TreeMap<>(changes));
         notes = List.copyOf(notes);
+        settings = Map.copyOf(settings);
     }
 }

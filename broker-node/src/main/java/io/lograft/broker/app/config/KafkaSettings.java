@@ -123,11 +123,7 @@ final class KafkaSettings {
                     "security.*",
                     "ssl.*",
                     "super.users"),
-            missing(
-                    "racks are not known here; \"lograft partition reassign\" places replicas",
-                    Set.of(),
-                    "broker.rack",
-                    "replica.selector.class"),
+            missing("consumers read from leaders", Set.of(), "replica.selector.class"),
             missing(
                     "there are no quotas, and no limits for connections",
                     Set.of(),

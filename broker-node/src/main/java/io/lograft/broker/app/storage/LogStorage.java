@@ -22,6 +22,7 @@ public final class LogStorage implements AutoCloseable {
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
     private final BrokerId broker;
+    private final Path path;
     private final LogDirectory directory;
     private final DirectoryId directoryId;
     private final String clusterId;
@@ -29,11 +30,13 @@ public final class LogStorage implements AutoCloseable {
 
     private LogStorage(
             BrokerId broker,
+            Path path,
             LogDirectory directory,
             DirectoryId directoryId,
             String clusterId,
             LostReplicas.Found found) {
         this.broker = broker;
+        this.path = path;
         this.directory = directory;
         this.directoryId = directoryId;
         this.clusterId = clusterId;
@@ -62,7 +65,7 @@ public final class LogStorage implements AutoCloseable {
             DirectoryId id = identity.map(known -> DirectoryId.parse(known.directoryId()))
                     .orElseGet(() -> new DirectoryId(UUID.randomUUID()));
             String clusterId = identity.map(LogDirectory.Identity::clusterId).orElse("");
-            return new LogStorage(broker, directory, id, clusterId, found);
+            return new LogStorage(broker, path, directory, id, clusterId, found);
         } catch (IOException failed) {
             directory.close();
             throw failed;
@@ -100,6 +103,10 @@ public final class LogStorage implements AutoCloseable {
     public void record(String cluster, long brokerEpoch) throws IOException {
         directory.recordIdentity(
                 new LogDirectory.Identity(cluster, directoryId.toString(), broker.value(), brokerEpoch));
+    }
+
+    Path path() {
+        return path;
     }
 
     /** Records that the broker was let in under this registration: whatever the directory has lost is known. */

@@ -7,6 +7,7 @@ import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.GroupShard;
+import io.lograft.broker.group.GroupStanding;
 import io.lograft.broker.group.TopicCatalog;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
@@ -202,5 +203,19 @@ public final class CoordinatorRuntime implements PartitionRegistry.Watcher {
                         .flatMap(part -> part.join().stream())
                         .sorted(Comparator.comparing(GroupDescription::groupId))
                         .toList());
+    }
+
+    /** For metrics, which had better lack some groups than wait: those of a shard that is loading or busy are left out. */
+    public CompletableFuture<List<GroupStanding>> standings(long withinMs) {
+        List<CompletableFuture<Collection<GroupStanding>>> parts = new ArrayList<>();
+        for (Hosted hosted : shards.values()) {
+            CompletableFuture<Collection<GroupStanding>> part = new CompletableFuture<>();
+            if (hosted.loop().tryExecute(() -> part.complete(hosted.shard().standings()))) {
+                parts.add(part.completeOnTimeout(List.of(), withinMs, TimeUnit.MILLISECONDS));
+            }
+        }
+        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
+                .thenApply(done ->
+                        parts.stream().flatMap(part -> part.join().stream()).toList());
     }
 }

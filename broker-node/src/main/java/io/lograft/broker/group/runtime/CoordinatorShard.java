@@ -5,6 +5,7 @@ import io.lograft.broker.group.GroupEffect;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupShard;
+import io.lograft.broker.group.GroupStanding;
 import io.lograft.broker.group.TopicCatalog;
 import io.lograft.broker.replica.runtime.ReadView;
 import io.lograft.model.ErrorCode;
@@ -225,6 +226,11 @@ final class CoordinatorShard {
         } else {
             reply.accept(state == State.ACTIVE ? core.list() : List.of());
         }
+    }
+
+    /** Of the groups that are coordinated here now; none while they are being loaded. */
+    Collection<GroupStanding> standings() {
+        return state == State.ACTIVE ? core.standings() : List.of();
     }
 
     private void whenLoaded(Runnable work, Consumer<GroupReply> reply) {

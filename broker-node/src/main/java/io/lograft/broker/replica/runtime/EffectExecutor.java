@@ -101,6 +101,7 @@ final class EffectExecutor {
                     : log.appendAsLeader(work.batch(), append.leaderEpoch(), wallMs());
             log.noteSequences(work.header(), work.sequences());
             ports.metrics().appendTook(System.nanoTime() - startNs);
+            partition.traffic().produced(work.header().recordCount(), result.sizeBytes());
             ports.metrics().produced(work.header().recordCount(), result.sizeBytes());
             if (result.firstOffset() != append.baseOffset()) {
                 throw new IllegalStateException(partition.name() + ": the log appended at " + result.firstOffset()

@@ -8,6 +8,8 @@ import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.metrics.Traffic;
 import io.lograft.broker.produce.ProduceCheck;
 import io.lograft.broker.replica.FetchVerdict;
 import io.lograft.broker.replica.PartitionConfiguration;
@@ -51,6 +53,8 @@ public final class PartitionRuntime {
     private final FlushDriver flushes;
     private final RetentionCare retention;
     private final Ports.StorageFailures failures;
+    private final BrokerMetrics metrics;
+    private final Traffic traffic = new Traffic();
     private final LeaderConnections leaders;
     private final DiskRoom room;
     private final Map<Long, ProduceWork> requests = new HashMap<>();
@@ -82,6 +86,7 @@ public final class PartitionRuntime {
         this.log = log;
         this.replica = replica;
         this.executor = new EffectExecutor(this, ports);
+        this.metrics = ports.metrics();
         this.flushes = new FlushDriver(this, log, ports);
         this.retention = new RetentionCare(this, spec.log().cleanup(), context.retention());
         this.failures = ports.failures();
@@ -91,6 +96,16 @@ public final class PartitionRuntime {
 
     public PartitionId id() {
         return id;
+    }
+
+    /** What clients write and read here. Any thread. */
+    public Traffic traffic() {
+        return traffic;
+    }
+
+    /** Counts a batch that was refused before it reached the replica. Any thread. */
+    public void countRefusal(ErrorCode reason) {
+        metrics.produceRefused(reason);
     }
 
     /** Topic name and partition number, for people. */

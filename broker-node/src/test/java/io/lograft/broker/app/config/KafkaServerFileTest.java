@@ -175,7 +175,7 @@ class KafkaServerFileTest {
                 "metadata.log.dir=/b",
                 "log.retention.minutes=30",
                 "log.message.timestamp.difference.max.ms=5",
-                "broker.rack=r1",
+                "replica.selector.class=Nearest",
                 "unclean.leader.election.enable=true",
                 "ssl.keystore.location=/k",
                 "my.plugin=x",
@@ -192,7 +192,7 @@ class KafkaServerFileTest {
                 .containsEntry("message.timestamp.after.max.ms", "5");
         assertThat(file.notes())
                 .hasSize(5)
-                .anyMatch(note -> note.startsWith("passed over broker.rack: racks are not known here"))
+                .anyMatch(note -> note.startsWith("passed over replica.selector.class: consumers read from leaders"))
                 .anyMatch(note -> note.startsWith("passed over unclean.leader.election.enable: "))
                 .anyMatch(note -> note.startsWith("passed over ssl.keystore.location: there is no access control"))
                 .contains("passed over, as neither Kafka nor Lograft knows them: my.plugin")

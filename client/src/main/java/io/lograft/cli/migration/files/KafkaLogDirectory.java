@@ -149,7 +149,8 @@ public final class KafkaLogDirectory implements AutoCloseable {
         int epoch = -1;
         for (String line : lines(directory.resolve("leader-epoch-checkpoint"))) {
             String[] words = line.split(" ", -1);
-            epoch = words.length == 2 ? Integer.parseInt(words[0]) : epoch;
+            // The same file of a Lograft ends with a line for its checksum.
+            epoch = line.matches("[0-9]{1,9} [0-9]+") ? Integer.parseInt(words[0]) : epoch;
         }
         return epoch;
     }

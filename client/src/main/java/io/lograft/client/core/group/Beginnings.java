@@ -4,7 +4,6 @@ import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.fetch.LogPlace;
 import io.lograft.client.core.fetch.OffsetReset;
 import io.lograft.model.PartitionId;
-import io.lograft.model.TopicId;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -12,8 +11,8 @@ import java.util.Objects;
 /**
  * Where a reader that wants what is written from now on begins in a partition in which nothing is committed. "Now" is when
  * the reading of the topic began, not when the partition came to this reader: a partition that was added since is read
- * from its start, as nobody can have read it before, and one in whose topic the group has committed offsets from when
- * the oldest of those was committed.
+ * from its start, as nobody can have read it before. So is one that was added after the group's oldest commit in the
+ * topic. Any other partition of a topic with commits is read from the time of the oldest one.
  *
  * <p>Owned by: client loop, or the consumer's thread.
  */
@@ -21,10 +20,9 @@ public final class Beginnings {
     /** Stands for the time of a commit in a topic that has none. */
     public static final long NEVER = -1;
 
-    /** What was there of a topic when its reading began. */
-    private record Found(TopicId id, int partitionCount) {}
+    /** Each topic as it was when its reading began. */
+    private final Map<String, ClusterView.Topic> found = new HashMap<>();
 
-    private final Map<String, Found> found = new HashMap<>();
     private Subscription subscription;
     /** Nothing was known of the cluster yet when it subscribed. */
     private boolean isBlind;
@@ -58,7 +56,7 @@ public final class Beginnings {
 
     /** The reading of this topic begins now, unless it has begun. */
     public void began(ClusterView.Topic topic) {
-        found.putIfAbsent(topic.name(), new Found(topic.id(), topic.partitions().size()));
+        found.putIfAbsent(topic.name(), topic);
     }
 
     /**
@@ -67,11 +65,12 @@ public final class Beginnings {
      * @param committedMs when the oldest of the offsets that the group has in the topic was committed; {@link #NEVER}
      */
     public LogPlace of(String topic, PartitionId partition, long committedMs) {
-        Found then = found.get(topic);
+        ClusterView.Topic then = found.get(topic);
         boolean isLater = !isBlind
                 && (then == null
                         || !Objects.equals(then.id(), partition.topic())
-                        || partition.partition() >= then.partitionCount());
+                        || partition.partition() >= then.partitions().size()
+                        || (committedMs != NEVER && then.isAddedAfter(partition.partition(), committedMs)));
         if (isLater) {
             return LogPlace.at(OffsetReset.EARLIEST);
         }

@@ -81,4 +81,15 @@ class BeginningsTest {
                 new ClusterView.Topic(name, ORDERS, Collections.nCopies(count, new ClusterView.Partition(1, 1)))));
         return new ClusterView("cluster", 1, 1, Map.of(), topics);
     }
+
+    @Test
+    void aPartitionThatCameBetweenTwoRunsIsReadFromItsStart() {
+        List<ClusterView.Partition> four = Collections.nCopies(4, new ClusterView.Partition(1, 0));
+        beginnings.began(new ClusterView.Topic("orders", ORDERS, four, Map.of(1, 100L, 2, 300L)));
+
+        assertThat(beginnings.of("orders", new PartitionId(ORDERS, 1), 200)).isEqualTo(LogPlace.writtenSince(200));
+        assertThat(beginnings.of("orders", new PartitionId(ORDERS, 2), 200)).isEqualTo(START);
+        assertThat(beginnings.of("orders", new PartitionId(ORDERS, 3), 200)).isEqualTo(START);
+        assertThat(place("orders", ORDERS, 3)).as("for a new group").isEqualTo(END);
+    }
 }

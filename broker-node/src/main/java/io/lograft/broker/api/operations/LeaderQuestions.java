@@ -1,0 +1,124 @@
+package io.lograft.broker.api.operations;
+
+import io.lograft.broker.api.metadata.PartitionOffsets;
+import io.lograft.broker.insight.GroupLags;
+import io.lograft.broker.service.ClusterState;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.ListOffsetsRequest;
+import io.lograft.proto.v1.ListOffsetsResponse;
+import io.lograft.proto.v1.MetadataServiceGrpc;
+import io.lograft.proto.v1.OffsetAnswer;
+import io.lograft.proto.v1.OffsetQuery;
+import io.lograft.wire.WireBytes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Gatherers;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Asks leaders what lag is made of, all at once and each in portions. Blocks; safe for use by several threads. */
+public record LeaderQuestions(ClusterState state, PartitionOffsets own, PeerCalls peers) implements GroupLags.Leaders {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderQuestions.class);
+    /** Queries share the leader's loops with records, and must not fill their mailboxes. */
+    private static final int PORTION = 500;
+
+    @Override
+    public Map<PartitionId, Long> ends(Set<PartitionId> partitions) {
+        Map<PartitionId, Long> ends = new HashMap<>();
+        ask(
+                        partitions,
+                        partition -> partition,
+                        partition -> query(partition).setLatest(true).build())
+                .forEach((partition, answer) -> ends.put(partition, answer.getOffset()));
+        return ends;
+    }
+
+    @Override
+    public Map<GroupLags.Spot, GroupLags.Unread> unread(Set<GroupLags.Spot> spots) {
+        Map<GroupLags.Spot, GroupLags.Unread> unread = new HashMap<>();
+        ask(
+                        spots,
+                        GroupLags.Spot::partition,
+                        spot -> query(spot.partition())
+                                .setAgeOfOffset(spot.offset())
+                                .build())
+                .forEach((spot, answer) ->
+                        unread.put(spot, new GroupLags.Unread(answer.getOffset(), answer.getAgeMs())));
+        return unread;
+    }
+
+    private static OffsetQuery.Builder query(PartitionId partition) {
+        return OffsetQuery.newBuilder()
+                .setTopicId(WireBytes.topicId(partition.topic()))
+                .setPartition(partition.partition())
+                .setCurrentLeaderEpoch(-1);
+    }
+
+    private <K> Map<K, OffsetAnswer> ask(
+            Set<K> keys, Function<K, PartitionId> partitionOf, Function<K, OffsetQuery> queryOf) {
+        ClusterImage image = state.image();
+        Map<BrokerId, List<K>> byLeader = new HashMap<>();
+        keys.forEach(key -> image.partition(partitionOf.apply(key))
+                .filter(PartitionImage::hasLeader)
+                .ifPresent(partition -> byLeader.computeIfAbsent(
+                                new BrokerId(partition.leader()), first -> new ArrayList<>())
+                        .add(key)));
+        Map<K, OffsetAnswer> answers = new ConcurrentHashMap<>();
+        CompletableFuture<Void> over =
+                new CompletableFuture<Void>().completeOnTimeout(null, PeerCalls.ANSWER_MS_MAX, TimeUnit.MILLISECONDS);
+        List<CompletableFuture<Void>> leaders = new ArrayList<>();
+        byLeader.forEach((leader, asked) -> {
+            CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+            for (List<K> portion :
+                    asked.stream().gather(Gatherers.windowFixed(PORTION)).toList()) {
+                done = done.thenCompose(before -> over.isDone()
+                        ? over
+                        : askLeader(leader, portion.stream().map(queryOf).toList())
+                                .thenAccept(found -> collect(portion, found, answers)));
+            }
+            leaders.add(done);
+        });
+        CompletableFuture.allOf(leaders.toArray(CompletableFuture[]::new)).whenComplete((all, failure) -> {
+            if (failure != null) {
+                LOG.debug("lag lacks the partitions of a leader: {}", failure.toString());
+            }
+            over.complete(null);
+        });
+        over.join();
+        return answers;
+    }
+
+    private CompletableFuture<List<OffsetAnswer>> askLeader(BrokerId leader, List<OffsetQuery> queries) {
+        if (!leader.equals(state.self())) {
+            return peers.ask(
+                            leader,
+                            MetadataServiceGrpc.getListOffsetsMethod(),
+                            ListOffsetsRequest.newBuilder()
+                                    .addAllQueries(queries)
+                                    .build())
+                    .thenApply(ListOffsetsResponse::getAnswersList);
+        }
+        List<CompletableFuture<OffsetAnswer>> found =
+                queries.stream().map(own::find).toList();
+        return CompletableFuture.allOf(found.toArray(CompletableFuture[]::new))
+                .thenApply(all -> found.stream().map(CompletableFuture::join).toList());
+    }
+
+    private static <K> void collect(List<K> asked, List<OffsetAnswer> found, Map<K, OffsetAnswer> answers) {
+        for (int i = 0; i < asked.size(); i++) {
+            if (!found.get(i).hasFailure()) {
+                answers.put(asked.get(i), found.get(i));
+            }
+        }
+    }
+}

@@ -1,0 +1,226 @@
+package io.lograft.broker.api.operations;
+
+import com.google.protobuf.ByteString;
+import io.grpc.stub.StreamObserver;
+import io.lograft.broker.insight.Journal;
+import io.lograft.broker.insight.SettingSources;
+import io.lograft.broker.metrics.Traffic;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.service.RuntimeChanges;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.control.TopicRules;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.ratis.MetadataBackup;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.AlterBrokerSettingsRequest;
+import io.lograft.proto.v1.AlterBrokerSettingsResponse;
+import io.lograft.proto.v1.DescribeLoadRequest;
+import io.lograft.proto.v1.DescribeLoadResponse;
+import io.lograft.proto.v1.DescribeSettingsRequest;
+import io.lograft.proto.v1.DescribeSettingsResponse;
+import io.lograft.proto.v1.LeaderLoad;
+import io.lograft.proto.v1.ListEventsRequest;
+import io.lograft.proto.v1.ListEventsResponse;
+import io.lograft.proto.v1.ListProblemsRequest;
+import io.lograft.proto.v1.ListProblemsResponse;
+import io.lograft.proto.v1.OperationsServiceGrpc;
+import io.lograft.proto.v1.SaveMetadataRequest;
+import io.lograft.proto.v1.SaveMetadataResponse;
+import io.lograft.proto.v1.UpgradeMetadataRequest;
+import io.lograft.proto.v1.UpgradeMetadataResponse;
+import io.lograft.wire.GrpcErrors;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** What operators ask of a running cluster. Safe for use by several threads. */
+public final class OperationsServiceApi extends OperationsServiceGrpc.OperationsServiceImplBase {
+    /** What this broker knows by itself. */
+    public record Knowledge(
+            ClusterState state, Journal journal, SettingSources settings, PartitionRegistry partitions) {}
+
+    private final Knowledge known;
+    private final ClusterState state;
+    private final CommandSubmitter controller;
+    private final PeerCalls peers;
+    private final Executor worker;
+
+    /** {@code worker} walks over all partitions, which must not hold up a network thread. */
+    public OperationsServiceApi(Knowledge known, CommandSubmitter controller, PeerCalls peers, Executor worker) {
+        this.known = known;
+        this.state = known.state();
+        this.controller = controller;
+        this.peers = peers;
+        this.worker = worker;
+    }
+
+    @Override
+    public void listEvents(ListEventsRequest request, StreamObserver<ListEventsResponse> client) {
+        ListEventsResponse.Builder response = ListEventsResponse.newBuilder();
+        for (Journal.Entry entry : known.journal().from(request.getFromIndex())) {
+            response.addEventsBuilder()
+                    .setIndex(entry.index())
+                    .setTimeMs(entry.timeMs())
+                    .setKind(entry.kind())
+                    .setText(entry.text());
+        }
+        answer(client, response.build());
+    }
+
+    @Override
+    public void listProblems(ListProblemsRequest request, StreamObserver<ListProblemsResponse> client) {
+        ListProblemsResponse.Builder response = ListProblemsResponse.newBuilder();
+        known.journal().sinceMs().forEach((problem, sinceMs) -> response.putSinceMs(problem.name(), sinceMs));
+        answer(client, response.build());
+    }
+
+    @Override
+    public void describeLoad(DescribeLoadRequest request, StreamObserver<DescribeLoadResponse> client) {
+        DescribeLoadRequest ownOnly =
+                DescribeLoadRequest.newBuilder().setOwnPartitionsOnly(true).build();
+        CompletableFuture<DescribeLoadResponse.Builder> all = CompletableFuture.supplyAsync(this::ownLoad, worker);
+        for (BrokerImage broker : state.image().brokers().values()) {
+            if (!request.getOwnPartitionsOnly()
+                    && broker.isLive()
+                    && !broker.id().equals(state.self())) {
+                CompletableFuture<DescribeLoadResponse> theirs = peers.ask(
+                                broker.id(), OperationsServiceGrpc.getDescribeLoadMethod(), ownOnly)
+                        .exceptionally(silent -> DescribeLoadResponse.newBuilder()
+                                .addSilentBrokers(broker.id().value())
+                                .build());
+                all = all.thenCombine(theirs, (sum, more) -> sum.mergeFrom(more));
+            }
+        }
+        answerLater(client, all.thenApply(DescribeLoadResponse.Builder::build));
+    }
+
+    private DescribeLoadResponse.Builder ownLoad() {
+        DescribeLoadResponse.Builder response = DescribeLoadResponse.newBuilder();
+        for (PartitionRuntime partition : known.partitions().all()) {
+            if (partition.view().isLeader()) {
+                Traffic.Flow rates = partition.traffic().rates();
+                response.addPartitions(LeaderLoad.newBuilder()
+                        .setTopic(partition.topicPartition().topic())
+                        .setPartition(partition.id().partition())
+                        .setSizeBytes(partition.log().sizeBytes())
+                        .setProducedRecordsRate(rates.producedRecords())
+                        .setProducedBytesRate(rates.producedBytes())
+                        .setFetchedBytesRate(rates.fetchedBytes()));
+            }
+        }
+        return response;
+    }
+
+    @Override
+    public void describeSettings(DescribeSettingsRequest request, StreamObserver<DescribeSettingsResponse> client) {
+        ClusterImage image = state.image();
+        int brokerId = request.getBrokerId();
+        if (!request.hasBrokerId()) {
+            image.topic(request.getTopic())
+                    .ifPresentOrElse(
+                            topic -> answer(client, message(known.settings().ofTopic(image, topic))),
+                            () -> client.onError(GrpcErrors.exception(
+                                    ErrorCode.UNKNOWN_TOPIC,
+                                    "no topic has the name '" + TopicRules.abbreviate(request.getTopic()) + "'")));
+        } else if (brokerId == state.self().value()) {
+            answer(client, message(known.settings().ofBroker(image)));
+        } else if (brokerId < 0) {
+            client.onError(PeerCalls.unknown(brokerId));
+        } else if (image.broker(new BrokerId(brokerId))
+                .filter(BrokerImage::fenced)
+                .isPresent()) {
+            client.onError(GrpcErrors.exception(
+                    ErrorCode.INVALID_REQUEST, "broker " + brokerId + " is not live, and only it knows its settings"));
+        } else {
+            answerLater(
+                    client,
+                    peers.ask(new BrokerId(brokerId), OperationsServiceGrpc.getDescribeSettingsMethod(), request));
+        }
+    }
+
+    private static DescribeSettingsResponse message(Map<String, SettingSources.Sourced> settings) {
+        DescribeSettingsResponse.Builder response = DescribeSettingsResponse.newBuilder();
+        settings.forEach((name, setting) -> response.addSettingsBuilder()
+                .setName(name)
+                .setValue(setting.value())
+                .setSource(setting.source()));
+        return response.build();
+    }
+
+    @Override
+    public void alterBrokerSettings(
+            AlterBrokerSettingsRequest request, StreamObserver<AlterBrokerSettingsResponse> client) {
+        if (request.getBrokerId() < 0) {
+            client.onError(PeerCalls.unknown(request.getBrokerId()));
+            return;
+        }
+        SettingsOwner owner = request.hasBrokerId()
+                ? SettingsOwner.broker(new BrokerId(request.getBrokerId()))
+                : SettingsOwner.ALL_BROKERS;
+        answerLater(
+                client,
+                new RuntimeChanges(controller)
+                        .alter(owner, request.getSetMap(), request.getRemoveList(), false)
+                        .thenApply(reply -> unlessRefused(reply, AlterBrokerSettingsResponse.getDefaultInstance())));
+    }
+
+    @Override
+    public void upgradeMetadata(UpgradeMetadataRequest request, StreamObserver<UpgradeMetadataResponse> client) {
+        UpgradeMetadataResponse raised = UpgradeMetadataResponse.newBuilder()
+                .setMetadataVersion(MetadataVersion.LATEST)
+                .build();
+        answerLater(
+                client,
+                controller
+                        .submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST))
+                        .thenApply(reply -> unlessRefused(reply, raised)));
+    }
+
+    @Override
+    public void saveMetadata(SaveMetadataRequest request, StreamObserver<SaveMetadataResponse> client) {
+        MetadataBackup backup = new MetadataBackup(state.image(), System.currentTimeMillis());
+        if (backup.image().clusterId().isEmpty()) {
+            client.onError(GrpcErrors.exception(
+                    ErrorCode.UNAVAILABLE,
+                    "broker " + state.self() + " has reached no controller since its start, and has no metadata"));
+            return;
+        }
+        answerLater(
+                client,
+                CompletableFuture.supplyAsync(
+                        () -> SaveMetadataResponse.newBuilder()
+                                .setBackup(ByteString.copyFrom(backup.toBytes()))
+                                .build(),
+                        worker));
+    }
+
+    private static <R> R unlessRefused(CommandReply reply, R response) {
+        if (!reply.isOk()) {
+            throw GrpcErrors.exception(reply.error(), reply.message());
+        }
+        return response;
+    }
+
+    private static <R> void answerLater(StreamObserver<R> client, CompletableFuture<R> later) {
+        later.whenComplete((response, failure) -> {
+            if (failure == null) {
+                answer(client, response);
+            } else {
+                client.onError(failure);
+            }
+        });
+    }
+
+    private static <R> void answer(StreamObserver<R> client, R response) {
+        client.onNext(response);
+        client.onCompleted();
+    }
+}

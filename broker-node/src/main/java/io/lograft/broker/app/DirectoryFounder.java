@@ -1,0 +1,72 @@
+package io.lograft.broker.app;
+
+import io.lograft.broker.app.config.BrokerConfig;
+import io.lograft.broker.app.config.ConfigException;
+import io.lograft.broker.app.config.ConfigLoader;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.QuorumFounder;
+import io.lograft.cli.local.ReadyProbe;
+import io.lograft.metadata.control.Restoration;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.ratis.MetadataBackup;
+import io.lograft.metadata.ratis.QuorumConfig;
+import io.lograft.metadata.ratis.QuorumRestore;
+import io.lograft.model.AddressText;
+import io.lograft.model.BrokerId;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Instant;
+import java.util.Map;
+
+/** Founds a metadata quorum anew in the directory of a stopped broker, for {@code metadata restore} and {@code recover}. */
+public final class DirectoryFounder implements QuorumFounder {
+
+    @Override
+    public Founded found(Request request, Map<String, String> environment) throws IOException {
+        BrokerConfig config = configOf(request, environment);
+        if (new BrokerDirectories(config).runningProcess().isPresent()) {
+            throw stillRuns(config.brokerId());
+        }
+        QuorumConfig quorum = BrokerDirectories.quorum(config);
+        MetadataBackup source = request.backup().isPresent()
+                ? MetadataBackup.read(request.backup().get())
+                : QuorumRestore.salvage(quorum);
+        ClusterImage image = source.image();
+        if (!request.isDryRun()) {
+            // A broker that ran on would vouch for its replicas, and lead with them however few records they have.
+            for (BrokerImage broker : image.brokers().values()) {
+                if (ReadyProbe.isTaken(new InetSocketAddress(
+                        AddressText.bare(broker.address().host()),
+                        broker.address().port()))) {
+                    throw stillRuns(broker.id());
+                }
+            }
+            QuorumRestore.found(quorum, Restoration.of(image, System.currentTimeMillis() - source.timeMs()));
+        }
+        return new Founded(
+                image.clusterId(),
+                image.index(),
+                Instant.ofEpochMilli(source.timeMs()),
+                image.topicCount(),
+                config.brokerId().value());
+    }
+
+    private static BrokerConfig configOf(Request request, Map<String, String> environment) {
+        try {
+            BrokerConfig config = ConfigLoader.load(request.configFile(), environment, request.sets());
+            if (!config.isVoter()) {
+                throw new ConfigException("metadata.voters does not name broker " + config.brokerId()
+                        + ", so the others would not find it");
+            }
+            return config;
+        } catch (ConfigException wrong) {
+            throw new CliFailure("INVALID_CONFIG", wrong.getMessage());
+        }
+    }
+
+    private static CliFailure stillRuns(BrokerId broker) {
+        return new CliFailure(
+                "UNSAFE_CHANGE", "broker " + broker + " still runs; stop all brokers of the cluster first");
+    }
+}

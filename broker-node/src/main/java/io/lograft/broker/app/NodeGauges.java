@@ -1,0 +1,122 @@
+package io.lograft.broker.app;
+
+import io.lograft.broker.app.config.BrokerConfig;
+import io.lograft.broker.app.storage.DirectoryHosts;
+import io.lograft.broker.app.storage.LogStorages;
+import io.lograft.broker.cluster.BrokerSession;
+import io.lograft.broker.concurrent.ClockAgreement;
+import io.lograft.broker.controller.ControllerNode;
+import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.metrics.MetricNames;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import java.io.File;
+import java.nio.file.Path;
+
+/** Registers the metrics that are read off the parts of a broker at each scrape. */
+record NodeGauges(BrokerMetrics metrics, BrokerConfig config, BrokerSession session) {
+
+    void ofPartitions(PartitionRegistry registry) {
+        metrics.gauge(
+                MetricNames.UNDER_REPLICATED,
+                "Partitions of the cluster whose in-sync set lacks a replica",
+                () -> session.image().underReplicatedCount());
+        metrics.gauge(
+                MetricNames.OFFLINE,
+                "Partitions of the cluster without a leader",
+                () -> session.image().offlineCount());
+        metrics.gauge(
+                MetricNames.BELOW_MINIMUM,
+                "Partitions of the cluster that refuse records with acks=all, as too few replicas are in sync",
+                () -> session.image().belowMinimumCount());
+        metrics.gauge(
+                MetricNames.UNCLEAN,
+                "Partitions of the cluster whose present leader was elected uncleanly",
+                () -> session.image().uncleanCount());
+        metrics.gauge(
+                MetricNames.REPLICAS,
+                "Replicas in this broker",
+                () -> registry.all().size());
+        metrics.gauge(
+                MetricNames.LEADERS,
+                "Partitions led by this broker",
+                () -> registry.all().stream()
+                        .filter(partition -> partition.view().isLeader())
+                        .count());
+    }
+
+    void ofStorage(PartitionRegistry registry, LogStorages storages, DirectoryHosts hosts, ClockAgreement clocks) {
+        metrics.gauge(
+                MetricNames.OFFLINE_DIRECTORIES,
+                "Log directories of this broker that are configured and cannot be used",
+                storages::offlineCount);
+        metrics.gauge(
+                MetricNames.FULL_DIRECTORIES,
+                "Log directories of this broker that refuse records until there is room on their disks",
+                hosts::fullCount);
+        for (Path directory : config.storage().directories()) {
+            BrokerMetrics.Label label = new BrokerMetrics.Label("directory", directory.toString());
+            File disk = directory.toFile();
+            metrics.gauge(
+                    MetricNames.DIRECTORY_FREE_BYTES,
+                    "Bytes that may still be written to the disk of a log directory",
+                    label,
+                    disk::getUsableSpace);
+            metrics.gauge(
+                    MetricNames.DIRECTORY_DISK_BYTES,
+                    "Size of the disk of a log directory",
+                    label,
+                    disk::getTotalSpace);
+        }
+        metrics.gauge(
+                MetricNames.LOG_BYTES,
+                "Bytes in the .log files of all replicas in this broker",
+                () -> registry.all().stream()
+                        .mapToLong(partition -> partition.log().sizeBytes())
+                        .sum());
+        metrics.gauge(
+                MetricNames.IS_CLOCK_SOUND,
+                "1 while this broker's clock may be trusted, else nothing is deleted for its age",
+                () -> clocks.isSound() ? 1 : 0);
+    }
+
+    void ofMetadata(ControllerNode controller) {
+        metrics.gauge(
+                MetricNames.VERSION,
+                "1, with the broker's version",
+                new BrokerMetrics.Label("version", BrokerMain.version()),
+                () -> 1);
+        metrics.gauge(
+                MetricNames.METADATA_VERSION,
+                "Metadata version of the cluster",
+                () -> session.image().metadataVersion());
+        metrics.gauge(
+                MetricNames.BROKERS_NOT_LIVE,
+                "Brokers that the cluster misses",
+                () -> session.image().missedBrokerCount());
+        metrics.gauge(
+                MetricNames.METADATA_INDEX,
+                "Index of the last metadata change applied",
+                () -> session.image().index());
+        metrics.gauge(
+                MetricNames.IS_CONTROLLER,
+                "1 while this broker has its session with itself",
+                () -> session.controller().filter(config.brokerId()::equals).isPresent() ? 1 : 0);
+        metrics.gauge(
+                MetricNames.STALLED_VOTERS,
+                "Voters of the metadata quorum that answer, but whose log stands still",
+                () -> controller.stalledVoters().size());
+        metrics.gauge(
+                MetricNames.IS_WITHOUT_ITS_VOTE,
+                "1 while this broker has something to tell about its vote in the metadata quorum (see /healthz)",
+                () -> controller.note().isEmpty() ? 0 : 1);
+        metrics.gauge(
+                MetricNames.IS_FENCED,
+                "1 while the controller has not let this broker in",
+                () -> session.image()
+                                .broker(config.brokerId())
+                                .filter(broker -> broker.isLive())
+                                .isPresent()
+                        ? 0
+                        : 1);
+    }
+}

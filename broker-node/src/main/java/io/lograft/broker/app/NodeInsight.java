@@ -1,0 +1,108 @@
+package io.lograft.broker.app;
+
+import io.grpc.BindableService;
+import io.lograft.broker.api.offsets.OffsetQueries;
+import io.lograft.broker.api.operations.LeaderQuestions;
+import io.lograft.broker.api.operations.OperationsServiceApi;
+import io.lograft.broker.api.operations.PeerCalls;
+import io.lograft.broker.app.config.ConfigReading;
+import io.lograft.broker.cluster.BrokerSession;
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.Workers;
+import io.lograft.broker.http.HttpEndpoints;
+import io.lograft.broker.insight.GroupLags;
+import io.lograft.broker.insight.Journal;
+import io.lograft.broker.insight.SettingSources;
+import io.lograft.broker.insight.TopicTraffic;
+import io.lograft.broker.metrics.MetricNames;
+import io.lograft.broker.metrics.MicrometerMetrics;
+import io.lograft.metadata.command.BrokerKeys;
+import io.lograft.metadata.image.ClusterImage;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Joins what a broker shows its operators, and follows what they change while it runs. */
+final class NodeInsight implements AutoCloseable {
+    private static final long LOOK_MS = 1_000;
+    private static final long GROUPS_MS_MAX = 1_000;
+
+    private final NodeServices.Parts parts;
+    private final MicrometerMetrics metrics;
+    private final Journal journal = new Journal();
+    private final Clock clock = Clock.SYSTEM;
+    private final TopicTraffic traffic;
+    private final SettingSources settings;
+    private final LeaderQuestions leaders;
+    private final Workers worker;
+    private final OperationsServiceApi service;
+
+    NodeInsight(
+            ConfigReading reading,
+            NodeServices.Parts parts,
+            SharedServices shared,
+            MicrometerMetrics metrics,
+            Consumer<Throwable> fatal) {
+        this.parts = parts;
+        this.metrics = metrics;
+        Map<String, SettingSources.Sourced> configured = new HashMap<>();
+        reading.settings()
+                .forEach((key, setting) ->
+                        configured.put(key, new SettingSources.Sourced(setting.text(), setting.origin())));
+        settings = new SettingSources(
+                shared.state().self(),
+                configured,
+                DefaultSettings.of(reading.config()).topics());
+        traffic = new TopicTraffic(parts.registry(), clock.nowMs());
+        worker = new Workers("operations", 1, fatal);
+        PeerCalls peers = new PeerCalls(parts.peers()::channelTo);
+        leaders = new LeaderQuestions(
+                shared.state(), new OffsetQueries(parts.registry(), parts.facts(), shared.offsets()), peers);
+        service = new OperationsServiceApi(
+                new OperationsServiceApi.Knowledge(shared.state(), journal, settings, parts.registry()),
+                parts.session()::submit,
+                peers,
+                worker);
+        metrics.gauge(
+                MetricNames.OLDEST_PROBLEM,
+                "How long the oldest trouble of the cluster has lasted",
+                () -> journal.oldestProblemMs(clock.wallMs()) / 1_000.0);
+    }
+
+    /** To be called before the session starts. */
+    void start(EventLoop metadata) {
+        BrokerSession session = parts.session();
+        RackAnnouncer rack = new RackAnnouncer(parts.config(), session);
+        session.addListener((before, now, records) -> {
+            journal.changed(before, now, records, clock.wallMs());
+            rack.announce();
+            Map<String, SettingSources.Sourced> own = settings.ofBroker(now);
+            LogSettings.OF_PROCESS.use(
+                    own.get(BrokerKeys.LOGGING_LEVEL).value(),
+                    own.get(BrokerKeys.LOGGING_FORMAT).value());
+        });
+        metadata.scheduleEvery(LOOK_MS, () -> {
+            journal.look(session.image(), session.controller(), clock.wallMs());
+            traffic.sample(session.image(), clock.nowMs());
+            rack.announce();
+        });
+    }
+
+    BindableService service() {
+        return service;
+    }
+
+    /** All metrics. Blocks while the leaders are asked for lag, five seconds at most. */
+    String scrape(HttpEndpoints.Detail detail) {
+        ClusterImage image = parts.session().image();
+        String lags =
+                GroupLags.metrics(parts.coordinators().standings(GROUPS_MS_MAX).join(), image, leaders);
+        return metrics.scrape() + lags + (detail == HttpEndpoints.Detail.TOPICS ? traffic.metrics(image) : "");
+    }
+
+    @Override
+    public void close() {
+        worker.close();
+    }
+}

@@ -1,0 +1,48 @@
+package io.lograft.broker.app;
+
+import io.lograft.broker.app.config.BrokerConfig;
+import io.lograft.broker.cluster.BrokerSession;
+import io.lograft.metadata.command.BrokerKeys;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/** Keeps the rack in the metadata as this broker's configuration has it. Owned by: metadata loop. */
+final class RackAnnouncer {
+    private final BrokerId self;
+    private final String rack;
+    private final BrokerSession session;
+    private CompletableFuture<CommandReply> asked = CompletableFuture.completedFuture(CommandReply.OK);
+
+    RackAnnouncer(BrokerConfig config, BrokerSession session) {
+        this.self = config.brokerId();
+        this.rack = config.operations().rack();
+        this.session = session;
+    }
+
+    /** Asks for the change where one is needed; a request that failed is repeated by the next call. */
+    void announce() {
+        ClusterImage image = session.image();
+        boolean isRegistered = image.broker(self)
+                .filter(own -> own.epoch() == session.brokerEpoch())
+                .isPresent();
+        if (isRegistered
+                && asked.isDone()
+                && !image.rack(self).equals(rack)
+                && image.metadataVersion() >= MetadataVersion.OPERATIONS) {
+            asked = session.submit(new MetadataCommand.AlterSettings(
+                    SettingsOwner.broker(self),
+                    new TreeMap<>(rack.isEmpty() ? Map.of() : Map.of(BrokerKeys.RACK, rack)),
+                    new TreeSet<>(rack.isEmpty() ? Set.of(BrokerKeys.RACK) : Set.of()),
+                    false));
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.lograft.broker.console;
+
+import io.lograft.cli.BrokerCommand;
+import io.lograft.cli.BrokerConfigCommand;
+import io.lograft.cli.HealthReport;
+import io.lograft.cli.Json;
+import io.lograft.client.Admin;
+import io.lograft.client.ClusterDescription;
+import io.lograft.client.Operations;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+/** The JSON of the pages about the cluster as a whole, a broker, and events. */
+record ClusterPages(Admin admin, Query query) {
+
+    Map<String, Object> cluster() {
+        HealthReport health = HealthReport.ask(admin);
+        ClusterDescription cluster = health.cluster();
+        Operations.ClusterLoad load = admin.operations().load();
+        return Json.object(
+                "clusterId", cluster.clusterId(),
+                "answeredBy", cluster.answeredBy(),
+                "metadataVersion", cluster.metadataVersion(),
+                "topicCount", cluster.topicCount(),
+                "partitionCount", cluster.partitionCount(),
+                "troubles", health.troubles(Instant.now()),
+                "load",
+                        TopicPages.json(load.partitions().values().stream()
+                                .reduce(Operations.Load.NONE, Operations.Load::plus)),
+                "silentBrokers", load.silentBrokers(),
+                "brokers", cluster.brokers().stream().map(BrokerCommand::json).toList());
+    }
+
+    Map<String, Object> broker() {
+        int id = Math.clamp(query.number("id"), -1, Integer.MAX_VALUE);
+        List<Operations.Setting> settings = admin.operations().brokerSettings(id);
+        List<Map<String, Object>> directories = admin.describeLogDirectories(id).directories().stream()
+                .map(directory -> Json.object(
+                        "path", directory.path(),
+                        "state", directory.state(),
+                        "replicaCount", directory.replicaCount(),
+                        "sizeBytes", directory.sizeBytes(),
+                        "usableBytes", directory.usableBytes(),
+                        "totalBytes", directory.totalBytes()))
+                .toList();
+        return Json.object("directories", directories, "settings", BrokerConfigCommand.json(settings));
+    }
+
+    Map<String, Object> events() {
+        List<Operations.Event> events = admin.operations().events(0).reversed().stream()
+                .filter(event -> query.admits(event.text()))
+                .toList();
+        return query.page(
+                events,
+                event ->
+                        Json.object("timeMs", event.time().toEpochMilli(), "kind", event.kind(), "text", event.text()));
+    }
+}

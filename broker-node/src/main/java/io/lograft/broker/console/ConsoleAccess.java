@@ -1,0 +1,51 @@
+package io.lograft.broker.console;
+
+import com.sun.net.httpserver.Headers;
+import java.net.InetAddress;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Who may see the console, and who may change something in it, while there is no access control. A page of another site
+ * runs in the operator's browser, too, so the client's address alone says too little. Pure.
+ *
+ * @param listenerHost as it is configured; empty for all interfaces
+ */
+public record ConsoleAccess(boolean isEnabled, String listenerHost) {
+    private static final Pattern ADDRESS = Pattern.compile("(?i)localhost|[0-9.]+|\\[[0-9a-f:.]+]");
+
+    /** Both ends of a connection, and the headers of a request on it. */
+    record Visit(InetAddress client, InetAddress server, Headers headers) {
+        String host() {
+            return Objects.toString(headers.getFirst("Host"), "");
+        }
+
+        boolean isLocal() {
+            return client.isLoopbackAddress() || client.equals(server);
+        }
+    }
+
+    /** Another site can point its own name at 127.0.0.1, and would read what only this machine is to reach. */
+    boolean mayRead(Visit visit) {
+        boolean isForAll = listenerHost.isEmpty() || listenerHost.matches("[0.:\\[\\]]+");
+        return isForAll || !visit.server().isLoopbackAddress() || isOwnName(visit);
+    }
+
+    /** A proxy on this machine speaks for browsers anywhere. */
+    boolean mayChange(Visit visit) {
+        boolean isProxied =
+                Stream.of("Forwarded", "X-Forwarded-For", "X-Real-IP", "Via").anyMatch(visit.headers()::containsKey);
+        return visit.isLocal() && isOwnName(visit) && !isProxied;
+    }
+
+    /** Browsers name the page that sends a POST. */
+    boolean isFromConsole(Visit visit) {
+        return ("http://" + visit.host()).equals(visit.headers().getFirst("Origin"));
+    }
+
+    private boolean isOwnName(Visit visit) {
+        String name = visit.host().replaceFirst(":[0-9]+$", "");
+        return ADDRESS.matcher(name).matches() || (!name.isEmpty() && name.equalsIgnoreCase(listenerHost));
+    }
+}

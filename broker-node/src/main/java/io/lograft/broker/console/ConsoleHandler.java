@@ -1,0 +1,166 @@
+package io.lograft.broker.console;
+
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import io.lograft.broker.concurrent.Lazy;
+import io.lograft.cli.Json;
+import io.lograft.client.Admin;
+import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
+import io.lograft.client.LograftOptions;
+import io.lograft.metadata.image.ClusterImage;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serves the console's files and its JSON below {@code /api/}. Blocks; safe for use by several threads. */
+public final class ConsoleHandler implements HttpHandler, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ConsoleHandler.class);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
+    /** A search holds records in memory, which the broker needs for its clients. */
+    private static final int REQUESTS_MAX = 4;
+
+    private static final Pattern FILE = Pattern.compile("/[a-z]+\\.(html|js|css|svg)");
+    private static final Map<String, String> TYPES =
+            Map.of("html", "text/html", "js", "text/javascript", "css", "text/css", "svg", "image/svg+xml");
+    /** Only our own files, and no way for a script to turn a text into markup. */
+    private static final String POLICY =
+            "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
+
+    private record Answer(int status, String type, String body) {
+        static Answer json(Object document) {
+            return new Answer(200, "application/json", Json.write(document));
+        }
+
+        static Answer refusal(int status, String why) {
+            return new Answer(status, "text/plain", why + "\n");
+        }
+    }
+
+    private final ConsoleAccess access;
+    private final Supplier<ClusterImage> image;
+    private final Lazy<Lograft> cluster;
+    private final Semaphore requests = new Semaphore(REQUESTS_MAX, true);
+
+    /** Connects to its broker's gRPC address at the first request. */
+    public ConsoleHandler(ConsoleAccess access, Supplier<ClusterImage> image, Supplier<String> ownAddress) {
+        this.access = access;
+        this.image = image;
+        this.cluster = new Lazy<>(
+                () -> Lograft.connect(LograftOptions.of(ownAddress.get()).withRequestTimeout(REQUEST_TIMEOUT)));
+    }
+
+    @Override
+    public void handle(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            Answer answer = answer(exchange);
+            Headers headers = exchange.getResponseHeaders();
+            headers.set("Content-Type", answer.type() + "; charset=utf-8");
+            headers.set("Content-Security-Policy", POLICY);
+            headers.set("X-Content-Type-Options", "nosniff");
+            headers.set("Cache-Control", "no-store");
+            byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
+            boolean isHead = exchange.getRequestMethod().equals("HEAD");
+            exchange.sendResponseHeaders(answer.status(), isHead ? -1 : body.length);
+            if (!isHead) {
+                exchange.getResponseBody().write(body);
+            }
+        }
+    }
+
+    private Answer answer(HttpExchange exchange) throws IOException {
+        ConsoleAccess.Visit visit = new ConsoleAccess.Visit(
+                exchange.getRemoteAddress().getAddress(),
+                exchange.getLocalAddress().getAddress(),
+                exchange.getRequestHeaders());
+        String path = exchange.getRequestURI().getPath();
+        boolean isChange = path.equals("/api/reset");
+        List<String> methods = isChange ? List.of("POST") : List.of("GET", "HEAD");
+        if (!access.isEnabled()) {
+            return Answer.refusal(404, "the console is off: console.enable=false");
+        }
+        if (!methods.contains(exchange.getRequestMethod())) {
+            return Answer.refusal(405, "served here: " + String.join(", ", methods));
+        }
+        if (!access.mayRead(visit)) {
+            return Answer.refusal(403, "this listener is for this machine alone; call it localhost, or by its address");
+        }
+        if (isChange && !(access.mayChange(visit) && access.isFromConsole(visit))) {
+            return Answer.refusal(403, "only the console in a browser on the broker's machine may change something");
+        }
+        return path.startsWith("/api/")
+                ? inTurn(() -> page(path, Query.parse(exchange.getRequestURI().getRawQuery()), visit))
+                : file(path.equals("/") ? "/index.html" : path);
+    }
+
+    private static Answer file(String path) throws IOException {
+        Matcher name = FILE.matcher(path);
+        try (InputStream in = name.matches() ? ConsoleHandler.class.getResourceAsStream("/console" + path) : null) {
+            return in == null
+                    ? Answer.refusal(404, "not found")
+                    : new Answer(200, TYPES.get(name.group(1)), new String(in.readAllBytes(), StandardCharsets.UTF_8));
+        }
+    }
+
+    private Answer inTurn(Supplier<Answer> work) {
+        try {
+            if (!requests.tryAcquire(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                return Answer.refusal(503, "BUSY: the console works on " + REQUESTS_MAX + " requests at a time");
+            }
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            return Answer.refusal(503, "UNAVAILABLE: the broker stops");
+        }
+        try {
+            return work.get();
+        } catch (LograftException failed) {
+            return Answer.refusal(failed.code().isRetriable() ? 503 : 400, failed.getMessage());
+        } catch (IllegalArgumentException wrong) {
+            return Answer.refusal(400, "INVALID_REQUEST: " + wrong.getMessage());
+        } catch (RuntimeException broken) {
+            // The top frame: the JDK's server would close the connection without a word.
+            LOG.warn("a request of the console failed", broken);
+            return Answer.refusal(500, "INTERNAL: " + broken);
+        } finally {
+            requests.release();
+        }
+    }
+
+    private Answer page(String path, Query query, ConsoleAccess.Visit visit) {
+        Admin admin = cluster.value().admin();
+        ClusterPages brokers = new ClusterPages(admin, query);
+        TopicPages topics = new TopicPages(admin, image.get(), query);
+        GroupPages groups = new GroupPages(admin.groups(), query);
+        return switch (path) {
+            case "/api/access" -> Answer.json(Json.object("mayChange", access.mayChange(visit)));
+            case "/api/cluster" -> Answer.json(brokers.cluster());
+            case "/api/broker" -> Answer.json(brokers.broker());
+            case "/api/events" -> Answer.json(brokers.events());
+            case "/api/topics" -> Answer.json(topics.topics());
+            case "/api/topic" -> Answer.json(topics.topic());
+            case "/api/moves" -> Answer.json(topics.moves());
+            case "/api/records" -> Answer.json(new RecordScan(cluster.value(), query).run());
+            case "/api/groups" -> Answer.json(groups.list());
+            case "/api/group" -> Answer.json(groups.group());
+            case "/api/reset-plan" -> Answer.json(groups.resetPlan());
+            case "/api/reset" -> Answer.json(groups.reset());
+            default -> Answer.refusal(404, "not found");
+        };
+    }
+
+    @Override
+    public void close() {
+        cluster.ifMade().ifPresent(Lograft::close);
+    }
+}

@@ -1,0 +1,122 @@
+package io.lograft.broker.console;
+
+import io.lograft.cli.Json;
+import io.lograft.client.group.GroupDescription;
+import io.lograft.client.group.GroupListing;
+import io.lograft.client.group.Groups;
+import io.lograft.client.group.OffsetMove;
+import io.lograft.client.group.OffsetTarget;
+import io.lograft.model.TopicPartition;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The JSON of the pages about groups, and the reset of their offsets. */
+record GroupPages(Groups groups, Query query) {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupPages.class);
+
+    /** Lag is asked for the groups of one page only. */
+    Map<String, Object> list() {
+        List<GroupListing> listed = groups.list().stream()
+                .filter(group -> query.admits(group.groupId()))
+                .toList();
+        Map<String, OptionalLong> lags = groups.lags(
+                query.onPage(listed).stream().map(GroupListing::groupId).toList());
+        return query.page(
+                listed,
+                group -> Json.object(
+                        "group", group.groupId(),
+                        "state", group.state(),
+                        "memberCount", group.memberCount(),
+                        "coordinator", group.coordinator(),
+                        "lag", orNull(lags.get(group.groupId()))));
+    }
+
+    Map<String, Object> group() {
+        GroupDescription group = groups.describe(query.text("group"));
+        Map<String, Object> page = query.page(
+                group.partitions(),
+                partition -> Json.object(
+                        "topic", partition.topicPartition().topic(),
+                        "partition", partition.topicPartition().partition(),
+                        "committed", orNull(partition.committed()),
+                        "logEnd", orNull(partition.logEnd()),
+                        "lag", orNull(partition.lag()),
+                        "lagSeconds",
+                                partition.lagTime().map(Duration::toSeconds).orElse(null),
+                        "memberId", partition.memberId().orElse(null)));
+        page.put("state", group.state());
+        page.put(
+                "members",
+                group.members().stream()
+                        .map(member -> Json.object(
+                                "memberId",
+                                member.memberId(),
+                                "host",
+                                member.host(),
+                                "partitionCount",
+                                member.partitions().size()))
+                        .toList());
+        return page;
+    }
+
+    List<Map<String, Object>> resetPlan() {
+        return json(plan());
+    }
+
+    List<Map<String, Object>> reset() {
+        List<OffsetMove> moves = plan();
+        groups.alter(
+                query.text("group"),
+                moves.stream().collect(Collectors.toMap(OffsetMove::topicPartition, OffsetMove::after)));
+        // The former offsets are the way back.
+        LOG.info(
+                "the console has reset the offsets of group {}: {}",
+                Json.write(query.text("group")),
+                Json.write(json(moves)));
+        return json(moves);
+    }
+
+    private List<OffsetMove> plan() {
+        OffsetTarget target = switch (query.text("to")) {
+            case "earliest" -> OffsetTarget.earliest();
+            case "latest" -> OffsetTarget.latest();
+            case "time" -> OffsetTarget.timestamp(Instant.ofEpochMilli(query.number("time")));
+            case "offset" -> OffsetTarget.offset(query.number("number"));
+            case "shift" -> OffsetTarget.shift(query.number("number"));
+            default -> throw new IllegalArgumentException("to is none of earliest, latest, time, offset, shift");
+        };
+        String topic = query.text("topic");
+        List<TopicPartition> partitions = groups.committed(query.text("group")).keySet().stream()
+                .filter(partition -> topic.isEmpty()
+                        || topic.equals(partition.topic())
+                        || topic.equals(partition.topic() + ":" + partition.partition()))
+                .toList();
+        if (partitions.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "the group has committed nothing" + (topic.isEmpty() ? "" : " in " + topic));
+        }
+        return groups.plan(query.text("group"), target, partitions);
+    }
+
+    private static List<Map<String, Object>> json(List<OffsetMove> moves) {
+        return moves.stream()
+                .map(move -> Json.object(
+                        "partition",
+                        move.topicPartition().toString(),
+                        "before",
+                        orNull(move.before()),
+                        "after",
+                        move.after()))
+                .toList();
+    }
+
+    private static Long orNull(OptionalLong number) {
+        return number.isPresent() ? number.getAsLong() : null;
+    }
+}

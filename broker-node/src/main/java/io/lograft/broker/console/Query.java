@@ -1,0 +1,78 @@
+package io.lograft.broker.console;
+
+import io.lograft.cli.Json;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+
+/** The parameters of a request. Whatever cannot be read is an IllegalArgumentException that names it. */
+record Query(Map<String, String> values) {
+    private static final int PAGE_ROWS = 50;
+
+    /** Of the part of a URL behind the question mark, null for none. */
+    static Query parse(String raw) {
+        Map<String, String> values = new HashMap<>();
+        for (String pair : Objects.toString(raw, "").split("&", -1)) {
+            int equals = pair.indexOf('=');
+            if (equals > 0) {
+                values.put(
+                        pair.substring(0, equals),
+                        URLDecoder.decode(pair.substring(equals + 1), StandardCharsets.UTF_8));
+            }
+        }
+        return new Query(values);
+    }
+
+    /** Empty where it is missing. */
+    String text(String name) {
+        return values.getOrDefault(name, "");
+    }
+
+    long number(String name) {
+        try {
+            return Long.parseLong(text(name).strip());
+        } catch (NumberFormatException wrong) {
+            throw new IllegalArgumentException(name + " is '" + text(name) + "', not a whole number", wrong);
+        }
+    }
+
+    long number(String name, long otherwise) {
+        return text(name).isEmpty() ? otherwise : number(name);
+    }
+
+    /** Whether a name has the text of the parameter "filter" in it, in any case. */
+    boolean admits(String name) {
+        return name.toLowerCase(Locale.ROOT).contains(text("filter").toLowerCase(Locale.ROOT));
+    }
+
+    /** The rows of the page that is asked for, with how many there are in all. */
+    <T> Map<String, Object> page(List<T> all, Function<T, Object> row) {
+        return Json.object(
+                "total",
+                all.size(),
+                "page",
+                pageOf(all),
+                "pages",
+                pages(all),
+                "rows",
+                onPage(all).stream().map(row).toList());
+    }
+
+    <T> List<T> onPage(List<T> all) {
+        int from = (pageOf(all) - 1) * PAGE_ROWS;
+        return all.subList(from, Math.min(all.size(), from + PAGE_ROWS));
+    }
+
+    private int pageOf(List<?> all) {
+        return Math.clamp(number("page", 1), 1, pages(all));
+    }
+
+    private static int pages(List<?> all) {
+        return Math.max(1, Math.ceilDiv(all.size(), PAGE_ROWS));
+    }
+}

@@ -1,0 +1,42 @@
+package io.lograft.broker.console;
+
+import io.lograft.client.ConsumerRecord;
+import io.lograft.record.RecordHeader;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Which records a search is for; an empty text admits all. Pure.
+ *
+ * @param key the whole key
+ * @param text part of the key or the value
+ * @param header {@code NAME} or {@code NAME=VALUE}
+ * @param sinceMs timestamps from this one up to {@code untilMs}, both included
+ */
+record RecordFilter(String key, String text, String header, long sinceMs, long untilMs) {
+    static final RecordFilter ALL = new RecordFilter("", "", "", Long.MIN_VALUE, Long.MAX_VALUE);
+
+    static RecordFilter of(Query query) {
+        return new RecordFilter(
+                query.text("key"),
+                query.text("text"),
+                query.text("header"),
+                query.number("since", ALL.sinceMs),
+                query.number("until", ALL.untilMs));
+    }
+
+    boolean admits(ConsumerRecord record) {
+        return record.timestampMs() >= sinceMs
+                && record.timestampMs() <= untilMs
+                && (key.isEmpty() || (record.hasKey() && key.equals(record.keyText())))
+                && (header.isEmpty() || record.headers().stream().anyMatch(this::isWanted))
+                && (text.isEmpty()
+                        || (record.hasKey() && record.keyText().contains(text))
+                        || (record.hasValue() && record.valueText().contains(text)));
+    }
+
+    private boolean isWanted(RecordHeader candidate) {
+        byte[] value = candidate.value();
+        return header.equals(candidate.key())
+                || (value != null && header.equals(candidate.key() + "=" + new String(value, StandardCharsets.UTF_8)));
+    }
+}

@@ -1,0 +1,150 @@
+package io.lograft.broker.console;
+
+import io.lograft.cli.Json;
+import io.lograft.client.Consumer;
+import io.lograft.client.ConsumerOptions;
+import io.lograft.client.ConsumerRecord;
+import io.lograft.client.Lograft;
+import io.lograft.client.OffsetAndTimestamp;
+import io.lograft.client.OffsetReset;
+import io.lograft.client.TopicDescription;
+import io.lograft.model.TopicPartition;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * One step of a search through a topic, up to a number of hits, bytes or seconds. The answer has a cursor from which the
+ * next step goes on, so the broker keeps nothing between steps; the live tail is the same, asked again and again.
+ * For one thread, once.
+ */
+final class RecordScan {
+    private static final int HITS_MAX = 100;
+    private static final long BYTES_MAX = 64 << 20;
+    private static final Duration TIME_MAX = Duration.ofSeconds(2);
+    private static final ConsumerOptions READING = ConsumerOptions.builder()
+            .offsetReset(OffsetReset.EARLIEST)
+            .prefetchBytes(2 << 20)
+            .partitionBytesMax(256 << 10)
+            .pollRecordsMax(HITS_MAX)
+            .build();
+
+    private final Lograft cluster;
+    private final Query query;
+    private final RecordFilter filter;
+    private final Map<TopicPartition, TopicDescription.Log> logs = new TreeMap<>();
+    private final Map<TopicPartition, Long> next = new TreeMap<>();
+    private final List<Map<String, Object>> hits = new ArrayList<>();
+    private long recordsRead;
+    private long bytesRead;
+
+    RecordScan(Lograft cluster, Query query) {
+        this.cluster = cluster;
+        this.query = query;
+        this.filter = RecordFilter.of(query);
+    }
+
+    Map<String, Object> run() {
+        TopicDescription topic = cluster.admin().describeTopic(query.text("topic"));
+        long only = query.number("partition", -1);
+        if (only >= topic.partitions().size()) {
+            throw new IllegalArgumentException("topic " + topic.name() + " has no partition " + only);
+        }
+        List<Integer> silent = new ArrayList<>();
+        topic.partitions().stream()
+                .filter(partition -> only < 0 || partition.number() == only)
+                .forEach(partition -> partition
+                        .log()
+                        .ifPresentOrElse(
+                                log -> logs.put(new TopicPartition(topic.name(), partition.number()), log),
+                                () -> silent.add(partition.number())));
+        try (Consumer consumer = cluster.consumer(READING)) {
+            findStarts(consumer, topic.name());
+            // Also for partitions that have come since the last step.
+            logs.forEach((partition, log) -> next.merge(partition, log.logStart(), Math::max));
+            read(consumer);
+        }
+        String cursor = next.entrySet().stream()
+                .map(place -> place.getKey().partition() + "_" + place.getValue())
+                .collect(Collectors.joining("."));
+        return Json.object(
+                "records", hits,
+                "cursor", cursor,
+                "recordsRead", recordsRead,
+                "recordsLeft", logs.keySet().stream().mapToLong(this::left).sum(),
+                "silentPartitions", silent);
+    }
+
+    /** A search goes through all records, from their oldest or a time on; without one the newest are shown. */
+    private void findStarts(Consumer consumer, String topic) {
+        String from = query.text("from");
+        if (!query.text("cursor").isEmpty()) {
+            for (String place : query.text("cursor").split("[.]", -1)) {
+                String[] numbers = place.split("_", 2);
+                next.put(
+                        new TopicPartition(topic, Integer.parseInt(numbers[0])),
+                        Long.parseLong(numbers[numbers.length - 1]));
+            }
+        } else if (from.equals("end")) {
+            logs.forEach((partition, log) -> next.put(partition, log.highWatermark()));
+        } else if (!from.isEmpty()) {
+            logs.keySet().forEach(partition -> next.put(partition, query.number("from")));
+        } else if (filter.sinceMs() > 0 && !logs.isEmpty()) {
+            Map<TopicPartition, OffsetAndTimestamp> found = consumer.offsetsForTimes(logs.keySet().stream()
+                    .collect(Collectors.toMap(partition -> partition, partition -> filter.sinceMs())));
+            logs.forEach((partition, log) -> next.put(
+                    partition,
+                    found.get(partition) == null
+                            ? log.highWatermark()
+                            : found.get(partition).offset()));
+        } else if (filter.equals(RecordFilter.ALL)) {
+            long used = logs.values().stream()
+                    .filter(log -> log.highWatermark() > log.logStart())
+                    .count();
+            long each = Math.max(1, HITS_MAX / Math.max(1, used));
+            logs.forEach((partition, log) -> next.put(partition, log.highWatermark() - each));
+        }
+    }
+
+    private void read(Consumer consumer) {
+        Set<TopicPartition> open = logs.keySet().stream()
+                .filter(partition -> left(partition) > 0)
+                .collect(Collectors.toCollection(HashSet::new));
+        consumer.assign(open);
+        open.forEach(partition -> consumer.seek(partition, next.get(partition)));
+        long deadlineNs = System.nanoTime() + TIME_MAX.toNanos();
+        while (!open.isEmpty() && bytesRead < BYTES_MAX && System.nanoTime() - deadlineNs < 0) {
+            for (ConsumerRecord record : consumer.poll(Duration.ofMillis(100))) {
+                if (hits.size() == HITS_MAX) {
+                    return;
+                }
+                if (record.offset() < logs.get(record.topicPartition()).highWatermark()) {
+                    take(record);
+                }
+            }
+            // Compaction leaves offsets without records, which only the position passes.
+            open.forEach(partition -> next.put(
+                    partition,
+                    Math.min(consumer.position(partition), logs.get(partition).highWatermark())));
+            open.removeIf(partition -> left(partition) == 0);
+        }
+    }
+
+    private void take(ConsumerRecord record) {
+        next.put(record.topicPartition(), record.offset() + 1);
+        recordsRead++;
+        bytesRead += Math.max(0, record.keySizeBytes()) + Math.max(0, record.valueSizeBytes());
+        if (filter.admits(record)) {
+            hits.add(ShownRecord.json(record));
+        }
+    }
+
+    private long left(TopicPartition partition) {
+        return Math.max(0, logs.get(partition).highWatermark() - next.get(partition));
+    }
+}

@@ -1,0 +1,97 @@
+package io.lograft.broker.console;
+
+import io.lograft.cli.BrokerConfigCommand;
+import io.lograft.cli.DescribeTopicCommand;
+import io.lograft.cli.Json;
+import io.lograft.cli.reassign.Move;
+import io.lograft.client.Admin;
+import io.lograft.client.Operations;
+import io.lograft.client.TopicDescription;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+
+/** The JSON of the pages about topics and moves. Lists come from the broker's own image, as they may be long. */
+record TopicPages(Admin admin, ClusterImage image, Query query) {
+
+    private record Listed(TopicImage topic, Operations.Load load) {}
+
+    Map<String, Object> topics() {
+        Operations.ClusterLoad load = admin.operations().load();
+        Map<String, Operations.Load> byTopic = new HashMap<>();
+        load.partitions().forEach((partition, its) -> byTopic.merge(partition.topic(), its, Operations.Load::plus));
+        ToDoubleFunction<Listed> weight = switch (query.text("sort")) {
+            case "size" -> listed -> (double) listed.load().sizeBytes();
+            case "written" -> listed -> listed.load().producedBytesRate();
+            case "read" -> listed -> listed.load().fetchedBytesRate();
+            case "trouble" -> listed -> state(listed.topic()).equals("ok") ? 0 : 1;
+            default -> listed -> listed.topic().internal() ? 0 : 1;
+        };
+        List<Listed> topics = image.topicIdsByName().entrySet().stream()
+                .filter(named -> query.admits(named.getKey()))
+                .map(named -> new Listed(
+                        image.topic(named.getValue()).orElseThrow(),
+                        byTopic.getOrDefault(named.getKey(), Operations.Load.NONE)))
+                .sorted(Comparator.comparingDouble(weight).reversed())
+                .toList();
+        Map<String, Object> page = query.page(
+                topics,
+                listed -> Json.object(
+                        "name", listed.topic().name(),
+                        "partitionCount", listed.topic().partitions().size(),
+                        "replicationFactor", listed.topic().replicationFactor(),
+                        "state", state(listed.topic()),
+                        "load", json(listed.load())));
+        page.put("silentBrokers", load.silentBrokers());
+        return page;
+    }
+
+    /** That of its worst partition. */
+    private static String state(TopicImage topic) {
+        if (!topic.partitions().stream().allMatch(PartitionImage::hasLeader)) {
+            return "offline";
+        }
+        if (topic.partitions().stream().anyMatch(topic::isBelowMinimum)) {
+            return "below-minimum";
+        }
+        return topic.partitions().stream().anyMatch(PartitionImage::isUnderReplicated) ? "under-replicated" : "ok";
+    }
+
+    Map<String, Object> topic() {
+        TopicDescription topic = admin.describeTopic(query.text("topic"));
+        Map<String, Object> page =
+                query.page(topic.partitions(), partition -> DescribeTopicCommand.json(topic, partition));
+        page.put("settings", BrokerConfigCommand.json(admin.operations().topicSettings(topic.name())));
+        return page;
+    }
+
+    Map<String, Object> moves() {
+        List<String> names = image.topics().stream()
+                .filter(topic -> topic.partitions().stream()
+                        .anyMatch(partition -> partition.reassignment().isPresent()))
+                .map(TopicImage::name)
+                .sorted()
+                .toList();
+        List<Move> moves = names.isEmpty()
+                ? List.of()
+                : admin.describeReplicas(names).stream()
+                        .flatMap(topic -> topic.partitions().stream()
+                                .filter(partition -> partition.reassignment().isPresent())
+                                .map(partition -> Move.of(topic.name(), partition)))
+                        .toList();
+        return query.page(moves, move -> move.json());
+    }
+
+    static Map<String, Object> json(Operations.Load load) {
+        return Json.object(
+                "sizeBytes", load.sizeBytes(),
+                "producedRecordsRate", load.producedRecordsRate(),
+                "producedBytesRate", load.producedBytesRate(),
+                "fetchedBytesRate", load.fetchedBytesRate());
+    }
+}

@@ -1,0 +1,76 @@
+package io.lograft.broker.insight;
+
+import io.lograft.broker.group.GroupStanding;
+import io.lograft.broker.metrics.MetricFamily;
+import io.lograft.broker.metrics.MetricNames;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** How far groups are behind in each topic, as metrics. Groups that stand at the same offset cost one question. */
+public final class GroupLags {
+    /** An offset in a partition. */
+    public record Spot(PartitionId partition, long offset) {}
+
+    /** The next record to read, which is behind the committed offset where records were deleted. */
+    public record Unread(long offset, long ageMs) {}
+
+    /** Asks the leaders of partitions. May block; what is not answered in time is left out. */
+    public interface Leaders {
+        Map<PartitionId, Long> ends(Set<PartitionId> partitions);
+
+        Map<Spot, Unread> unread(Set<Spot> spots);
+    }
+
+    private record Lag(long records, long ageMs) {
+        Lag plus(Lag other) {
+            return new Lag(records + other.records, Math.max(ageMs, other.ageMs));
+        }
+    }
+
+    private GroupLags() {}
+
+    /** In the text format of Prometheus. A partition whose leader does not answer adds nothing. */
+    public static String metrics(List<GroupStanding> groups, ClusterImage image, Leaders leaders) {
+        Set<Spot> spots = groups.stream().flatMap(GroupLags::spots).collect(Collectors.toCollection(HashSet::new));
+        Map<PartitionId, Long> ends =
+                leaders.ends(spots.stream().map(Spot::partition).collect(Collectors.toSet()));
+        spots.removeIf(spot -> spot.offset() >= ends.getOrDefault(spot.partition(), 0L));
+        Map<Spot, Unread> unread = leaders.unread(spots);
+
+        MetricFamily members = MetricFamily.gauge(MetricNames.GROUP_MEMBERS, "Members of a group", "group");
+        MetricFamily records = MetricFamily.gauge(
+                MetricNames.GROUP_LAG_RECORDS, "Records behind the committed offsets", "group", "topic");
+        MetricFamily time =
+                MetricFamily.gauge(MetricNames.GROUP_LAG_TIME, "Age of the oldest record that waits", "group", "topic");
+        for (GroupStanding group : groups) {
+            members.add(group.memberCount(), group.groupId());
+            Map<TopicId, Lag> lags = new HashMap<>();
+            spots(group).filter(spot -> ends.containsKey(spot.partition())).forEach(spot -> {
+                Unread next = unread.getOrDefault(spot, new Unread(spot.offset(), 0));
+                lags.merge(
+                        spot.partition().topic(),
+                        new Lag(Math.max(0, ends.get(spot.partition()) - next.offset()), next.ageMs()),
+                        Lag::plus);
+            });
+            lags.forEach((id, lag) -> image.topic(id).ifPresent(topic -> {
+                records.add(lag.records(), group.groupId(), topic.name());
+                time.add(lag.ageMs() / 1_000.0, group.groupId(), topic.name());
+            }));
+        }
+        return members.text() + records.text() + time.text();
+    }
+
+    private static Stream<Spot> spots(GroupStanding group) {
+        return group.offsets().entrySet().stream()
+                .map(committed ->
+                        new Spot(committed.getKey(), committed.getValue().offset()));
+    }
+}

@@ -1,0 +1,94 @@
+package io.lograft.broker.insight;
+
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.Problem;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** What this broker has seen happen to the cluster since its start. Safe for use by several threads. */
+public final class Journal {
+    static final int EVENTS_MAX = 2_000;
+
+    /** A change, with the index of the metadata and the time at which this broker learnt of it. */
+    public record Entry(long index, long timeMs, String kind, String text) {}
+
+    private final Deque<Entry> entries = new ArrayDeque<>();
+    private final Map<Problem, Long> sinceMs = new EnumMap<>(Problem.class);
+    private Optional<BrokerId> controller = Optional.empty();
+    private long judgedIndex;
+
+    /** The metadata changed. The first image tells a state, and no event. */
+    public synchronized void changed(
+            ClusterImage before, ClusterImage now, Optional<List<MetadataRecord>> records, long wallMs) {
+        if (before.index() > 0) {
+            ImageEvents.between(before, now, records)
+                    .forEach(sentence -> add(new Entry(now.index(), wallMs, sentence.kind(), sentence.text())));
+        }
+    }
+
+    /** To be called about once a second, and not for each change: it walks over all partitions. */
+    public synchronized void look(ClusterImage image, Optional<BrokerId> presentController, long wallMs) {
+        if (!presentController.equals(controller)) {
+            controller = presentController;
+            String text = controller.map(id -> "the controller is broker " + id).orElse("no controller is reached");
+            add(new Entry(image.index(), wallMs, "controller", text));
+        }
+        note(Problem.NO_CONTROLLER, controller.isEmpty(), wallMs);
+        if (image.index() == judgedIndex) {
+            return;
+        }
+        judgedIndex = image.index();
+        Collection<BrokerImage> brokers = image.brokers().values();
+        note(Problem.BROKER_NOT_LIVE, image.missedBrokerCount() > 0, wallMs);
+        note(
+                Problem.DIRECTORY_OFFLINE,
+                brokers.stream()
+                        .anyMatch(broker -> !broker.directories().offlineIds().isEmpty()),
+                wallMs);
+        note(
+                Problem.DIRECTORY_FULL,
+                brokers.stream().anyMatch(broker -> !broker.directories().full().isEmpty()),
+                wallMs);
+        note(Problem.OFFLINE, image.offlineCount() > 0, wallMs);
+        note(Problem.BELOW_MINIMUM, image.belowMinimumCount() > 0, wallMs);
+        note(Problem.UNDER_REPLICATED, image.underReplicatedCount() > 0, wallMs);
+    }
+
+    private void note(Problem problem, boolean isThere, long wallMs) {
+        if (isThere) {
+            sinceMs.putIfAbsent(problem, wallMs);
+        } else {
+            sinceMs.remove(problem);
+        }
+    }
+
+    private void add(Entry entry) {
+        if (entries.size() == EVENTS_MAX) {
+            entries.removeFirst();
+        }
+        entries.addLast(entry);
+    }
+
+    /** The oldest first. */
+    public synchronized List<Entry> from(long index) {
+        return entries.stream().filter(entry -> entry.index() >= index).toList();
+    }
+
+    /** When each kind of trouble that there is now began. */
+    public synchronized Map<Problem, Long> sinceMs() {
+        return Map.copyOf(sinceMs);
+    }
+
+    /** 0 where there is no trouble. */
+    public synchronized long oldestProblemMs(long wallMs) {
+        return wallMs - sinceMs.values().stream().reduce(wallMs, Math::min);
+    }
+}

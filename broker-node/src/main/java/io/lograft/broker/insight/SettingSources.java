@@ -1,0 +1,59 @@
+package io.lograft.broker.insight;
+
+import io.lograft.metadata.command.BrokerKeys;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.control.RuntimeSettings;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.BrokerId;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Which value of a setting holds, and where it comes from. Pure.
+ *
+ * @param configured all keys of the broker's configuration
+ * @param topicDefaults what follows from these for a topic, by the topic's names
+ */
+public record SettingSources(BrokerId self, Map<String, Sourced> configured, Map<String, String> topicDefaults) {
+    /** A value, and the place that sets it. */
+    public record Sourced(String value, String source) {}
+
+    public SortedMap<String, Sourced> ofBroker(ClusterImage image) {
+        SortedMap<String, Sourced> settings = new TreeMap<>(configured);
+        override(settings, image.settings(SettingsOwner.ALL_BROKERS), "all brokers");
+        override(settings, image.settings(SettingsOwner.broker(self)), "this broker");
+        // The metadata only have a copy of it.
+        settings.computeIfPresent(BrokerKeys.RACK, configured::getOrDefault);
+        return settings;
+    }
+
+    public SortedMap<String, Sourced> ofTopic(ClusterImage image, TopicImage topic) {
+        SortedMap<String, Sourced> settings = new TreeMap<>();
+        topicDefaults.forEach((key, value) -> settings.put(key, new Sourced(value, sourceOfDefault(key))));
+        override(settings, RuntimeSettings.ofAllBrokers(image, topic), "all brokers");
+        override(settings, topic.ownSettings(), "topic");
+        return settings;
+    }
+
+    /** A broker's key may have another name than the topic's, and a twin in hours. */
+    private String sourceOfDefault(String topicKey) {
+        String key = RuntimeSettings.topicKeys().entrySet().stream()
+                .filter(names -> names.getValue().equals(topicKey))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(topicKey);
+        return Stream.of(key, key.replace(".ms", ".hours"))
+                .map(configured::get)
+                .filter(setting -> setting != null && !setting.value().isEmpty())
+                .map(Sourced::source)
+                .findFirst()
+                .orElse("default");
+    }
+
+    private static void override(Map<String, Sourced> settings, Map<String, String> values, String source) {
+        values.forEach((key, value) -> settings.put(key, new Sourced(value, source)));
+    }
+}

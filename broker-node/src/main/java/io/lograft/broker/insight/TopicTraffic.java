@@ -1,0 +1,62 @@
+package io.lograft.broker.insight;
+
+import io.lograft.broker.metrics.MetricFamily;
+import io.lograft.broker.metrics.MetricNames;
+import io.lograft.broker.metrics.Traffic;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.TopicId;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Adds up the traffic of this broker's replicas by topic. The sums outlive a replica that moves away: a counter that falls
+ * reads as a restart, and its rate as a spike. Safe for use by several threads.
+ */
+public final class TopicTraffic {
+    private final PartitionRegistry partitions;
+    private final Map<TopicId, Traffic.Flow> sums = new ConcurrentHashMap<>();
+    private long sampledMs;
+
+    public TopicTraffic(PartitionRegistry partitions, long nowMs) {
+        this.partitions = partitions;
+        this.sampledMs = nowMs;
+    }
+
+    /** To be called about once a second. */
+    public synchronized void sample(ClusterImage image, long nowMs) {
+        for (PartitionRuntime partition : partitions.all()) {
+            Traffic.Flow counted = partition.traffic().sample(nowMs - sampledMs);
+            if (!counted.equals(Traffic.Flow.NONE)) {
+                sums.merge(partition.id().topic(), counted, Traffic.Flow::plus);
+            }
+        }
+        sampledMs = nowMs;
+        sums.keySet().removeIf(topic -> image.topic(topic).isEmpty());
+    }
+
+    /** Of the topics that have a replica here, in the text format of Prometheus. */
+    public String metrics(ClusterImage image) {
+        Map<TopicId, Long> sizes = new HashMap<>();
+        partitions
+                .all()
+                .forEach(partition ->
+                        sizes.merge(partition.id().topic(), partition.log().sizeBytes(), Long::sum));
+        MetricFamily records = MetricFamily.counter(MetricNames.TOPIC_RECORDS, "Records appended for clients", "topic");
+        MetricFamily produced = MetricFamily.counter(MetricNames.TOPIC_PRODUCED, "Bytes appended for clients", "topic");
+        MetricFamily fetched = MetricFamily.counter(MetricNames.TOPIC_FETCHED, "Bytes sent to readers", "topic");
+        MetricFamily size =
+                MetricFamily.gauge(MetricNames.TOPIC_BYTES, "Bytes in the replicas of this broker", "topic");
+        sizes.forEach((id, bytes) -> image.topic(id).map(TopicImage::name).ifPresent(name -> {
+            Traffic.Flow sum = sums.getOrDefault(id, Traffic.Flow.NONE);
+            records.add(sum.producedRecords(), name);
+            produced.add(sum.producedBytes(), name);
+            fetched.add(sum.fetchedBytes(), name);
+            size.add(bytes, name);
+        }));
+        return records.text() + produced.text() + fetched.text() + size.text();
+    }
+}

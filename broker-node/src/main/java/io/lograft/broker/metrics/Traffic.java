@@ -1,0 +1,60 @@
+package io.lograft.broker.metrics;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/** What clients write to and read from one replica. Counted and read on any thread, sampled on one. */
+public final class Traffic {
+    /** A rate has covered 63 % of a change after this time. */
+    private static final double MEMORY_MS = 15_000;
+
+    /** Amounts, or amounts per second. */
+    public record Flow(double producedRecords, double producedBytes, double fetchedBytes) {
+        public static final Flow NONE = new Flow(0, 0, 0);
+
+        public Flow plus(Flow other) {
+            return new Flow(
+                    producedRecords + other.producedRecords,
+                    producedBytes + other.producedBytes,
+                    fetchedBytes + other.fetchedBytes);
+        }
+
+        Flow times(double factor) {
+            return new Flow(producedRecords * factor, producedBytes * factor, fetchedBytes * factor);
+        }
+    }
+
+    private final AtomicLong producedRecords = new AtomicLong();
+    private final AtomicLong producedBytes = new AtomicLong();
+    private final AtomicLong fetchedBytes = new AtomicLong();
+    private volatile Flow rates = Flow.NONE;
+
+    public void produced(int records, int bytes) {
+        producedRecords.addAndGet(records);
+        producedBytes.addAndGet(bytes);
+    }
+
+    public void fetched(int bytes) {
+        fetchedBytes.addAndGet(bytes);
+    }
+
+    /** Returns what was counted since the last call, so long ago, and lets the rates follow it. */
+    public Flow sample(long passedMs) {
+        Flow before = rates;
+        if (producedBytes.get() == 0
+                && fetchedBytes.get() == 0
+                && before.producedBytes() + before.fetchedBytes() < 0.01) {
+            rates = Flow.NONE;
+            return Flow.NONE;
+        }
+        Flow counted = new Flow((double) producedRecords.getAndSet(0), (double) producedBytes.getAndSet(0), (double)
+                fetchedBytes.getAndSet(0));
+        double kept = Math.exp(-passedMs / MEMORY_MS);
+        rates = before.times(kept).plus(counted.times((1 - kept) * 1_000 / Math.max(1, passedMs)));
+        return counted;
+    }
+
+    /** Per second. */
+    public Flow rates() {
+        return rates;
+    }
+}

@@ -1,0 +1,98 @@
+// The JSON that the classes of io.lograft.broker.console answer with, as far as the pages read it.
+
+type Paged<Row> = { rows: Row[]; total: number; page: number; pages: number };
+type Load = { sizeBytes: number; producedRecordsRate: number; producedBytesRate: number; fetchedBytesRate: number };
+type Setting = { name: string; value: string; source: string };
+type Joining = { brokerId: number; percent: number | null; bytesLeft: number | null };
+type OffsetMove = { partition: string; before: number | null; after: number };
+type Shown = { text: string; isBinary: boolean; isCut: boolean; sizeBytes: number };
+type ShownRecord = {
+  partition: number;
+  offset: number;
+  timestampMs: number;
+  key: Shown | null;
+  value: Shown | null;
+  headers: { key: Shown; value: Shown | null }[];
+  headerCount: number;
+};
+type Broker = {
+  brokerId: number;
+  host: string;
+  port: number;
+  rack: string | null;
+  state: string;
+  offlineDirectories: number;
+  fullDirectories: number;
+  voter: boolean;
+  controller: boolean;
+  replicaCount: number;
+  leaderCount: number;
+};
+type Directory = {
+  path: string;
+  state: string;
+  replicaCount: number;
+  sizeBytes: number;
+  usableBytes: number;
+  totalBytes: number;
+};
+type Topic = { name: string; state: string; partitionCount: number; replicationFactor: number; load: Load };
+type Partition = {
+  partition: number;
+  state: string;
+  leader: number;
+  replicas: number[];
+  isr: number[];
+  logStart: number | null;
+  highWatermark: number | null;
+  sizeBytes: number | null;
+};
+type Move = {
+  topic: string;
+  partition: number;
+  formerReplicas: number[];
+  targetReplicas: number[];
+  throttleBytesPerSecond: number;
+  joining: Joining[];
+};
+type Progress = {
+  topic: string;
+  partition: number;
+  committed: number | null;
+  logEnd: number | null;
+  lag: number | null;
+  lagSeconds: number | null;
+  memberId: string | null;
+};
+
+/** By path below /api/. */
+type Answers = {
+  access: { mayChange: boolean };
+  cluster: {
+    clusterId: string;
+    answeredBy: number;
+    metadataVersion: number;
+    topicCount: number;
+    partitionCount: number;
+    troubles: string[];
+    load: Load;
+    silentBrokers: number[];
+    brokers: Broker[];
+  };
+  broker: { directories: Directory[]; settings: Setting[] };
+  events: Paged<{ timeMs: number; kind: string; text: string }>;
+  topics: Paged<Topic> & { silentBrokers: number[] };
+  topic: Paged<Partition> & { settings: Setting[] };
+  moves: Paged<Move>;
+  records: {
+    records: ShownRecord[];
+    cursor: string;
+    recordsRead: number;
+    recordsLeft: number;
+    silentPartitions: number[];
+  };
+  groups: Paged<{ group: string; state: string; memberCount: number; coordinator: number; lag: number | null }>;
+  group: Paged<Progress> & { state: string; members: { memberId: string; host: string; partitionCount: number }[] };
+  "reset-plan": OffsetMove[];
+  reset: OffsetMove[];
+};

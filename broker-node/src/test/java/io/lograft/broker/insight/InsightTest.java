@@ -1,0 +1,154 @@
+package io.lograft.broker.insight;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.group.CommittedOffset;
+import io.lograft.broker.group.GroupStanding;
+import io.lograft.metadata.command.BrokerAddress;
+import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.control.MetadataControl;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+import io.lograft.model.Problem;
+import io.lograft.model.TopicId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What a broker works out of its images, for a cluster of two brokers with one partition. */
+class InsightTest {
+    private static final PartitionId ORDERS = new PartitionId(new TopicId(1, 1), 0);
+    private static final Optional<BrokerId> CONTROLLER = Optional.of(new BrokerId(1));
+
+    private final Journal journal = new Journal();
+    private ClusterImage image = ClusterImage.empty();
+
+    @BeforeEach
+    void form() {
+        submit(new MetadataCommand.FormCluster("cluster", MetadataVersion.LATEST));
+        for (int id : List.of(1, 2)) {
+            submit(new MetadataCommand.RegisterBroker(
+                    new BrokerId(id),
+                    new UUID(1, id),
+                    "",
+                    new BrokerAddress("host", id, ""),
+                    List.of(new DirectoryId(new UUID(2, id))),
+                    false));
+            submit(new MetadataCommand.UnfenceBroker(ref(id), List.of()));
+        }
+        submit(new MetadataCommand.CreateTopic(
+                ORDERS.topic(), "orders", 1, 2, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false));
+    }
+
+    private BrokerRef ref(int id) {
+        return image.brokers().get(new BrokerId(id)).ref();
+    }
+
+    private void submit(MetadataCommand command) {
+        ClusterImage before = image;
+        List<MetadataRecord> records =
+                MetadataControl.decide(before, before.index() + 1, command).records();
+        image = before.apply(before.index() + 1, records);
+        journal.changed(before, image, Optional.of(records), 0);
+    }
+
+    private void setRetention(long ms) {
+        submit(new MetadataCommand.AlterSettings(
+                SettingsOwner.ALL_BROKERS,
+                new TreeMap<>(Map.of("log.retention.ms", Long.toString(ms))),
+                new TreeSet<>(),
+                false));
+    }
+
+    @Test
+    void aFailoverReadsTheSameFromItsRecordsAndFromWholeImages() {
+        ClusterImage before = image;
+        submit(new MetadataCommand.FenceBrokers(List.of(ref(1))));
+
+        List<String> expected = List.of(
+                "broker 1 is fenced, as the controller does not hear it",
+                "orders-0: led by broker 2",
+                "orders-0: broker 1 is out of sync",
+                "orders-0: below min.insync.replicas, records with acks=all are refused");
+        assertThat(journal.from(image.index())).extracting(Journal.Entry::text).isEqualTo(expected);
+        assertThat(ImageEvents.between(before, image, Optional.empty()))
+                .extracting(ImageEvents.Sentence::text)
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void theOldestEventsAreForgotten() {
+        IntStream.rangeClosed(1, Journal.EVENTS_MAX).forEach(this::setRetention);
+
+        assertThat(journal.from(0)).hasSize(Journal.EVENTS_MAX);
+        assertThat(journal.from(0).getFirst().text()).isEqualTo("all brokers: log.retention.ms=1");
+    }
+
+    @Test
+    void aTroubleKeepsItsAgeUntilItEnds() {
+        journal.look(image, CONTROLLER, 1_000);
+        assertThat(journal.oldestProblemMs(1_500)).isZero();
+        submit(new MetadataCommand.FenceBrokers(List.of(ref(1))));
+        journal.look(image, CONTROLLER, 2_000);
+        submit(new MetadataCommand.UnfenceBroker(ref(1), List.of()));
+        journal.look(image, CONTROLLER, 3_000);
+
+        assertThat(journal.sinceMs())
+                .isEqualTo(Map.of(Problem.BELOW_MINIMUM, 2_000L, Problem.UNDER_REPLICATED, 2_000L));
+        assertThat(journal.oldestProblemMs(9_000)).isEqualTo(7_000);
+    }
+
+    @Test
+    void aTopicsRetentionIsTracedToTheKeyThatSetsIt() {
+        SettingSources sources = new SettingSources(
+                new BrokerId(1),
+                Map.of(
+                        "log.retention.ms",
+                        new SettingSources.Sourced("", "default"),
+                        "log.retention.hours",
+                        new SettingSources.Sourced("1", "--set")),
+                Map.of("retention.ms", "3600000"));
+        TopicImage topic = image.topic("orders").orElseThrow();
+
+        assertThat(sources.ofTopic(image, topic))
+                .containsEntry("retention.ms", new SettingSources.Sourced("3600000", "--set"));
+        setRetention(5);
+        assertThat(sources.ofTopic(image, topic))
+                .containsEntry("retention.ms", new SettingSources.Sourced("5", "all brokers"));
+    }
+
+    @Test
+    void lagLeavesDeletedRecordsOutAndTakesAnyName() {
+        GroupStanding group = new GroupStanding("a\"\\\n", 2, Map.of(ORDERS, new CommittedOffset(10, -1, "", 0)));
+        GroupLags.Leaders leaders = new GroupLags.Leaders() {
+            @Override
+            public Map<PartitionId, Long> ends(Set<PartitionId> partitions) {
+                return Map.of(ORDERS, 100L);
+            }
+
+            @Override
+            public Map<GroupLags.Spot, GroupLags.Unread> unread(Set<GroupLags.Spot> spots) {
+                return Map.of(spots.iterator().next(), new GroupLags.Unread(70, 1_500));
+            }
+        };
+
+        String labels = "{group=\"a\\\"\\\\\\n\",topic=\"orders\"}";
+        assertThat(GroupLags.metrics(List.of(group), image, leaders).lines())
+                .contains("lograft_group_lag_records" + labels + " 30", "lograft_group_lag_seconds" + labels + " 1.5");
+    }
+}

@@ -1,0 +1,218 @@
+package io.lograft.cli;
+
+import io.lograft.client.Admin;
+import io.lograft.client.ClusterDescription;
+import io.lograft.client.LeaderElection;
+import io.lograft.client.Lograft;
+import io.lograft.client.TopicDescription;
+import io.lograft.model.Amount;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The verbs of {@code metadata} that bring back a quorum which has lost its majority, in the order of their use. */
+final class BackupCommands {
+    private BackupCommands() {}
+
+    /** {@code metadata save}. */
+    @Command(
+            name = "save",
+            description =
+                    "Write the metadata to a file: topics, replicas, brokers, settings; no records. Needs no controller.",
+            footer = {"", "Example:", "  lograft metadata save metadata.backup"})
+    static final class Save extends ClusterVerb {
+        @Parameters(paramLabel = "FILE", description = "Is replaced once the new content is on the disk.")
+        private Path file;
+
+        @Override
+        int run(CliContext context, Lograft cluster) throws IOException {
+            if (Files.exists(file) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+                throw new CliFailure("STORAGE_ERROR", file + " is there, and is no regular file");
+            }
+            byte[] backup = cluster.admin().operations().saveMetadata();
+            Path partial = Path.of(file + ".partial");
+            Files.write(
+                    partial,
+                    backup,
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.TRUNCATE_EXISTING,
+                    StandardOpenOption.SYNC);
+            Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+            if (context.isJson()) {
+                context.printJson(Json.object("file", file.toString(), "bytes", backup.length));
+            } else {
+                context.out().println("saved the metadata in " + file + ", " + Amount.of(backup.length, "byte"));
+            }
+            return Main.DONE;
+        }
+    }
+
+    /** Makes a stopped broker the only voter of a new quorum. */
+    abstract static class Founding implements Callable<Integer> {
+        @Option(
+                names = {"-c", "--config"},
+                paramLabel = "FILE",
+                description = "Configuration of the broker on this machine.")
+        private Path configFile;
+
+        @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A key that the broker is started with.")
+        private List<String> sets = new ArrayList<>();
+
+        @Option(
+                names = "--execute",
+                description = "Do it: CHANGES THAT THESE METADATA LACK ARE LOST. Default: only show how new they are.")
+        private boolean isMeant;
+
+        @Spec
+        private CommandSpec spec;
+
+        abstract Optional<Path> backup();
+
+        @Override
+        public final Integer call() throws IOException {
+            CliContext context = CliContext.of(spec);
+            QuorumFounder.Founded founded = ServiceLoader.load(QuorumFounder.class)
+                    .findFirst()
+                    .orElseThrow(() -> new CliFailure("UNAVAILABLE", "the broker's jar is not on the class path"))
+                    .found(
+                            new QuorumFounder.Request(backup(), Optional.ofNullable(configFile), sets, !isMeant),
+                            context.environment());
+            if (context.isJson()) {
+                context.printJson(Json.object(
+                        "executed",
+                        isMeant,
+                        "clusterId",
+                        founded.clusterId(),
+                        "metadataIndex",
+                        founded.index(),
+                        "timeMs",
+                        founded.time().toEpochMilli(),
+                        "topicCount",
+                        founded.topicCount(),
+                        "brokerId",
+                        founded.brokerId()));
+                return Main.DONE;
+            }
+            context.out()
+                    .println("metadata of cluster " + founded.clusterId() + " up to index " + founded.index() + ", of "
+                            + founded.time().truncatedTo(ChronoUnit.SECONDS) + ", with "
+                            + Amount.of(founded.topicCount(), "topic"));
+            context.out()
+                    .println(
+                            isMeant
+                                    ? """
+                    broker %d is the only voter now. Next:
+                      1. move metadata.dir of every other broker away
+                      2. start this broker, then all others
+                      3. lograft metadata resume
+                      4. lograft metadata add-voter ID, for two others""".formatted(founded.brokerId())
+                                    : "nothing was changed; take the metadata with the highest index, and add --execute");
+            return Main.DONE;
+        }
+    }
+
+    /** {@code metadata restore}. */
+    @Command(
+            name = "restore",
+            description =
+                    "Begin a new quorum on this machine's broker with saved metadata. All brokers must be stopped.",
+            footer = {"", "Example:", "  lograft metadata restore metadata.backup -c broker.properties --execute"})
+    static final class Restore extends Founding {
+        @Parameters(paramLabel = "FILE", description = "What metadata save wrote.")
+        private Path file;
+
+        @Override
+        Optional<Path> backup() {
+            return Optional.of(file);
+        }
+    }
+
+    /** {@code metadata recover}. */
+    @Command(
+            name = "recover",
+            description = "Begin a new quorum with the metadata of this machine's voter. All brokers must be stopped.",
+            footer = {"", "Example:", "  lograft metadata recover -c broker.properties --execute"})
+    static final class Recover extends Founding {
+        @Override
+        Optional<Path> backup() {
+            return Optional.empty();
+        }
+    }
+
+    /** {@code metadata resume}. */
+    @Command(
+            name = "resume",
+            description =
+                    "After restore or recover: in each partition without a leader, let the replica with most records lead.",
+            footer = {"", "Example:", "  lograft metadata resume --without 2,3"})
+    static final class Resume extends ClusterVerb {
+        @Option(
+                names = "--without",
+                paramLabel = "ID",
+                split = ",",
+                description =
+                        "Brokers that do not come back, or not with all disks. RECORDS THAT ONLY THEY HAVE ARE LOST.")
+        private List<Integer> gone = new ArrayList<>();
+
+        @Override
+        int run(CliContext context, Lograft cluster) {
+            Admin admin = cluster.admin();
+            List<Integer> missing = admin.describeCluster().brokers().stream()
+                    .filter(broker ->
+                            (broker.isFenced() || broker.offlineDirectories() > 0) && broker.replicaCount() > 0)
+                    .map(ClusterDescription.Broker::id)
+                    .filter(id -> !gone.contains(id))
+                    .toList();
+            if (!missing.isEmpty()) {
+                throw new CliFailure(
+                        "UNSAFE_CHANGE",
+                        "not back with all log directories, and maybe alone with some records: broker "
+                                + Table.numbers(missing) + "; start them, or accept the loss by --without "
+                                + Table.numbers(missing));
+            }
+            int elected = 0;
+            List<TopicPartition> left = new ArrayList<>();
+            for (TopicDescription topic : admin.describeTopics(List.of())) {
+                if (topic.partitions().stream().noneMatch(TopicDescription.Partition::isOffline)) {
+                    continue;
+                }
+                for (LeaderElection election :
+                        admin.electLeaders(topic.name(), List.of(), LeaderElection.Type.UNCLEAN)) {
+                    if (election.isHeld()) {
+                        elected++;
+                    } else if (election.leader() < 0) {
+                        left.add(new TopicPartition(topic.name(), election.partition()));
+                    }
+                }
+            }
+            if (context.isJson()) {
+                context.printJson(Json.object(
+                        "elected",
+                        elected,
+                        "offline",
+                        left.stream().map(Object::toString).toList()));
+            } else {
+                context.out().println(Amount.past(elected, "leader") + " elected");
+            }
+            if (!left.isEmpty()) {
+                throw new CliFailure("NO_ELIGIBLE_LEADER", "no replica lives of " + Amount.some(left));
+            }
+            return Main.DONE;
+        }
+    }
+}

@@ -1,0 +1,189 @@
+package io.lograft.cli;
+
+import io.lograft.client.Admin;
+import io.lograft.client.Lograft;
+import io.lograft.client.TopicDescription;
+import io.lograft.model.Amount;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code topic describe}. */
+@Command(
+        name = "describe",
+        description = {
+            "Show the partitions of topics: leader, replicas, in-sync set and log.",
+            "With --output json one named topic is one document, anything else an array."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  lograft topic describe orders --all-settings",
+            "  lograft topic describe --under-replicated"
+        })
+public final class DescribeTopicCommand extends ClusterVerb {
+    @Parameters(paramLabel = "NAME", arity = "0..*", description = "Names of topics. Default: all.")
+    private List<String> names = new ArrayList<>();
+
+    @Option(names = "--all", description = "All topics, as without a name.")
+    private boolean isAll;
+
+    @Option(names = "--partition", paramLabel = "P", description = "Only the partition of this number.")
+    private Integer number;
+
+    @Option(
+            names = "--offline",
+            description = "Only partitions without a leader. Several of these four filters add up.")
+    private boolean showsOffline;
+
+    @Option(names = "--below-minimum", description = "Only partitions that refuse records with acks=all.")
+    private boolean showsBelowMinimum;
+
+    @Option(names = "--under-replicated", description = "Only partitions of which a replica is not in sync.")
+    private boolean showsUnderReplicated;
+
+    @Option(names = "--moving", description = "Only partitions on their way to other replicas.")
+    private boolean showsMoving;
+
+    @Option(names = "--all-settings", description = "Every setting that holds, with where its value comes from.")
+    private boolean showsAllSettings;
+
+    @Override
+    int run(CliContext context, Lograft cluster) {
+        Admin admin = cluster.admin();
+        List<TopicDescription> topics = isAll || names.isEmpty()
+                ? admin.describeReplicas(List.of()).stream()
+                        .filter(topic -> !shown(topic).isEmpty())
+                        .sorted(Comparator.comparing(TopicDescription::name))
+                        .toList()
+                : names.stream().map(admin::describeTopic).toList();
+        if (context.isJson()) {
+            List<Map<String, Object>> documents =
+                    topics.stream().map(topic -> withSettings(admin, topic)).toList();
+            context.printJson(names.size() == 1 && !isAll ? documents.get(0) : documents);
+        } else {
+            topics.forEach(topic -> print(context, admin, topic));
+        }
+        return Main.DONE;
+    }
+
+    private List<TopicDescription.Partition> shown(TopicDescription topic) {
+        boolean isFiltered = showsOffline || showsBelowMinimum || showsUnderReplicated || showsMoving;
+        return topic.partitions().stream()
+                .filter(partition -> number == null || partition.number() == number)
+                .filter(partition -> !isFiltered
+                        || (showsOffline && partition.isOffline())
+                        || (showsBelowMinimum && topic.isBelowMinimum(partition))
+                        || (showsUnderReplicated && partition.isUnderReplicated())
+                        || (showsMoving && partition.reassignment().isPresent()))
+                .toList();
+    }
+
+    private Map<String, Object> withSettings(Admin admin, TopicDescription topic) {
+        Map<String, Object> document = json(topic);
+        if (showsAllSettings) {
+            document.put("settings", BrokerConfigCommand.json(admin.operations().topicSettings(topic.name())));
+        }
+        return document;
+    }
+
+    private void print(CliContext context, Admin admin, TopicDescription topic) {
+        context.out()
+                .println("topic " + topic.name() + ", id " + topic.id() + ", "
+                        + Amount.of(topic.partitions().size(), "partition"));
+        if (showsAllSettings) {
+            context.printTable(BrokerConfigCommand.table(admin.operations().topicSettings(topic.name())));
+        } else {
+            new TreeMap<>(topic.configs()).forEach((key, value) -> context.out().println(key + "=" + value));
+        }
+        Table table = new Table(
+                "PARTITION",
+                "LEADER",
+                "EPOCH",
+                "REPLICAS",
+                "ISR",
+                "LOG-START",
+                "HIGH-WATERMARK",
+                "LOG-END",
+                "BYTES",
+                "STATE");
+        shown(topic)
+                .forEach(partition -> table.row(
+                        partition.number(),
+                        partition.isOffline() ? "-" : partition.leader(),
+                        partition.leaderEpoch(),
+                        Table.numbers(partition.replicas()),
+                        Table.numbers(partition.isr()),
+                        cell(partition, TopicDescription.Log::logStart),
+                        cell(partition, TopicDescription.Log::highWatermark),
+                        cell(partition, TopicDescription.Log::logEnd),
+                        cell(partition, TopicDescription.Log::sizeBytes),
+                        state(topic, partition)));
+        context.printTable(table);
+    }
+
+    private static String cell(TopicDescription.Partition partition, ToLongFunction<TopicDescription.Log> value) {
+        return partition.log().map(log -> Long.toString(value.applyAsLong(log))).orElse("-");
+    }
+
+    private static String state(TopicDescription topic, TopicDescription.Partition partition) {
+        String health = partition.isOffline()
+                ? "offline"
+                : topic.isBelowMinimum(partition)
+                        ? "below-minimum"
+                        : partition.isUnderReplicated() ? "under-replicated" : "ok";
+        String unclean = partition.lastUncleanEpoch() < 0 ? "" : ", unclean epoch " + partition.lastUncleanEpoch();
+        String moving = partition
+                .reassignment()
+                .map(move -> ", moves to " + Table.numbers(move.targetReplicas()))
+                .orElse("");
+        return health + unclean + moving;
+    }
+
+    private Map<String, Object> json(TopicDescription topic) {
+        return Json.object(
+                "name", topic.name(),
+                "topicId", topic.id().toString(),
+                "internal", topic.isInternal(),
+                "configs", new TreeMap<>(topic.configs()),
+                "partitions",
+                        shown(topic).stream()
+                                .map(partition -> json(topic, partition))
+                                .toList());
+    }
+
+    /** For the console, too. */
+    public static Map<String, Object> json(TopicDescription topic, TopicDescription.Partition partition) {
+        Optional<TopicDescription.Log> log = partition.log();
+        return Json.object(
+                "partition", partition.number(),
+                "leader", partition.leader(),
+                "leaderEpoch", partition.leaderEpoch(),
+                "partitionEpoch", partition.partitionEpoch(),
+                "replicas", partition.replicas(),
+                "isr", partition.isr(),
+                "eligible", partition.eligible(),
+                "logStart", log.map(TopicDescription.Log::logStart).orElse(null),
+                "highWatermark", log.map(TopicDescription.Log::highWatermark).orElse(null),
+                "logEnd", log.map(TopicDescription.Log::logEnd).orElse(null),
+                "sizeBytes", log.map(TopicDescription.Log::sizeBytes).orElse(null),
+                "lastUncleanEpoch", partition.lastUncleanEpoch() < 0 ? null : partition.lastUncleanEpoch(),
+                "reassignment",
+                        partition.reassignment().map(DescribeTopicCommand::json).orElse(null),
+                "state", state(topic, partition));
+    }
+
+    private static Map<String, Object> json(TopicDescription.Reassignment move) {
+        return Json.object(
+                "formerReplicas", move.formerReplicas(),
+                "targetReplicas", move.targetReplicas(),
+                "throttleBytesPerSecond", move.throttleBytesPerSecond());
+    }
+}

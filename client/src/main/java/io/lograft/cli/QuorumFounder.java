@@ -1,0 +1,25 @@
+package io.lograft.cli;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Founds a metadata quorum anew. The broker's module provides it, as only that one knows a voter's files. */
+public interface QuorumFounder {
+    /**
+     * What is asked for.
+     *
+     * @param backup empty: of what the broker's own metadata directory has
+     * @param sets {@code KEY=VALUE}, as the broker is started with
+     */
+    record Request(Optional<Path> backup, Optional<Path> configFile, List<String> sets, boolean isDryRun) {}
+
+    /** The metadata that were taken, and the broker that is the only voter now. */
+    record Founded(String clusterId, long index, Instant time, int topicCount, int brokerId) {}
+
+    /** Throws {@link CliFailure} for a wrong configuration, and while brokers of the cluster run. */
+    Founded found(Request request, Map<String, String> environment) throws IOException;
+}

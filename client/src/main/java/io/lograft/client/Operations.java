@@ -1,0 +1,167 @@
+package io.lograft.client;
+
+import io.lograft.model.Problem;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.AlterBrokerSettingsRequest;
+import io.lograft.proto.v1.DescribeLoadRequest;
+import io.lograft.proto.v1.DescribeLoadResponse;
+import io.lograft.proto.v1.DescribeSettingsRequest;
+import io.lograft.proto.v1.LeaderLoad;
+import io.lograft.proto.v1.ListEventsRequest;
+import io.lograft.proto.v1.ListProblemsRequest;
+import io.lograft.proto.v1.OperationsServiceGrpc;
+import io.lograft.proto.v1.SaveMetadataRequest;
+import io.lograft.proto.v1.UpgradeMetadataRequest;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What an operator asks of a running cluster: what happened, what it carries, and how it is set up.
+ *
+ * <pre>{@code
+ * Operations operations = cluster.admin().operations();
+ * operations.events(0).forEach(event -> System.out.println(event.time() + " " + event.text()));
+ * operations.alterBrokers(Map.of("log.retention.ms", "3d"), List.of());
+ * }</pre>
+ *
+ * <p>May be used by many threads at once; has no state and is not closed. All methods block, and throw {@link LograftException}.
+ */
+public final class Operations {
+    /**
+     * A change of the cluster.
+     *
+     * @param index of the metadata change; the same at all brokers
+     * @param time when the broker that answered learnt of it
+     * @param kind cluster, controller, broker, topic, partition or settings
+     */
+    public record Event(long index, Instant time, String kind, String text) {}
+
+    /** Size of the leader's log, and rates per second over about the last 15 seconds. */
+    public record Load(long sizeBytes, double producedRecordsRate, double producedBytesRate, double fetchedBytesRate) {
+        /** Of an empty partition that nobody uses. */
+        public static final Load NONE = new Load(0, 0, 0, 0);
+
+        public Load plus(Load other) {
+            return new Load(
+                    sizeBytes + other.sizeBytes,
+                    producedRecordsRate + other.producedRecordsRate,
+                    producedBytesRate + other.producedBytesRate,
+                    fetchedBytesRate + other.fetchedBytesRate);
+        }
+    }
+
+    /**
+     * The load of all partitions that have a leader.
+     *
+     * @param silentBrokers did not answer in time, so the partitions that they lead are missing
+     */
+    public record ClusterLoad(Map<TopicPartition, Load> partitions, List<Integer> silentBrokers) {}
+
+    /**
+     * A setting as it holds now.
+     *
+     * @param value empty where the broker works it out of other settings or its machine
+     * @param source "topic", "this broker", "all brokers", a file's path, "the environment", "--set" or "default"
+     */
+    public record Setting(String name, String value, String source) {}
+
+    private final Admin admin;
+
+    Operations(Admin admin) {
+        this.admin = admin;
+    }
+
+    /** What one broker has seen since its start, the last 2,000 events at most, from this metadata index on; the oldest first. */
+    public List<Event> events(long fromIndex) {
+        ListEventsRequest request =
+                ListEventsRequest.newBuilder().setFromIndex(fromIndex).build();
+        return admin.ask(OperationsServiceGrpc.getListEventsMethod(), request).getEventsList().stream()
+                .map(event -> new Event(
+                        event.getIndex(), Instant.ofEpochMilli(event.getTimeMs()), event.getKind(), event.getText()))
+                .toList();
+    }
+
+    /** Since when each kind of trouble has lasted; never before the start of the broker that answers. */
+    public Map<Problem, Instant> problems() {
+        Map<String, Long> sinceMs = admin.ask(
+                        OperationsServiceGrpc.getListProblemsMethod(), ListProblemsRequest.getDefaultInstance())
+                .getSinceMsMap();
+        Map<Problem, Instant> since = new EnumMap<>(Problem.class);
+        for (Problem problem : Problem.values()) {
+            if (sinceMs.containsKey(problem.name())) {
+                since.put(problem, Instant.ofEpochMilli(sinceMs.get(problem.name())));
+            }
+        }
+        return since;
+    }
+
+    /** Size and traffic of all partitions. */
+    public ClusterLoad load() {
+        DescribeLoadResponse reply =
+                admin.ask(OperationsServiceGrpc.getDescribeLoadMethod(), DescribeLoadRequest.getDefaultInstance());
+        Map<TopicPartition, Load> partitions = new HashMap<>();
+        for (LeaderLoad load : reply.getPartitionsList()) {
+            partitions.put(
+                    new TopicPartition(load.getTopic(), load.getPartition()),
+                    new Load(
+                            load.getSizeBytes(),
+                            load.getProducedRecordsRate(),
+                            load.getProducedBytesRate(),
+                            load.getFetchedBytesRate()));
+        }
+        return new ClusterLoad(partitions, List.copyOf(reply.getSilentBrokersList()));
+    }
+
+    /** All settings of a topic, by name. What comes from a file is as the broker that answers has it. */
+    public List<Setting> topicSettings(String topic) {
+        return settings(DescribeSettingsRequest.newBuilder().setTopic(topic));
+    }
+
+    /** All settings of a running broker, by name. */
+    public List<Setting> brokerSettings(int brokerId) {
+        return settings(DescribeSettingsRequest.newBuilder().setBrokerId(brokerId));
+    }
+
+    private List<Setting> settings(DescribeSettingsRequest.Builder request) {
+        return admin.ask(OperationsServiceGrpc.getDescribeSettingsMethod(), request.build()).getSettingsList().stream()
+                .map(setting -> new Setting(setting.getName(), setting.getValue(), setting.getSource()))
+                .toList();
+    }
+
+    /** Changes settings of all brokers while they run. Throws with INVALID_CONFIG for one that needs a restart. */
+    public void alterBrokers(Map<String, String> set, Collection<String> remove) {
+        alter(AlterBrokerSettingsRequest.newBuilder().putAllSet(set).addAllRemove(remove));
+    }
+
+    /** The same for one broker. */
+    public void alterBroker(int brokerId, Map<String, String> set, Collection<String> remove) {
+        alter(AlterBrokerSettingsRequest.newBuilder()
+                .setBrokerId(brokerId)
+                .putAllSet(set)
+                .addAllRemove(remove));
+    }
+
+    private void alter(AlterBrokerSettingsRequest.Builder request) {
+        admin.ask(OperationsServiceGrpc.getAlterBrokerSettingsMethod(), request.build());
+    }
+
+    /**
+     * Ends an upgrade: raises the metadata version, and returns it. No broker can go back afterwards. Throws with
+     * UNSUPPORTED_VERSION while a voter is away or a broker runs an earlier build.
+     */
+    public int upgradeMetadata() {
+        return admin.ask(OperationsServiceGrpc.getUpgradeMetadataMethod(), UpgradeMetadataRequest.getDefaultInstance())
+                .getMetadataVersion();
+    }
+
+    /** The content of a file for {@code lograft metadata restore}. Needs one running broker, and no controller. */
+    public byte[] saveMetadata() {
+        return admin.ask(OperationsServiceGrpc.getSaveMetadataMethod(), SaveMetadataRequest.getDefaultInstance())
+                .getBackup()
+                .toByteArray();
+    }
+}

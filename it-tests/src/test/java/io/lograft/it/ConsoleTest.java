@@ -1,0 +1,98 @@
+package io.lograft.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lograft.client.Admin;
+import io.lograft.client.Lograft;
+import io.lograft.client.NewTopic;
+import io.lograft.client.Producer;
+import io.lograft.client.ProducerRecord;
+import io.lograft.client.reassign.ReassignmentOptions;
+import io.lograft.model.TopicPartition;
+import java.io.FileNotFoundException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Fills a cluster for the browser tests in src/test/console, and runs them. */
+@Tag("it")
+@Tag("chromium")
+class ConsoleTest {
+    private static final String MARKUP = "<img src=x onerror=alert(1)><script>alert(2)</script>";
+
+    @RegisterExtension
+    final ClusterProcesses brokers = new ClusterProcesses(2);
+
+    private final Operator operator = new Operator(brokers);
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void eachPageWorksInChromium() throws Exception {
+        Shell node = Shell.asBuilt().in(Shell.ROOT.resolve("it-tests/src/test/console"));
+        node.run(Operator.WAIT, "npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund")
+                .orFail();
+        node.run(Operator.WAIT, "npm", "run", "check").orFail();
+        brokers.configure(2, "console.enable=false");
+        brokers.start(directory, "offsets.topic.num.partitions=1");
+        try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
+            fill(cluster);
+            beginSlowMove(cluster);
+        }
+
+        Shell.Result browser = node.with("CONSOLE", "http://" + brokers.httpAddress(1))
+                .with("LOGRAFT_BOOTSTRAP", brokers.bootstrap())
+                .run(Duration.ofMinutes(5), "node", "--test-reporter=tap", "console.test.js");
+
+        assertThat(browser.orFail()).contains("# fail 0").doesNotContain("# pass 0");
+        assertThat(operator.runs("group describe billing")).containsPattern("orders +0 +140 ");
+        assertThatThrownBy(() -> Prometheus.get("http://" + brokers.httpAddress(2)))
+                .isInstanceOf(FileNotFoundException.class);
+    }
+
+    private static void fill(Lograft cluster) {
+        Admin admin = cluster.admin();
+        IntStream.range(0, 55)
+                .forEach(i -> admin.createTopic(NewTopic.of("spare-" + i).withReplication(1)));
+        admin.createTopic(NewTopic.of("orders").withPartitions(2).withConfig("retention.ms", "-1"));
+        admin.createTopic(NewTopic.of("hostile"));
+        Producer producer = cluster.producer();
+        long noon = Instant.parse("2020-01-01T12:00:00Z").toEpochMilli();
+        for (int i = 0; i < 300; i++) {
+            producer.send(ProducerRecord.of("orders", "customer-" + i, "{\"order\":" + i + ",\"city\":\"Zürich\"}")
+                    .withPartition(i % 2)
+                    .withTimestamp(noon + i * 60_000L)
+                    .withHeader("shop", ("s" + i % 100).getBytes(StandardCharsets.UTF_8)));
+        }
+        producer.send(ProducerRecord.of("hostile", MARKUP, MARKUP).withHeader(MARKUP, null));
+        producer.send(ProducerRecord.of("hostile", new byte[] {(byte) 0xff, 0, (byte) 0xfe}));
+        producer.send(ProducerRecord.of("hostile", "turn" + (char) 0x202e + "around" + (char) 0x1b));
+        producer.send(ProducerRecord.of("hostile", "→".repeat(300_000)));
+        producer.send(ProducerRecord.of("hostile", new byte[0], null));
+        producer.flush();
+        admin.groups().alter("billing", Map.of(new TopicPartition("orders", 0), 100L));
+        admin.groups().alter(MARKUP + " &?#%", Map.of(new TopicPartition("hostile", 0), 0L));
+    }
+
+    private static void beginSlowMove(Lograft cluster) {
+        cluster.admin().createTopic(NewTopic.of("big").withReplication(1));
+        Producer producer = cluster.producer();
+        IntStream.range(0, 12)
+                .forEach(i -> producer.send(ProducerRecord.of("big", new byte[500_000]))
+                        .join());
+        cluster.admin()
+                .reassignPartitions(
+                        Map.of(new TopicPartition("big", 0), List.of(1, 2)),
+                        ReassignmentOptions.unlimited().withThrottle(1_000));
+    }
+}

@@ -1,0 +1,112 @@
+package io.lograft.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.client.Lograft;
+import io.lograft.client.Producer;
+import io.lograft.client.ProducerRecord;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A cluster that has lost its metadata quorum comes back by the steps of docs/quorum.md, with every acknowledged record. */
+@Tag("it")
+class LostQuorumTest {
+    @RegisterExtension
+    final ClusterProcesses brokers = new ClusterProcesses(3);
+
+    private final Operator operator = new Operator(brokers);
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void comesBackFromAnOldBackupAndFromItsLastVoter() throws Exception {
+        brokers.start(directory, "offsets.topic.num.partitions=1");
+        String backup = directory.resolve("backup").toString();
+        operator.runs("topic create orders -p 3 -r 3");
+        write("orders", 0, 30);
+        operator.runs("group reset-offsets billing --topic orders:1 --to-offset 4");
+        operator.runs("metadata save", backup);
+
+        // The backup takes broker 1 for in sync, and knows nothing of the second topic.
+        brokers.stop(List.of(1));
+        write("orders", 30, 60);
+        operator.runs("topic create later -p 3 -r 2");
+        write("later", 0, 9);
+        assertThat(onBroker(1, "metadata restore --execute " + backup).err())
+                .contains("UNSAFE_CHANGE: broker 2 still runs");
+        brokers.kill(List.of(2, 3));
+        loseMetadata(1, 2, 3);
+
+        assertThat(onBroker(1, "metadata restore " + backup).orFail()).contains("with 2 topics", "nothing was changed");
+        assertThat(brokers.metadataDirectory(1)).doesNotExist();
+        onBroker(1, "metadata restore --execute " + backup).orFail();
+        brokers.restart(List.of(1));
+        assertThat(operator.tries("metadata resume").err()).contains("UNSAFE_CHANGE", "broker 2,3");
+        brokers.restart(List.of(2, 3));
+        resumeWithVoters(2, 3);
+        write("orders", 60, 90);
+        assertHas("orders", 90);
+        try (Stream<Path> kept = Files.list(brokers.logDirectory(2).resolve("unclaimed"))) {
+            operator.runs("kafka import", kept.findFirst().orElseThrow().toString());
+        }
+
+        brokers.kill(brokers.ids());
+        loseMetadata(1, 2);
+        assertThat(onBroker(1, "metadata recover").err()).contains("has no metadata");
+        onBroker(3, "metadata recover --execute").orFail();
+        brokers.restart(brokers.ids());
+        resumeWithVoters(1, 2);
+        brokers.kill(List.of(3));
+        write("orders", 90, 120);
+        assertHas("orders", 120);
+        assertHas("later", 9);
+        operator.sees("group describe billing", "orders +1 +4 +40 ");
+    }
+
+    private void resumeWithVoters(int first, int second) {
+        operator.runs("metadata resume");
+        operator.runs("metadata add-voter " + first);
+        operator.runs("metadata add-voter " + second);
+        operator.awaitsHealth();
+    }
+
+    private Shell.Result onBroker(int id, String line) {
+        return operator.tries(line, brokers.sets(id).toArray(String[]::new));
+    }
+
+    private void loseMetadata(int... ids) throws IOException {
+        for (int id : ids) {
+            Files.move(
+                    brokers.metadataDirectory(id),
+                    Files.createTempDirectory(directory, "lost").resolve("metadata"));
+        }
+    }
+
+    /** By a new producer each time, whose id must not be one from before the loss. */
+    private void write(String topic, int from, int to) {
+        try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
+            Producer producer = cluster.producer();
+            IntStream.range(from, to)
+                    .forEach(i -> producer.send(ProducerRecord.of(topic, Integer.toString(i))
+                                    .withPartition(i % 3))
+                            .join());
+        }
+    }
+
+    private void assertHas(String topic, int count) {
+        assertThat(operator.runs("consume --from-beginning --until-end", topic)
+                        .lines()
+                        .map(Integer::valueOf))
+                .containsExactlyInAnyOrderElementsOf(
+                        IntStream.range(0, count).boxed().toList());
+    }
+}

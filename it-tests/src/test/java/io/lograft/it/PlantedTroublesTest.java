@@ -1,0 +1,276 @@
+package io.lograft.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.lograft.client.Consumer;
+import io.lograft.client.Lograft;
+import io.lograft.client.Producer;
+import io.lograft.client.ProducerRecord;
+import io.lograft.client.reassign.ReassignmentOptions;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Troubles are planted in real brokers: each alert fires in a real Prometheus and ends, and {@code explain} names the cause.
+ * Broker 3 has small disks of its own, which fill up and hang.
+ */
+@Tag("it")
+@Tag("root")
+@Tag("prometheus")
+class PlantedTroublesTest {
+    @RegisterExtension
+    final ClusterProcesses brokers = new ClusterProcesses(3).withSpareDirectories();
+
+    private final Operator operator = new Operator(brokers);
+
+    @TempDir
+    Path directory;
+
+    private final Set<String> fired = new HashSet<>();
+    private Prometheus prometheus;
+    private Lograft cluster;
+
+    @Test
+    void alertsWaitAsLongAsTheyShould() throws Exception {
+        assertThat(Shell.inRoot()
+                        .run(Operator.WAIT, "promtool", "test", "rules", "it-tests/src/test/prometheus/rules-test.yml")
+                        .orFail())
+                .contains("SUCCESS");
+    }
+
+    @Test
+    void eachTroubleCallsAndIsExplained() throws Exception {
+        try (SmallDisk logs = disk("log");
+                SmallDisk metadata = disk("metadata")) {
+            brokers.configure(3, "log.dirs=" + ClusterProcesses.logDirectory(directory, 3));
+            brokers.start(directory, "offsets.topic.num.partitions=1", "replica.lag.time.max.ms=3000");
+            try (Prometheus watching = new Prometheus(directory.resolve("prometheus"), brokers);
+                    Lograft connected = Lograft.connect(brokers.bootstrap())) {
+                prometheus = watching;
+                cluster = connected;
+                topic("orders", 1, 2, 3);
+                groupFallsBehind();
+                metricsAreAsDocumented();
+                moveIsThrottled();
+                disksHang(logs, metadata);
+                controllersDiskHangs(metadata);
+                diskFills(logs);
+                brokersDie();
+                brokerComesBackUnwell();
+            }
+        }
+        assertThat(fired).isEqualTo(found("alert: Lograft(\\w+)", Prometheus.rules()));
+    }
+
+    private void groupFallsBehind() {
+        long anHourAgo = System.currentTimeMillis() - 3_600_000;
+        IntStream.range(0, 5)
+                .forEach(i -> write(ProducerRecord.of("orders", "old").withTimestamp(anHourAgo)));
+        operator.runs("group reset-offsets billing --topic orders --to-earliest");
+        operator.runs("topic delete-records orders:0 --before 2");
+        operator.sees("group explain billing --seconds 0", "2 records were deleted before it read them");
+        operator.sees("group explain forgotten --seconds 0", "its offsets expired");
+        operator.runs("group reset-offsets billing --to-earliest");
+        fires("GroupBehind");
+        prometheus.finds("lograft_group_lag_records{group='billing',topic='orders'} == 3");
+        try (Consumer member = cluster.consumer("billing").subscribe("orders")) {
+            Eventually.holds(
+                    Operator.WAIT,
+                    "the member has records",
+                    () -> !member.poll(Duration.ofMillis(200)).isEmpty());
+            operator.sees("group explain billing --seconds 1", "stands still in orders-0");
+        }
+        operator.sees("group reset-offsets billing --to-latest", "orders +0 ");
+        allEnds();
+    }
+
+    private void metricsAreAsDocumented() throws IOException {
+        assertThatThrownBy(() ->
+                        write(ProducerRecord.of("orders", "from the future").withTimestamp(Long.MAX_VALUE / 2)))
+                .hasMessageContaining("INVALID_TIMESTAMP");
+        StringBuilder served = new StringBuilder();
+        for (int id : brokers.ids()) {
+            served.append(Prometheus.get("http://" + brokers.httpAddress(id) + "/metrics?detail=topic"));
+        }
+        assertThat(found("(?m)^(lograft_\\w+?)(_total|_count|_sum|_max)?[ {]", served.toString()))
+                .isEqualTo(found("`(lograft_\\w+)`", Files.readString(Shell.ROOT.resolve("docs/metrics.md"))));
+        prometheus.finds("sum(lograft_topic_produced_records_total{topic='orders'}) == 5");
+        String dashboard = Files.readString(Shell.ROOT.resolve("config/grafana/dashboards/lograft.json"));
+        for (JsonElement panel :
+                JsonParser.parseString(dashboard).getAsJsonObject().getAsJsonArray("panels")) {
+            JsonObject target =
+                    panel.getAsJsonObject().getAsJsonArray("targets").get(0).getAsJsonObject();
+            prometheus.finds(
+                    target.get("expr").getAsString().replace("$job", "lograft").replace("$__rate_interval", "1m"));
+        }
+    }
+
+    private void moveIsThrottled() {
+        topic("big", 1);
+        IntStream.range(0, 12).forEach(i -> write(ProducerRecord.of("big", new byte[500_000])));
+        cluster.admin()
+                .reassignPartitions(
+                        Map.of(new TopicPartition("big", 0), List.of(2)),
+                        ReassignmentOptions.unlimited().withThrottle(1_000));
+        operator.sees("partition explain big:0", "on its way to replicas at brokers 2: .* allowed at most");
+        operator.runs("topic delete big");
+    }
+
+    private void disksHang(SmallDisk logs, SmallDisk metadata) {
+        operator.sees("metadata transfer-leader 1", "the controller is broker 1");
+        logs.freeze();
+        metadata.freeze();
+        write(ProducerRecord.of("orders", "not for broker 3"));
+        operator.sees(
+                "partition explain orders:0", "lacks its replica at broker 3, which (is .* behind|has not caught up)");
+        fires("UnderReplicated");
+        fires("VoterStalled");
+        logs.thaw();
+        metadata.thaw();
+        allEnds();
+    }
+
+    private void controllersDiskHangs(SmallDisk metadata) {
+        operator.sees("metadata transfer-leader 3", "the controller is broker 3");
+        metadata.freeze();
+        operator.sees("cluster describe -b " + brokers.address(1), "controller [12]");
+        operator.sees("topic alter orders -c retention.ms=9d", "changed topic");
+        metadata.thaw();
+        operator.awaitsHealth();
+    }
+
+    private void diskFills(SmallDisk logs) throws IOException {
+        List<Path> foreign = new ArrayList<>();
+        // The broker frees its reserve, which others may take as well.
+        Eventually.holds(
+                Operator.WAIT,
+                "the disk is full",
+                () -> foreign.add(logs.fill())
+                        && operator.runs("partition explain orders:0").contains("broker 3, which has a full disk"));
+        fires("DiskAlmostFull");
+        fires("DiskFull");
+        for (Path file : foreign) {
+            Files.delete(file);
+        }
+        allEnds();
+    }
+
+    private void brokersDie() {
+        topic("pair", 2, 3);
+        topic("loose", 2, 3);
+        operator.runs("topic alter loose -c min.insync.replicas=1");
+        brokers.kill(List.of(3));
+        operator.sees("partition explain pair:0", "(?s)refuses records with acks=all.*broker 3, which takes no part");
+        operator.sees("cluster health", "refuse records \\(pair-0\\) for \\d+ s");
+        assertThat(operator.runs("topic describe --below-minimum"))
+                .contains("topic pair", "below-minimum")
+                .doesNotContain("orders");
+        assertThat(operator.tries("topic create short").err()).contains("2 replicas instead of 3");
+        fires("BrokerDown");
+        fires("WritesRefused");
+        prometheus.finds("lograft_oldest_problem_seconds > 0 and lograft_brokers_not_live == 1");
+
+        brokers.kill(List.of(2));
+        fires("NoController");
+        brokers.restart(List.of(3));
+        operator.sees("partition explain loose:0", "has no leader.* until broker 2 is back");
+        fires("PartitionOffline");
+        operator.runs("topic elect-leader loose:0 --unclean");
+        fires("UncleanLeader");
+    }
+
+    private void brokerComesBackUnwell() throws IOException {
+        Path spare = ClusterProcesses.spareDirectory(directory, 2);
+        Path away = Files.move(spare, directory.resolve("away"));
+        Files.createFile(spare);
+        brokers.surround(
+                2,
+                Map.of(
+                        "LD_PRELOAD",
+                        "/usr/$LIB/faketime/libfaketime.so.1",
+                        "FAKETIME",
+                        "+10m",
+                        "FAKETIME_DONT_FAKE_MONOTONIC",
+                        "1",
+                        "FAKETIME_FORCE_MONOTONIC_FIX",
+                        "0"));
+        brokers.restart(List.of(2));
+        fires("LogDirectoryOffline");
+        fires("ClockWrong");
+
+        brokers.kill(List.of(2));
+        Files.move(away, spare, StandardCopyOption.REPLACE_EXISTING);
+        brokers.surround(2, Map.of());
+        brokers.restart(List.of(2));
+        operator.sees("topic list", "short +1 +3");
+        allEnds();
+    }
+
+    /** With one partition on these brokers. */
+    private void topic(String name, Integer... replicas) {
+        operator.runs("topic create " + name + " -r " + replicas.length);
+        cluster.admin()
+                .reassignPartitions(
+                        Map.of(new TopicPartition(name, 0), List.of(replicas)), ReassignmentOptions.unlimited());
+        operator.runs("partition reassign status --wait");
+        operator.sees("topic elect-leader " + name, "(?m)^ +0 +" + replicas[0] + " ");
+    }
+
+    private void write(ProducerRecord record) {
+        try (Producer producer = cluster.producer()) {
+            producer.send(record).join();
+        }
+    }
+
+    /** How full the machine's own disk is, is not up to this test. */
+    private String alerts(String names) {
+        return "ALERTS{alertname=~'Lograft" + names + "',directory=~'|.*broker-3/log'}";
+    }
+
+    private void fires(String alert) {
+        prometheus.finds(alerts(alert));
+        fired.add(alert);
+    }
+
+    private void allEnds() {
+        prometheus.finds("absent(" + alerts(".*") + ")");
+    }
+
+    private SmallDisk disk(String name) throws IOException {
+        return SmallDisk.mount(
+                        directory.resolve(name + ".img"),
+                        ClusterProcesses.home(directory, 3).resolve(name),
+                        128)
+                .orElseGet(() -> Assumptions.abort("this machine lets nobody mount a disk image"));
+    }
+
+    private static Set<String> found(String expression, String text) {
+        return Pattern.compile(expression)
+                .matcher(text)
+                .results()
+                .map(result -> result.group(1))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+}

@@ -1,0 +1,48 @@
+# For "promtool test rules": all troubles begin at minute 1 and end at minute 12. Each alert waits as long as it should.
+rule_files: [../../../../config/prometheus/lograft-rules.yml]
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'lograft_log_directory_disk_bytes{job="lograft"}', values: 100+0x12}
+      - {series: 'lograft_offline_partitions{job="lograft"}', values: 0 2+0x10 0}
+      - {series: 'lograft_below_minimum_partitions{job="lograft"}', values: 0 2+0x10 0}
+      - {series: 'lograft_is_controller{job="lograft"}', values: 1 0+0x10 1}
+      - {series: 'lograft_offline_log_directories{job="lograft"}', values: 0 1+0x10 0}
+      - {series: 'lograft_log_directory_free_bytes{job="lograft"}', values: 16 14+0x10 16}
+      - {series: 'lograft_under_replicated_partitions{job="lograft"}', values: 0 2+0x10 0}
+      - {series: 'lograft_unclean_partitions{job="lograft"}', values: 0 1+0x10 0}
+      - {series: 'lograft_stalled_voters{job="lograft"}', values: 0 1+0x10 0}
+      - {series: 'lograft_is_clock_sound{job="lograft"}', values: 1 0+0x10 1}
+      - {series: 'up{job="lograft"}', values: 1 0+0x10 1}
+      - {series: 'lograft_full_log_directories{job="lograft"}', values: 0 1+0x10 0}
+      - {series: 'lograft_group_lag_seconds{job="lograft"}', values: 600 601+0x10 600}
+    promql_expr_test:
+      - expr: &began count by (alertname) (ALERTS{alertstate="firing"} unless ALERTS offset 1m)
+        eval_time: 1m
+        exp_samples:
+          - {labels: '{alertname="LograftLogDirectoryOffline"}', value: 1}
+          - {labels: '{alertname="LograftUncleanLeader"}', value: 1}
+          - {labels: '{alertname="LograftDiskFull"}', value: 1}
+      - expr: *began
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="LograftPartitionOffline"}', value: 1}
+          - {labels: '{alertname="LograftWritesRefused"}', value: 1}
+          - {labels: '{alertname="LograftNoController"}', value: 1}
+      - expr: *began
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="LograftBrokerDown"}', value: 1}
+      - expr: *began
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="LograftDiskAlmostFull"}', value: 1}
+          - {labels: '{alertname="LograftVoterStalled"}', value: 1}
+          - {labels: '{alertname="LograftClockWrong"}', value: 1}
+      - expr: *began
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{alertname="LograftUnderReplicated"}', value: 1}
+          - {labels: '{alertname="LograftGroupBehind"}', value: 1}
+      - {expr: ALERTS, eval_time: 0m, exp_samples: []}
+      - {expr: ALERTS, eval_time: 12m, exp_samples: []}

@@ -1,0 +1,14 @@
+package io.lograft.model;
+
+/** Kinds of trouble that a cluster's metadata show. */
+public enum Problem {
+    NO_CONTROLLER,
+    BROKER_NOT_LIVE,
+    DIRECTORY_OFFLINE,
+    DIRECTORY_FULL,
+    /** A partition has no leader. */
+    OFFLINE,
+    /** A partition refuses records with acks=all. */
+    BELOW_MINIMUM,
+    UNDER_REPLICATED
+}

@@ -1,0 +1,81 @@
+package io.lograft.metadata.control;
+
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.PartitionTarget;
+import io.lograft.metadata.command.TopicGrowth;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/** Gives a topic that was made while brokers were down the replicas that it would have got, by reassignments. */
+public final class MissingReplicas {
+    /** Of one command; the next one goes on. */
+    private static final int PARTITIONS_MAX = 1_000;
+
+    private MissingReplicas() {}
+
+    /** What a new topic with so many replicas lacks. A number that somebody asked for is never too low. */
+    static TopicGrowth of(ClusterImage image, MetadataCommand.CreateTopic command, int replicaCount) {
+        int usual =
+                Math.min(command.defaults().replicationFactor(), image.brokers().size());
+        boolean isShort = command.replicationFactor() == 0 && replicaCount < usual;
+        return isShort && image.metadataVersion() >= MetadataVersion.TOPIC_GROWTH
+                ? TopicGrowth.NONE.wanting(usual)
+                : TopicGrowth.NONE;
+    }
+
+    /** True where {@link MetadataCommand.AddMissingReplicas} would change something. */
+    public static boolean isDue(ClusterImage image) {
+        return !decide(image).records().isEmpty();
+    }
+
+    static Decision decide(ClusterImage image) {
+        List<MetadataRecord> records = new ArrayList<>();
+        List<PartitionTarget> targets = new ArrayList<>();
+        for (TopicImage topic : image.topics()) {
+            int wanted = topic.growth().wantedReplicaCount();
+            if (wanted == 0) {
+                continue;
+            }
+            if (topic.partitions().stream().allMatch(partition -> partition.wantedReplicaCount() >= wanted)) {
+                // From here on an operator may lower the number, and it stays so.
+                records.add(topic.withGrowth(topic.growth().wanting(0)).toRecord());
+            }
+            topic.partitions().stream()
+                    .filter(partition ->
+                            partition.hasLeader() && partition.reassignment().isEmpty())
+                    .flatMap(partition -> target(image, topic, partition).stream())
+                    .limit(PARTITIONS_MAX - targets.size())
+                    .forEach(targets::add);
+        }
+        if (!targets.isEmpty()) {
+            long throttle = RuntimeSettings.joiningBytesPerSecond(image);
+            records.addAll(Reassignments.decide(image, new MetadataCommand.ReassignPartitions(targets, throttle, false))
+                    .records());
+        }
+        return new Decision(records, CommandReply.OK);
+    }
+
+    private static Optional<PartitionTarget> target(ClusterImage image, TopicImage topic, PartitionImage partition) {
+        List<BrokerId> free = new ArrayList<>(image.brokers().values().stream()
+                .filter(broker -> broker.isAvailableForMore() && !partition.isReplica(broker.id()))
+                .map(BrokerImage::id)
+                .toList());
+        Collections.rotate(free, partition.partition());
+        List<BrokerId> replicas =
+                Racks.fill(image, partition.replicaIds(), free, topic.growth().wantedReplicaCount());
+        return replicas.size() > partition.replicas().size()
+                ? Optional.of(new PartitionTarget(new PartitionId(topic.id(), partition.partition()), replicas))
+                : Optional.empty();
+    }
+}

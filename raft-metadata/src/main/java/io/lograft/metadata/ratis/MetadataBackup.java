@@ -1,0 +1,75 @@
+package io.lograft.metadata.ratis;
+
+import io.lograft.metadata.codec.RecordCodec;
+import io.lograft.metadata.codec.UnknownMetadataException;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.image.ClusterImage;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UTFDataFormatException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipException;
+
+/** The metadata of one moment, outside any quorum. As bytes they are one gzip stream, whose checksum finds damage. */
+public record MetadataBackup(ClusterImage image, long timeMs) {
+    private static final String MAGIC = "lograft metadata 1";
+
+    /** What {@link #read} takes. */
+    public byte[] toBytes() {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(new GZIPOutputStream(bytes)))) {
+            List<MetadataRecord> records = image.toRecords();
+            out.writeUTF(MAGIC);
+            out.writeLong(timeMs);
+            out.writeLong(image.index());
+            out.writeInt(records.size());
+            for (MetadataRecord record : records) {
+                byte[] encoded = RecordCodec.toBytes(record);
+                out.writeInt(encoded.length);
+                out.write(encoded);
+            }
+        } catch (IOException impossible) {
+            throw new UncheckedIOException("writing to memory failed", impossible);
+        }
+        return bytes.toByteArray();
+    }
+
+    /** Throws IOException for a file that is damaged, cut, of a later version, or something else. */
+    public static MetadataBackup read(Path file) throws IOException {
+        try (InputStream raw = Files.newInputStream(file);
+                DataInputStream in = new DataInputStream(new BufferedInputStream(new GZIPInputStream(raw)))) {
+            if (!in.readUTF().equals(MAGIC)) {
+                throw new ZipException("other content");
+            }
+            long timeMs = in.readLong();
+            long index = in.readLong();
+            List<byte[]> encoded = new ArrayList<>();
+            for (int left = in.readInt(); left > 0; left--) {
+                encoded.add(in.readNBytes(Math.max(0, in.readInt())));
+            }
+            // The checksum is verified at the end of the stream, so before any record is believed.
+            if (in.read() >= 0) {
+                throw new ZipException("bytes behind the last record");
+            }
+            ClusterImage image = ClusterImage.empty()
+                    .apply(index, encoded.stream().map(RecordCodec::fromBytes).toList());
+            return new MetadataBackup(MetadataStateMachine.requireKnown(image), timeMs);
+        } catch (ZipException | EOFException | UTFDataFormatException damaged) {
+            throw new IOException(file + " is damaged, or not written by \"lograft metadata save\"", damaged);
+        } catch (UnknownMetadataException later) {
+            throw new IOException(file + ": " + later.getMessage(), later);
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package io.lograft.metadata.ratis;
+
+import io.lograft.metadata.codec.CommandCodec;
+import io.lograft.metadata.codec.UnknownMetadataException;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.control.MetadataControl;
+import io.lograft.metadata.image.ClusterImage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+
+/** Founds a quorum of one voter with the metadata of a former quorum. For the directory of a broker that does not run. */
+public final class QuorumRestore {
+    private static final long TERM = 1;
+
+    private QuorumRestore() {}
+
+    /** All that a voter has: its store, and the entries of its log behind that, which a majority may have committed. */
+    public static MetadataBackup salvage(QuorumConfig config) throws IOException {
+        if (!QuorumDirectory.isPresent(config.dir())) {
+            throw nothingIn(config);
+        }
+        QuorumDirectory directory =
+                QuorumDirectory.open(config.dir(), config.self().broker());
+        RaftLogFiles.cutTornEntry(directory.raftDir());
+        Map<Long, LogEntryProto> entries = new HashMap<>();
+        long timeMs = Files.getLastModifiedTime(config.dir()).toMillis();
+        for (Path file : RaftLogFiles.files(directory.raftDir())) {
+            timeMs = Math.max(timeMs, Files.getLastModifiedTime(file).toMillis());
+            MetadataReader.readEntries(file.toString(), entry -> entries.put(entry.getIndex(), entry));
+        }
+        try (MetadataStore store = MetadataStore.open(directory.storeDir())) {
+            ClusterImage image = MetadataStateMachine.load(store);
+            for (long index = store.position().index() + 1; entries.containsKey(index); index++) {
+                if (entries.get(index).hasStateMachineLogEntry()) {
+                    MetadataCommand command =
+                            CommandCodec.fromBytes(MetadataStateMachine.commandBytes(entries.get(index)));
+                    image = image.apply(
+                            index, MetadataControl.decide(image, index, command).records());
+                }
+            }
+            if (image.clusterId().isEmpty()) {
+                throw nothingIn(config);
+            }
+            return new MetadataBackup(MetadataStateMachine.requireKnown(image), timeMs);
+        } catch (UnknownMetadataException later) {
+            throw new IOException(config.dir() + ": " + later.getMessage(), later);
+        }
+    }
+
+    private static IOException nothingIn(QuorumConfig config) {
+        return new IOException(
+                config.dir() + " has no metadata; take another voter, or a backup with \"lograft metadata restore\"");
+    }
+
+    /**
+     * Sets aside what the directory holds, and makes it the only voter of a quorum that begins with this image. The Raft
+     * group is a new one, so no voter of the former quorum is heard in it.
+     */
+    public static void found(QuorumConfig config, ClusterImage image) throws IOException {
+        QuorumDirectory directory =
+                QuorumDirectory.open(config.dir(), config.self().broker()).renew();
+        List<Voter> alone = List.of(new Voter(config.self(), directory.directoryId()));
+        Path group = directory.raftDir().resolve(directory.groupOf(alone).toString());
+        MetadataStore.Position position = new MetadataStore.Position(TERM, image.index(), image.index());
+        try (MetadataStore store = MetadataStore.open(directory.storeDir())) {
+            store.write(position, MetadataStateMachine.changes(image.toRecords()));
+            store.checkpoint(Files.createDirectories(group.resolve("sm")).resolve(CheckpointStorage.nameOf(position)));
+        }
+        // Ratis goes on behind a checkpoint only in a directory that names a term.
+        Files.writeString(
+                Files.createDirectories(group.resolve("current")).resolve("raft-meta"),
+                "term=" + TERM + "\nvotedFor=\n");
+        CheckpointStorage.forceTree(config.dir());
+        directory.form(alone);
+    }
+}

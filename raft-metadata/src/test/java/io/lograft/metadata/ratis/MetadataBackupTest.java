@@ -1,0 +1,64 @@
+package io.lograft.metadata.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.control.MetadataWorld;
+import io.lograft.metadata.control.Restoration;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.PartitionId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class MetadataBackupTest {
+    private final MetadataWorld world = MetadataWorld.withBrokers(3);
+    private final PartitionId partition = world.topic("orders", 2, 3, Map.of("retention.ms", "5"));
+
+    @TempDir
+    Path directory;
+
+    private MetadataBackup read(byte[] bytes) throws IOException {
+        return MetadataBackup.read(Files.write(directory.resolve("backup"), bytes));
+    }
+
+    @Test
+    void isReadAsItWasWritten() throws IOException {
+        world.submit(new MetadataCommand.AddPartitions("orders", 4, 1, 77));
+        MetadataBackup backup = new MetadataBackup(world.image(), 99);
+
+        assertThat(read(backup.toBytes())).isEqualTo(backup);
+        assertThat(world.topic("orders").orElseThrow().growth().partitionsAddedMs())
+                .isEqualTo(Map.of(2, 77L));
+    }
+
+    @Test
+    void aFileThatIsCutOrChangedIsRefused() {
+        byte[] whole = new MetadataBackup(world.image(), 99).toBytes();
+        int gzipHeaderBytes = 10;
+        for (int at = gzipHeaderBytes; at < whole.length; at++) {
+            byte[] cut = Arrays.copyOf(whole, at);
+            byte[] changed = whole.clone();
+            changed[at] = (byte) ~changed[at];
+            assertThatThrownBy(() -> read(cut)).hasMessageContaining("is damaged");
+            assertThatThrownBy(() -> read(changed)).hasMessageContaining("is damaged");
+        }
+    }
+
+    @Test
+    void aLaterRestoreOfTheSameBackupUsesNoNumberAgain() {
+        ClusterImage first = Restoration.of(world.image(), 0);
+        ClusterImage second = Restoration.of(world.image(), 60_000);
+
+        assertThat(first.offlineCount()).isEqualTo(2);
+        assertThat(second.index()).isGreaterThan(first.index());
+        assertThat(second.nextProducerId()).isGreaterThan(first.nextProducerId());
+        assertThat(second.partition(partition).orElseThrow().leaderEpoch())
+                .isGreaterThan(first.partition(partition).orElseThrow().leaderEpoch());
+    }
+}
