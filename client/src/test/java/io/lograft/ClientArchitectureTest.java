@@ -133,7 +133,16 @@ final class ClientArchitectureTest {
                     "io.grpc",
                     "com.google.protobuf",
                     "org.slf4j",
+                    "io.micrometer..",
                     "java..");
+
+    @ArchTest
+    static final ArchRule MICROMETER_IS_OPTIONAL = noClasses()
+            .that()
+            .haveNameNotMatching(".*[.](LograftMetrics|MeterObserver).*")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.micrometer..");
 
     @ArchTest
     static final ArchRule TYPED_VIEWS_STAND_ON_THE_API = classes()

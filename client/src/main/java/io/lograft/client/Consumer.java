@@ -62,6 +62,8 @@ public final class Consumer implements AutoCloseable {
     private final ConsumerWarnings warnings;
     /** Null without a group. */
     private final ConsumerGroup group;
+    /** Empty without a group. */
+    private final String groupName;
 
     private final Map<TopicPartition, ConsumerPartition> assigned = new LinkedHashMap<>();
     /** Of partitions that the application chose. */
@@ -82,6 +84,9 @@ public final class Consumer implements AutoCloseable {
 
     private volatile boolean isClosed;
 
+    /** Of all partitions after the last poll, for the thread that reads metrics; kept only while there are observers. */
+    private volatile long observedLag;
+
     Consumer(Session session, String groupId, ConsumerOptions options, Duration requestTimeout) {
         this.session = session;
         this.requestTimeoutMs = requestTimeout.toMillis();
@@ -98,6 +103,7 @@ public final class Consumer implements AutoCloseable {
         this.warnings = new ConsumerWarnings(session);
         this.questions = new OffsetQuestions(session, requestTimeoutMs);
         this.group = groupId == null ? null : new ConsumerGroup(session, this, groupId, options, requestTimeoutMs);
+        this.groupName = groupId == null ? "" : groupId;
         this.feed = new RecordFeed(runtime, options, assigned, group);
     }
 
@@ -372,7 +378,13 @@ public final class Consumer implements AutoCloseable {
     List<ConsumerRecord> poll(Duration timeout, int recordsMax) {
         enter();
         try {
-            return feed.poll(System.nanoTime() + timeout.toNanos(), recordsMax, this::serve);
+            long startNs = System.nanoTime();
+            List<ConsumerRecord> records = feed.poll(startNs + timeout.toNanos(), recordsMax, this::serve);
+            observePoll(records.size(), feed.takeReadBytes(), startNs);
+            return records;
+        } catch (LograftException e) {
+            session.observers().tell(observer -> observer.pollFailed(groupName, e.code()));
+            throw e;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return List.of();
@@ -382,6 +394,25 @@ public final class Consumer implements AutoCloseable {
             }
             leave();
         }
+    }
+
+    private void observePoll(int recordCount, long sizeBytes, long startNs) {
+        if (session.observers().isEmpty()) {
+            return;
+        }
+        long durationNs = System.nanoTime() - startNs;
+        observedLag = assigned.values().stream()
+                .mapToLong(partition -> partition.lag().orElse(0))
+                .sum();
+        session.observers().tell(observer -> observer.polled(groupName, recordCount, sizeBytes, durationNs));
+    }
+
+    String groupName() {
+        return groupName;
+    }
+
+    long observedLag() {
+        return observedLag;
     }
 
     /**

@@ -6,6 +6,7 @@ import io.lograft.client.core.group.Arrivals;
 import io.lograft.client.core.group.CommitPoint;
 import io.lograft.client.core.group.Subscription;
 import io.lograft.client.transport.Calls;
+import io.lograft.client.transport.ClientObserver.RebalanceKind;
 import io.lograft.client.transport.Session;
 import io.lograft.client.transport.group.GroupRuntime;
 import io.lograft.client.transport.group.GroupSettings;
@@ -174,14 +175,17 @@ final class ConsumerGroup {
         GroupStep step;
         while ((step = runtime.steps().poll()) != null) {
             if (step instanceof GroupStep.Assigned assigned) {
+                observe(RebalanceKind.ASSIGNED);
                 assign(assigned.partitions());
             } else if (step instanceof GroupStep.Revoked revoked) {
+                observe(RebalanceKind.REVOKED);
                 try {
                     revoke(revoked.partitions(), requestTimeoutMs);
                 } finally {
                     runtime.gaveUp(revoked);
                 }
             } else if (step instanceof GroupStep.Lost lost) {
+                observe(RebalanceKind.LOST);
                 try {
                     lose(lost.partitions());
                 } finally {
@@ -191,6 +195,10 @@ final class ConsumerGroup {
                 failure = failed.failure();
             }
         }
+    }
+
+    private void observe(RebalanceKind change) {
+        session.observers().tell(observer -> observer.rebalanced(groupId, change));
     }
 
     private void assign(Map<TopicPartition, Arrivals.Start> partitions) {
@@ -331,7 +339,17 @@ final class ConsumerGroup {
             OffsetAndMetadata offset = entry.getValue();
             points.put(id, new CommitPoint(offset.offset(), offset.leaderEpoch(), offset.metadata()));
         }
-        return isSubscribed() ? runtime.commit(points, timeoutMs) : runtime.commitFromOutside(points, timeoutMs);
+        long startNs = System.nanoTime();
+        CompletableFuture<Failure> outcome =
+                isSubscribed() ? runtime.commit(points, timeoutMs) : runtime.commitFromOutside(points, timeoutMs);
+        return outcome.thenApply(refusal -> {
+            if (refusal == null) {
+                session.observers().tell(observer -> observer.committed(groupId, System.nanoTime() - startNs));
+            } else {
+                session.observers().tell(observer -> observer.commitFailed(groupId, refusal.code()));
+            }
+            return refusal;
+        });
     }
 
     /** Waits for the metadata of a partition that is not the group's to read now; throws where there is none. */

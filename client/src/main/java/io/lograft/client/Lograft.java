@@ -5,12 +5,14 @@ import io.lograft.client.serde.Deserializer;
 import io.lograft.client.serde.Serializer;
 import io.lograft.client.serde.TypedConsumer;
 import io.lograft.client.serde.TypedProducer;
+import io.lograft.client.transport.ClientObservers;
 import io.lograft.client.transport.Session;
 import io.lograft.model.TopicPartition;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 /**
  * A connection to a Lograft cluster: makes producers, consumers and the admin client, which all share its network thread
@@ -151,6 +153,27 @@ public final class Lograft implements AutoCloseable {
             consumers.forEach(Consumer::close);
             session.close();
         }
+    }
+
+    ClientObservers observers() {
+        return session.observers();
+    }
+
+    /** Records of all producers whose outcome is not known yet. */
+    long waitingRecords() {
+        return Stream.concat(
+                        producers.stream().map(Producer::stats),
+                        namedProducers.stream().map(NamedProducer::stats))
+                .mapToLong(Producer.Stats::waiting)
+                .sum();
+    }
+
+    /** The lag of the open consumers of a group, each as of its last poll. */
+    long lagRecords(String group) {
+        return consumers.stream()
+                .filter(consumer -> !consumer.isClosed() && consumer.groupName().equals(group))
+                .mapToLong(Consumer::observedLag)
+                .sum();
     }
 
     private void checkOpen() {

@@ -117,6 +117,10 @@ public final class NamedProducer implements AutoCloseable {
         return producer.isClosed();
     }
 
+    Producer.Stats stats() {
+        return producer.stats();
+    }
+
     /** An outcome with the sequence of its record. */
     private final class Sequenced implements SendOutcome {
         private final SendOutcome outcome;

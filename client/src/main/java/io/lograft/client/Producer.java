@@ -62,7 +62,7 @@ public final class Producer implements AutoCloseable {
     private final NamedStops stops;
 
     private final ProducerRuntime runtime;
-    private final SendCounts counts = new SendCounts();
+    private final SendCounts counts;
     private volatile boolean isClosed;
 
     Producer(Session session, ProducerOptions options) {
@@ -75,6 +75,7 @@ public final class Producer implements AutoCloseable {
         this.options = options;
         this.namedId = namedId;
         this.stops = namedId == SenderConfig.NO_NAME ? null : new NamedStops();
+        this.counts = new SendCounts(session.observers());
         this.runtime = session.producer(settings(options, namedId));
     }
 
@@ -300,7 +301,7 @@ public final class Producer implements AutoCloseable {
         try {
             return options.partitioner().partition(record, partitionCount);
         } catch (RuntimeException e) {
-            counts.addFailed();
+            counts.addFailed(ErrorCode.INVALID_REQUEST);
             throw e;
         }
     }

@@ -34,6 +34,7 @@ final class RecordFeed {
     private final AtomicBoolean isWakeUpQueued = new AtomicBoolean();
 
     private ChunkReader current;
+    private long readBytes;
 
     RecordFeed(
             ConsumerRuntime runtime,
@@ -83,6 +84,13 @@ final class RecordFeed {
         } finally {
             reportConsumed();
         }
+    }
+
+    /** The size of the batches that were read to their end since the last call. */
+    long takeReadBytes() {
+        long taken = readBytes;
+        readBytes = 0;
+        return taken;
     }
 
     private static void throwIfFailed(ConsumerPartition partition) {
@@ -153,6 +161,7 @@ final class RecordFeed {
             partition.foundAt(chunk.position());
             finishChunk();
         } else if (current.read(partition, records, max)) {
+            readBytes += chunk.sizeBytes();
             finishChunk();
         } else if (current.failure() != null) {
             return fail(current.failure(), records, false);

@@ -38,7 +38,7 @@ interface SendOutcome extends RecordOutcome {
 
         @Override
         public void failed(Failure failure) {
-            counts.addFailed();
+            counts.addFailed(failure.code());
             completeExceptionally(new LograftException(failure.code(), failure.message()));
         }
     }
@@ -73,7 +73,7 @@ interface SendOutcome extends RecordOutcome {
 
         @Override
         public void failed(Failure failure) {
-            counts.addFailed();
+            counts.addFailed(failure.code());
             call(null, new LograftException(failure.code(), failure.message()));
         }
 

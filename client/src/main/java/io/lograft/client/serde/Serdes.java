@@ -1,8 +1,8 @@
 package io.lograft.client.serde;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
@@ -43,12 +43,13 @@ public final class Serdes {
         return new Serde<>((topic, bytes) -> bytes, (topic, bytes) -> bytes);
     }
 
-    /** Messages of one protobuf type, by the parser that its generated class has. */
+    /** Messages of one protobuf type, by the parser that its generated class has. With lograft-sdk the application brings protobuf. */
     public static <M extends MessageLite> Serde<M> protobuf(Parser<M> parser) {
         return new Serde<>((topic, message) -> message.toByteArray(), (topic, bytes) -> {
             try {
                 return parser.parseFrom(bytes);
-            } catch (InvalidProtocolBufferException e) {
+            } catch (IOException e) {
+                // Catching protobuf's own exception would keep this class from loading where there is no protobuf.
                 throw new IllegalArgumentException(e.getMessage(), e);
             }
         });

@@ -35,6 +35,7 @@ public final class ProducerRuntime {
     private final Metadata metadata;
     private final Connections connections;
     private final ProducerSettings settings;
+    private final ClientObservers observers;
     private final BufferMemory memory;
     private final IdentityPool identities;
     private final Map<String, TopicLanes> topics = new ConcurrentHashMap<>();
@@ -53,11 +54,17 @@ public final class ProducerRuntime {
     private record Flush(Map<PartitionLane, Long> targets, CompletableFuture<Void> done) {}
 
     ProducerRuntime(
-            ClientLoop loop, Metadata metadata, Connections connections, Calls calls, ProducerSettings settings) {
+            ClientLoop loop,
+            Metadata metadata,
+            Connections connections,
+            Calls calls,
+            ProducerSettings settings,
+            ClientObservers observers) {
         this.loop = loop;
         this.metadata = metadata;
         this.connections = connections;
         this.settings = settings;
+        this.observers = observers;
         this.memory = new BufferMemory(settings.bufferBytes());
         this.identities = new IdentityPool(calls, this::onIdentity);
         loop.execute(() -> metadata.onChange(onView));
@@ -254,6 +261,7 @@ public final class ProducerRuntime {
             Failure failure = new Failure(
                     ErrorCodes.fromProto(result.getFailure().getCode()),
                     result.getFailure().getMessage());
+            observers.tell(observer -> observer.batchRefused(failure.code()));
             step(lane, new SenderEvent.Refused(sent.batch(), sent.senderCorrelationId(), failure));
             return;
         }
@@ -328,8 +336,14 @@ public final class ProducerRuntime {
         if (effect instanceof SenderEffect.Send send) {
             stream(send.broker()).add(lane, send.batch(), send.leaderEpoch());
         } else if (effect instanceof SenderEffect.Acknowledge acknowledge) {
-            acknowledge.batch().acknowledge(acknowledge.ack());
-            return done(lane, acknowledge.batch());
+            ProducerBatch batch = acknowledge.batch();
+            observers.tell(observer -> observer.batchAcknowledged(
+                    lane.partition().topic(),
+                    batch.recordCount(),
+                    batch.bytes().length,
+                    Math.max(0, nowMs - batch.createdMs())));
+            batch.acknowledge(acknowledge.ack());
+            return done(lane, batch);
         } else if (effect instanceof SenderEffect.Fail fail) {
             if (lane.stoppedBy == null && NamedStops.isCausedBy(fail.failure().code())) {
                 lane.stoppedBy = fail.failure();

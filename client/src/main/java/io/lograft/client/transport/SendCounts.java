@@ -1,5 +1,6 @@
 package io.lograft.client.transport;
 
+import io.lograft.model.ErrorCode;
 import java.util.concurrent.atomic.LongAdder;
 
 /** What a producer counts of its records. Safe for use by several threads. */
@@ -7,6 +8,11 @@ public final class SendCounts {
     private final LongAdder sent = new LongAdder();
     private final LongAdder acknowledged = new LongAdder();
     private final LongAdder failed = new LongAdder();
+    private final ClientObservers observers;
+
+    public SendCounts(ClientObservers observers) {
+        this.observers = observers;
+    }
 
     public void addSent() {
         sent.increment();
@@ -16,8 +22,9 @@ public final class SendCounts {
         acknowledged.increment();
     }
 
-    public void addFailed() {
+    public void addFailed(ErrorCode code) {
         failed.increment();
+        observers.tell(observer -> observer.recordFailed(code));
     }
 
     public long sent() {

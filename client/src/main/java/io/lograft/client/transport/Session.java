@@ -14,6 +14,7 @@ public final class Session implements AutoCloseable {
     private static final long CLOSE_MS_MAX = 1_000;
 
     private final ClientLoop loop = new ClientLoop();
+    private final ClientObservers observers = new ClientObservers();
     private final Connections connections;
     private final Metadata metadata;
     private final Calls calls;
@@ -64,8 +65,12 @@ public final class Session implements AutoCloseable {
         return loop.isInLoop();
     }
 
+    public ClientObservers observers() {
+        return observers;
+    }
+
     public ProducerRuntime producer(ProducerSettings settings) {
-        return new ProducerRuntime(loop, metadata, connections, calls, settings);
+        return new ProducerRuntime(loop, metadata, connections, calls, settings, observers);
     }
 
     public ConsumerRuntime consumer(ConsumerRuntime.Settings settings) {
