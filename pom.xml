@@ -16,6 +16,8 @@
     <module>proto</module>
     <module>raft-metadata</module>
     <module>client</module>
+    <module>sdk</module>
+    <module>testcontainers</module>
     <module>broker-node</module>
     <module>it-tests</module>
     <module>kafka-suite</module>
@@ -63,6 +65,10 @@
     <!-- Kafka's own tests use these two, ours do not. -->
     <mockito.version>5.20.0</mockito.version>
     <log4j.version>2.25.4</log4j.version>
+    <!-- What the SDK is tested beside: Netty and Micrometer as Spring Boot 3.4 manages them, and protobuf 3. -->
+    <application.netty.version>4.1.118.Final</application.netty.version>
+    <application.micrometer.version>1.14.4</application.micrometer.version>
+    <application.protobuf.version>3.25.5</application.protobuf.version>
     <!-- JUnit tags that a plain build leaves out: bin/test brings an engine up and runs "docker", runs "root" where it can, and with "soak" all. -->
     <tests.excluded>docker,soak,root</tests.excluded>
     <!-- Test classes run side by side in so many processes: most of them wait for brokers more than they compute. -->
@@ -79,6 +85,7 @@
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-proto</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-proto</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-testcontainers</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-raft-metadata</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-it-tests</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
@@ -88,6 +95,7 @@
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
       <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>${pcollections.version}</version></dependency>
+      <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>${micrometer.version}</version></dependency>
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId><version>${micrometer.version}</version></dependency>
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
@@ -131,6 +139,7 @@
         <plugin><artifactId>maven-clean-plugin</artifactId><version>3.4.1</version></plugin>
         <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
         <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
+        <plugin><artifactId>maven-shade-plugin</artifactId><version>3.6.2</version></plugin>
         <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
         <plugin>
@@ -243,4 +252,42 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- make install: jars of sources and Javadoc, which other builds have no use for. -->
+    <profile>
+      <id>documented</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.3.1</version>
+            <executions>
+              <execution><id>sources</id><goals><goal>jar-no-fork</goal></goals></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <configuration>
+              <doclint>reference</doclint>
+              <quiet>true</quiet>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <!-- Public for the sake of other packages, but not for applications. -->
+              <sourceFileExcludes>
+                <exclude>io/lograft/cli/**</exclude>
+                <exclude>io/lograft/client/core/**</exclude>
+                <exclude>io/lograft/client/transport/**</exclude>
+                <exclude>io/lograft/proto/**</exclude>
+                <exclude>io/lograft/wire/**</exclude>
+              </sourceFileExcludes>
+            </configuration>
+            <executions>
+              <execution><id>javadoc</id><goals><goal>jar</goal></goals></execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
