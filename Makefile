@@ -7,6 +7,9 @@
 #   make kafka-suite      Kafka's own integration tests against Lograft (TESTS=org.apache.kafka.tools.TopicCommandTest: one class)
 #   make it-large         ten kills and a power failure within five million records, flat out (RECORDS=5000000)
 #   make dist             target/lograft-VERSION.tar.gz, which runs with a JDK 25 alone; make deb: a package for Debian, too
+#   make install          the SDK and the Testcontainers module into the local Maven repository, with sources and Javadoc
+#   make docker-image     lograft/broker:VERSION and :latest from jars built here, without a registry (BASE=an image with Java 25)
+#   make install-test     the package under systemd, and the image from a clone, in containers (packaging/install-test says more)
 #   make proto-lint       style of the .proto files, and whether they break what was released (proto/buf/lint says more)
 #   make conformance      the simple API in Python, Node.js, Go and C++, on three brokers of its own (ARGUMENTS="python go")
 #   make soak MINUTES=30  random faults every few seconds under load (SEED=… replays the draws, BROKERS=5, RATE=3000)
@@ -25,16 +28,23 @@
 
 MVN := mvn -B -q
 export JAVA_HOME := $(shell bin/lograft --build-tools)
+VERSION := $(shell sed -n 's|^  <version>\(.*\)</version>|\1|p' pom.xml)
 COMMA := ,
 QUIET_IF_NONE := -Dsurefire.failIfNoSpecifiedTests=false
 
-.PHONY: dist deb fmt check test sim model it it-large kafka-suite soak formation fuzz bench bench-kafka bench-failover bench-start bench-join bench-many profile proto-lint conformance docker-image clean bench-restart damage bench-compact
+.PHONY: dist deb install install-test fmt check test sim model it it-large kafka-suite soak formation fuzz bench bench-kafka bench-failover bench-start bench-join bench-many profile proto-lint conformance docker-image clean bench-restart damage bench-compact
 
 dist:
 	packaging/dist
 
 deb:
 	packaging/dist deb
+
+install:
+	$(MVN) -DskipTests -Pdocumented install -pl sdk,testcontainers -am
+
+install-test:
+	packaging/install-test
 
 fmt:
 	$(MVN) spotless:apply
@@ -52,7 +62,7 @@ model:
 	docs/model/check.sh
 
 it:
-	$(MVN) -DskipTests package -pl broker-node -am
+	$(MVN) -DskipTests package -pl broker-node,sdk -am
 	$(MVN) verify -pl it-tests -am -Dtest='io.lograft.it.**' $(QUIET_IF_NONE) -Dit.rounds=10 -Dgroup.rounds=10 \
 		-Dtests.excluded=docker,soak$(if $(filter-out 0,$(shell id -u)),$(COMMA)root)
 
@@ -115,7 +125,8 @@ bench-failover:
 docker-image:
 	$(MVN) -DskipTests package -pl broker-node -am
 	docker image inspect $(or $(BASE),lograft/base) > /dev/null 2>&1 || docker/base-image.sh $(or $(BASE),lograft/base)
-	docker build --build-arg BASE=$(or $(BASE),lograft/base) -f docker/Dockerfile -t lograft/broker .
+	docker build --build-arg BASE=$(or $(BASE),lograft/base) -f docker/Dockerfile --target prebuilt \
+		-t lograft/broker -t lograft/broker:$(VERSION) .
 
 clean:
 	$(MVN) clean

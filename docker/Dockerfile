@@ -1,18 +1,23 @@
-# The broker and the command line. To be built from the project's root, once Maven has packaged it:
+# The broker and the command line. From the sources, with nothing but Docker; a git URL may stand for the dot:
 #
-#   mvn -DskipTests package && docker build -f docker/Dockerfile -t lograft/broker .
+#   docker build -f docker/Dockerfile -t lograft/broker .
 #
-# Any base image with Java 25 and a shell will do; docker/base-image.sh builds one without a registry.
-ARG BASE=eclipse-temurin:25-jre
-FROM ${BASE}
+# From the jars that Maven has packaged on this machine, on a base image that has Java 25 (make docker-image):
+#
+#   docker build -f docker/Dockerfile -t lograft/broker --target prebuilt --build-arg BASE=eclipse-temurin:25-jre .
 
-COPY broker-node/target/dist/lib /opt/lograft/lib
-COPY config/broker.properties config/command-logging.properties /opt/lograft/config/
-COPY docker/lograft /usr/bin/lograft
-# Kafka's commands, which are links to the command beside them.
+# Has a JDK 25 at JAVA_HOME, Maven and bash.
+ARG BUILDER=maven:3.9-eclipse-temurin-25
+# Has glibc, libstdc++ and a shell.
+ARG BASE=debian:13-slim
+
+# Everything but Java and the jars.
+FROM ${BASE} AS common
+# Kafka's commands are links to the command beside them.
 COPY bin /opt/lograft/bin
 COPY docker/lograft /opt/lograft/bin/lograft
-ENV PATH=/opt/lograft/bin:$PATH
+COPY config/broker.properties config/command-logging.properties config/logback-json.xml /opt/lograft/config/
+COPY docker/lograft /usr/bin/lograft
 
 # Number instead of a name: the base image need not know the user.
 RUN mkdir -p /var/lib/lograft && chown 10001:10001 /var/lib/lograft
@@ -20,11 +25,29 @@ USER 10001:10001
 WORKDIR /var/lib/lograft
 VOLUME /var/lib/lograft
 
-ENV LOGRAFT_LISTENERS=grpc://:7400,raft://:7401,http://:7402,kafka://:9092 \
+ENV PATH=/opt/lograft/bin:/opt/lograft/java/bin:$PATH \
+    LOGRAFT_LISTENERS=grpc://:7400,raft://:7401,http://:7402,kafka://:9092 \
     LOGRAFT_LOG_DIRS=/var/lib/lograft/log \
     LOGRAFT_METADATA_DIR=/var/lib/lograft/metadata
 
 EXPOSE 7400 7401 7402 9092
-HEALTHCHECK --interval=5s --timeout=5s --start-period=60s --retries=5 CMD ["lograft", "ready"]
+HEALTHCHECK --interval=2s --timeout=5s --start-period=120s --retries=12 CMD ["lograft", "ready"]
 ENTRYPOINT ["lograft"]
 CMD ["broker", "start"]
+
+# Docker without BuildKit runs every stage up to its target. So this one stands before the build, and must pass in a clean
+# clone: a pattern may match nothing as long as another file is copied.
+FROM common AS prebuilt
+COPY LICENSE broker-node/targe[t]/dist/lib /opt/lograft/lib/
+
+FROM ${BUILDER} AS build
+WORKDIR /src
+COPY docker/java-runtime.sh docker/
+RUN docker/java-runtime.sh "$JAVA_HOME" /out/java
+COPY . .
+RUN mvn -B -q -DskipTests package -pl broker-node -am \
+    && tar -xzf "$(LOGRAFT_BUILD=never packaging/dist)" -C /out --strip-components=1
+
+FROM common
+COPY --from=build /out/java /opt/lograft/java
+COPY --from=build /out/LICENSE /out/lib /opt/lograft/lib/

@@ -4,11 +4,10 @@
 #
 #   docker/base-image.sh [NAME]     default name: lograft/base
 #
-# With a registry at hand any image with Java 25 and a shell does as well: docker build --build-arg BASE=…
+# With a registry at hand any image with Java 25 and a shell does as well: BASE=… make docker-image
 set -euo pipefail
 
 name=${1:-lograft/base}
-java_modules=java.base,java.logging,java.management,java.naming,java.sql,java.xml,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.management,jdk.net,jdk.unsupported,jdk.zipfs
 
 fail() { echo "error: $*" >&2; exit 1; }
 
@@ -32,8 +31,7 @@ root=$work/root
 mkdir -p "$root"/{bin,etc,tmp,usr/bin,opt,var/lib,proc,root}
 chmod 1777 "$root/tmp"
 
-"$jdk/bin/jlink" --add-modules "$java_modules" --strip-debug --no-header-files --no-man-pages --generate-cds-archive \
-  --output "$root/opt/java"
+"$(dirname "$0")/java-runtime.sh" "$jdk" "$root/opt/java"
 
 # The C library where the dynamic linker looks for it, and what native libraries of ours and of RocksDB need.
 for library in libc.so.6 libm.so.6 libdl.so.2 libpthread.so.0 librt.so.1 libresolv.so.2 libnss_files.so.2 libnss_dns.so.2 \

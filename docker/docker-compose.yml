@@ -7,12 +7,14 @@
 #
 #   docker compose -f docker/docker-compose.yml up --wait
 #   bin/lograft cluster health
+#
+# "--profile monitoring" before "up" adds Prometheus at localhost:9090 and Grafana at localhost:3000. There is no access
+# control, so ports are published on loopback unless PUBLISH_ADDRESS says otherwise. docs/install.md lists the variables.
 
 x-broker: &broker
-  image: lograft/broker
-  build:
-    context: ..
-    dockerfile: docker/Dockerfile
+  image: lograft/broker:${LOGRAFT_VERSION:-latest}
+  # The image is built here; one of the same name in a registry is not ours.
+  pull_policy: never
   restart: unless-stopped
   stop_grace_period: 60s
   ulimits:
@@ -25,16 +27,23 @@ x-environment: &environment
 services:
   broker-1:
     <<: *broker
+    # One build makes the image of all three.
+    build:
+      context: ..
+      dockerfile: docker/Dockerfile
+      args:
+        BUILDER: ${BUILDER_IMAGE:-maven:3.9-eclipse-temurin-25}
+        BASE: ${BASE_IMAGE:-debian:13-slim}
     hostname: broker-1
     environment:
       <<: *environment
       LOGRAFT_BROKER_ID: 1
       LOGRAFT_ADVERTISED_ADDRESS: broker-1:7400
-      LOGRAFT_ADVERTISED_LISTENERS: kafka://broker-1:9092,kafka://localhost:${BROKER_1_KAFKA_PORT:-9092}
+      LOGRAFT_ADVERTISED_LISTENERS: kafka://broker-1:9092,kafka://${KAFKA_ADVERTISED_HOST:-localhost}:${BROKER_1_KAFKA_PORT:-9092}
     ports:
-      - "${BROKER_1_PORT:-7400}:7400"
-      - "${BROKER_1_HTTP_PORT:-7402}:7402"
-      - "${BROKER_1_KAFKA_PORT:-9092}:19092"
+      - "${BROKER_1_PORT:-${PUBLISH_ADDRESS:-127.0.0.1}:7400}:7400"
+      - "${BROKER_1_HTTP_PORT:-${PUBLISH_ADDRESS:-127.0.0.1}:7402}:7402"
+      - "${PUBLISH_ADDRESS:-127.0.0.1}:${BROKER_1_KAFKA_PORT:-9092}:19092"
     volumes: ["broker-1:/var/lib/lograft"]
   broker-2:
     <<: *broker
@@ -43,11 +52,11 @@ services:
       <<: *environment
       LOGRAFT_BROKER_ID: 2
       LOGRAFT_ADVERTISED_ADDRESS: broker-2:7400
-      LOGRAFT_ADVERTISED_LISTENERS: kafka://broker-2:9092,kafka://localhost:${BROKER_2_KAFKA_PORT:-9093}
+      LOGRAFT_ADVERTISED_LISTENERS: kafka://broker-2:9092,kafka://${KAFKA_ADVERTISED_HOST:-localhost}:${BROKER_2_KAFKA_PORT:-9093}
     ports:
-      - "${BROKER_2_PORT:-7410}:7400"
-      - "${BROKER_2_HTTP_PORT:-7412}:7402"
-      - "${BROKER_2_KAFKA_PORT:-9093}:19092"
+      - "${BROKER_2_PORT:-${PUBLISH_ADDRESS:-127.0.0.1}:7410}:7400"
+      - "${BROKER_2_HTTP_PORT:-${PUBLISH_ADDRESS:-127.0.0.1}:7412}:7402"
+      - "${PUBLISH_ADDRESS:-127.0.0.1}:${BROKER_2_KAFKA_PORT:-9093}:19092"
     volumes: ["broker-2:/var/lib/lograft"]
   broker-3:
     <<: *broker
@@ -56,14 +65,44 @@ services:
       <<: *environment
       LOGRAFT_BROKER_ID: 3
       LOGRAFT_ADVERTISED_ADDRESS: broker-3:7400
-      LOGRAFT_ADVERTISED_LISTENERS: kafka://broker-3:9092,kafka://localhost:${BROKER_3_KAFKA_PORT:-9094}
+      LOGRAFT_ADVERTISED_LISTENERS: kafka://broker-3:9092,kafka://${KAFKA_ADVERTISED_HOST:-localhost}:${BROKER_3_KAFKA_PORT:-9094}
     ports:
-      - "${BROKER_3_PORT:-7420}:7400"
-      - "${BROKER_3_HTTP_PORT:-7422}:7402"
-      - "${BROKER_3_KAFKA_PORT:-9094}:19092"
+      - "${BROKER_3_PORT:-${PUBLISH_ADDRESS:-127.0.0.1}:7420}:7400"
+      - "${BROKER_3_HTTP_PORT:-${PUBLISH_ADDRESS:-127.0.0.1}:7422}:7402"
+      - "${PUBLISH_ADDRESS:-127.0.0.1}:${BROKER_3_KAFKA_PORT:-9094}:19092"
     volumes: ["broker-3:/var/lib/lograft"]
+
+  prometheus:
+    profiles: [monitoring]
+    image: ${PROMETHEUS_IMAGE:-prom/prometheus:v3.5.0}
+    restart: unless-stopped
+    command: ["--config.file=/etc/prometheus/prometheus.yml", "--storage.tsdb.path=/prometheus"]
+    ports: ["${PUBLISH_ADDRESS:-127.0.0.1}:${PROMETHEUS_PORT:-9090}:9090"]
+    volumes: ["../config/prometheus:/etc/prometheus:ro", "prometheus:/prometheus"]
+  grafana:
+    profiles: [monitoring]
+    image: ${GRAFANA_IMAGE:-grafana/grafana:12.1.0}
+    restart: unless-stopped
+    depends_on: [prometheus]
+    environment:
+      GF_AUTH_ANONYMOUS_ENABLED: "true"
+      GF_AUTH_ANONYMOUS_ORG_ROLE: Viewer
+      GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /etc/grafana/dashboards/lograft.json
+    ports: ["${PUBLISH_ADDRESS:-127.0.0.1}:${GRAFANA_PORT:-3000}:3000"]
+    volumes:
+      - ../config/grafana/provisioning:/etc/grafana/provisioning:ro
+      - ../config/grafana/dashboards:/etc/grafana/dashboards:ro
+      - grafana:/var/lib/grafana
+
+networks:
+  default:
+    driver_opts:
+      # BROKER_1_PORT and its like may be ADDRESS:PORT or a port alone, which gets this address.
+      com.docker.network.bridge.host_binding_ipv4: ${PUBLISH_ADDRESS:-127.0.0.1}
 
 volumes:
   broker-1:
   broker-2:
   broker-3:
+  prometheus:
+  grafana:

@@ -3,6 +3,10 @@ package io.lograft.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.testing.FreePorts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,8 +18,12 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
 import org.testcontainers.containers.ComposeContainer;
 import org.testcontainers.containers.ContainerState;
 import org.testcontainers.containers.wait.strategy.Wait;
@@ -25,8 +33,8 @@ import org.testcontainers.containers.wait.strategy.Wait;
  * one of them killed. bin/test decides by the tag whether this runs; where it runs, it never skips itself.
  */
 @Tag("docker")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DockerComposeTest {
-    private static final Duration BUILD_MAX = Duration.ofMinutes(5);
     private static final Duration COMMAND_MAX = Duration.ofSeconds(90);
     private static final Path COMPOSE_FILE = Shell.ROOT.resolve("docker/docker-compose.yml");
     private static final int RECORDS = 2000;
@@ -35,28 +43,24 @@ class DockerComposeTest {
     private static int port;
 
     @BeforeAll
-    static void start() throws Exception {
-        Shell.inRoot()
-                .run(
-                        BUILD_MAX,
-                        "docker",
-                        "build",
-                        "--build-arg",
-                        "BASE=lograft/base",
-                        "-f",
-                        "docker/Dockerfile",
-                        "-t",
-                        "lograft/broker",
-                        ".")
-                .orFail();
+    static void start(@TempDir Path directory) throws Exception {
         port = FreePorts.forBrokers(3);
-        cluster = new ComposeContainer(COMPOSE_FILE.toFile()).withPull(false);
+        cluster = new ComposeContainer(COMPOSE_FILE.toFile())
+                .withPull(false)
+                .withEnv("LOGRAFT_VERSION", TestImages.broker().getVersionPart())
+                .withEnv("COMPOSE_PROFILES", "monitoring")
+                .withEnv("PROMETHEUS_IMAGE", TestImages.prometheus(directory))
+                .withEnv("PROMETHEUS_PORT", Integer.toString(port + 4))
+                // Grafana is left out: no image of it can be made without a registry.
+                .withServices("broker-1", "broker-2", "broker-3", "prometheus");
         for (int broker = 1; broker <= 3; broker++) {
             cluster.withEnv("BROKER_" + broker + "_PORT", Integer.toString(port + 10 * (broker - 1)));
             cluster.withEnv("BROKER_" + broker + "_HTTP_PORT", Integer.toString(port + 10 * (broker - 1) + 2));
             cluster.withEnv("BROKER_" + broker + "_KAFKA_PORT", Integer.toString(port + 10 * (broker - 1) + 3));
             cluster.waitingFor(instance(broker), Wait.forHealthcheck().withStartupTimeout(Duration.ofMinutes(3)));
         }
+        // An address may stand before the port.
+        cluster.withEnv("BROKER_3_PORT", "127.0.0.1:" + (port + 20));
         cluster.start();
     }
 
@@ -68,6 +72,45 @@ class DockerComposeTest {
     }
 
     @Test
+    void publishesPortsOnLoopbackAlone() throws Exception {
+        for (int broker = 1; broker <= 3; broker++) {
+            String ports = Shell.inRoot()
+                    .run(COMMAND_MAX, "docker", "port", container(broker).getContainerId())
+                    .orFail();
+            assertThat(ports.lines()).hasSize(3).allMatch(line -> line.contains("-> 127.0.0.1:"));
+        }
+    }
+
+    @Test
+    void theHealthCheckNeedsNoJava() throws Exception {
+        String check = "PATH=/bin /usr/bin/lograft ready";
+        assertThat(container(1).execInContainer("sh", "-c", check).getExitCode())
+                .isZero();
+        assertThat(container(1)
+                        .execInContainer("sh", "-c", "LOGRAFT_LISTENERS=http://:7403 " + check)
+                        .getExitCode())
+                .isOne();
+    }
+
+    @Test
+    void prometheusScrapesAllBrokersAndHasTheAlerts() throws Exception {
+        Eventually.holds(
+                COMMAND_MAX,
+                "Prometheus has metrics of three brokers",
+                () -> askPrometheus("query?query=count(lograft_is_controller)").contains(",\"3\"]"));
+        assertThat(askPrometheus("rules")).contains("LograftPartitionOffline");
+    }
+
+    private static String askPrometheus(String question) throws IOException {
+        try (InputStream answer = URI.create("http://127.0.0.1:" + (port + 4) + "/api/v1/" + question)
+                .toURL()
+                .openStream()) {
+            return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE) // The others need all brokers.
     void survivesTheKillOfAContainerSeenFromHostAndNetwork() throws Exception {
         assertThat(lograft("localhost:" + port, "", "topic", "create", "orders", "-p", "6", "-r", "3"))
                 .contains("orders");

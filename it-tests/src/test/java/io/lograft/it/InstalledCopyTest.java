@@ -1,109 +1,247 @@
 package io.lograft.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.lograft.cli.local.ReadyProbe;
+import io.lograft.client.Lograft;
+import io.lograft.client.ProducerRecord;
+import io.lograft.client.TopicDescription;
 import io.lograft.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code packaging/dist} makes, unpacked on a machine that has a JDK and neither Maven nor the sources. */
+/**
+ * What {@code packaging/dist} makes, unpacked away from the sources. The package is not installed here: packaging/install-test does
+ * that, under a systemd in containers.
+ */
 @Tag("it")
 class InstalledCopyTest {
     private static final Duration LONG = Duration.ofMinutes(3);
+    private static final List<Integer> IDS = List.of(1, 2, 3);
+    private static final Map<String, String> ENVIRONMENT =
+            Map.of("PATH", "/usr/bin:/bin", "JAVA_HOME", System.getProperty("java.home"));
+
+    @TempDir
+    static Path packageRoot;
+
+    private static Path archive;
+    private static Path unit;
 
     @TempDir
     Path directory;
 
-    @Test
-    void runsWhereItIsUnpackedAndChangesNothingThere() throws Exception {
-        List<Path> made = Shell.inRoot()
+    private final Map<Integer, Process> brokers = new HashMap<>();
+    private int firstPort;
+
+    @BeforeAll
+    static void pack() throws Exception {
+        List<String> made = Shell.inRoot()
                 .with("LOGRAFT_BUILD", "never")
                 .run(LONG, "packaging/dist", "deb")
                 .orFail()
                 .lines()
-                .map(Shell.ROOT::resolve)
                 .toList();
         assertThat(made).hasSize(2);
-        Shell there = new Shell(directory, Map.of("PATH", "/usr/bin:/bin", "JAVA_HOME", ""));
-        there.run(LONG, "tar", "-xzf", made.get(0).toString()).orFail();
-        Path home = only(directory);
-        Set<String> before = names(home);
-
-        writeAndRead(there.in(home));
-        assertThat(names(home)).as("no caches, no logs").isEqualTo(before);
-
-        Path root = directory.resolve("root");
-        there.run(LONG, "dpkg-deb", "-x", made.get(1).toString(), root.toString())
+        archive = Shell.ROOT.resolve(made.get(0));
+        Shell.inRoot()
+                .run(LONG, "dpkg-deb", "-x", made.get(1), packageRoot.toString())
                 .orFail();
-        assertThat(there.run(LONG, root.resolve("usr/bin/lograft").toString(), "--version")
+        unit = packageRoot.resolve("usr/lib/systemd/system/lograft.service");
+    }
+
+    @AfterEach
+    void killBrokers() throws InterruptedException {
+        for (Process broker : brokers.values()) {
+            broker.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void threeBrokersMoveToAnotherCopyOneByOneAndChangeNeither() throws Exception {
+        Path former = unpack("former");
+        Path next = unpack("next");
+        Set<String> shipped = names(former);
+        assertThat(shipped).contains("config/prometheus/lograft-rules.yml", "config/grafana/provisioning");
+        firstPort = FreePorts.forBrokers(IDS.size());
+        for (int id : IDS) {
+            configure(former, id);
+            start(former, id);
+        }
+        IDS.forEach(this::awaitReady);
+        command(former, "", "topic create orders -p 1 -r 3");
+        command(former, "before\n", "produce orders");
+
+        try (Lograft cluster = Lograft.connect("localhost:" + port(1) + ",localhost:" + port(2))) {
+            for (int id : IDS) {
+                stopAsSystemdDoes(id);
+                assertThat(cluster.producer().send(ProducerRecord.of("orders", "7", "without " + id)))
+                        .succeedsWithin(LONG);
+                start(next, id);
+                awaitReady(id);
+                Eventually.holds(
+                        LONG,
+                        "broker " + id + " is in sync",
+                        () -> cluster.admin().describeTopic("orders").partitions().stream()
+                                .noneMatch(TopicDescription.Partition::isUnderReplicated));
+            }
+        }
+
+        assertThat(command(next, "", "consume orders --from-beginning --until-end")
+                        .lines())
+                .containsExactly("before", "without 1", "without 2", "without 3");
+        assertThat(names(former)).as("no caches, no logs").isEqualTo(shipped);
+        assertThat(names(next)).isEqualTo(shipped);
+    }
+
+    @Test
+    void withoutAJdkItSaysSoAndInstallsNothing() throws Exception {
+        Path home = unpack("copy");
+        // The launcher would find this machine's JDKs, so it is made to look where there are none.
+        Path launcher = home.resolve("bin/lograft");
+        Files.writeString(launcher, Files.readString(launcher).replaceAll("/usr/lib/jvm|/opt/java", "none"));
+        Path tools = Files.createDirectory(directory.resolve("tools"));
+        script(tools.resolve("id"), "echo 0");
+        script(tools.resolve("java"), "exit 1");
+        script(tools.resolve("apt-cache"), "exit 0");
+        script(tools.resolve("apt-get"), "touch apt-get-was-called");
+        Shell asRoot = new Shell(
+                directory,
+                Map.of(
+                        "PATH",
+                        tools + ":/usr/bin:/bin",
+                        "HOME",
+                        directory.toString(),
+                        "JAVA_HOME",
+                        "",
+                        "LOGRAFT_JAVA_HOME",
+                        ""));
+
+        Shell.Result result = asRoot.run(LONG, launcher.toString(), "--version");
+        assertThat(result.status()).isOne();
+        assertThat(result.err()).startsWith("error: JDK_MISSING: ").hasLineCount(1);
+        assertThat(directory.resolve("apt-get-was-called")).doesNotExist();
+
+        // A checkout does install a JDK, which shows that the call would have been seen.
+        Files.createFile(home.resolve("pom.xml"));
+        asRoot.run(LONG, launcher.toString(), "--version");
+        assertThat(directory.resolve("apt-get-was-called")).exists();
+    }
+
+    @Test
+    void thePackageHasItsFilesWhereDebianWantsThem() throws Exception {
+        assertThat(new Shell(packageRoot, ENVIRONMENT)
+                        .run(LONG, "usr/bin/lograft", "--version")
                         .orFail())
                 .startsWith("lograft ");
-        assertThat(root.resolve("etc/lograft/broker.properties"))
+        assertThat(packageRoot.resolve("etc/lograft/broker.properties"))
                 .content()
                 .contains("\nlog.dirs=/var/lib/lograft/log\n", "\nmetadata.dir=/var/lib/lograft/metadata\n");
-        assertThat(root.resolve("usr/lib/systemd/system/lograft.service"))
+        assertThat(unit)
                 .content()
                 .contains("ExecStart=/usr/bin/lograft broker start -c /etc/lograft/broker.properties\n");
     }
 
-    private void writeAndRead(Shell home) throws Exception {
-        int port = FreePorts.forBrokers(1);
-        String listeners = "listeners=grpc://localhost:%d,raft://localhost:%d,http://localhost:%d"
-                .formatted(port, port + 1, port + 2);
-        String[] broker = {
-            "bin/lograft",
-            "broker",
-            "start",
-            "--daemon",
-            "-c",
-            "config/broker.properties",
-            "--set",
-            listeners,
-            "--set",
-            "log.dirs=" + directory.resolve("log"),
-            "--set",
-            "metadata.dir=" + directory.resolve("metadata")
-        };
-        home.run(LONG, broker).orFail();
-        try {
-            String bootstrap = "localhost:" + port;
-            home.run(LONG, "bin/lograft", "-b", bootstrap, "topic", "create", "orders")
-                    .orFail();
-            home.run("two coffees\n", LONG, "bin/lograft", "-b", bootstrap, "produce", "orders")
-                    .orFail();
-            assertThat(home.run(
-                                    LONG,
-                                    "bin/lograft",
-                                    "-b",
-                                    bootstrap,
-                                    "consume",
-                                    "orders",
-                                    "--from-beginning",
-                                    "--until-end")
-                            .orFail())
-                    .isEqualTo("two coffees\n");
-        } finally {
-            home.run(LONG, "bin/lograft", "broker", "stop", "--set", "log.dirs=" + directory.resolve("log"))
-                    .orFail();
-        }
+    @Test
+    void systemdFindsNoFaultInTheUnit() throws Exception {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/systemd-analyze")), "systemd is installed");
+        Path copy = directory.resolve("lograft.service");
+        Files.writeString(copy, Files.readString(unit).replace("ExecStart=", "ExecStart=" + packageRoot));
+        Shell.Result result = Shell.inRoot().run(LONG, "systemd-analyze", "verify", copy.toString());
+        // An unknown key is only a warning.
+        assertThat(result.orFail() + result.err()).doesNotContain("lograft");
     }
 
-    private static Path only(Path directory) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            List<Path> all = files.toList();
-            assertThat(all).hasSize(1);
-            return all.getFirst();
-        }
+    private Path unpack(String name) throws Exception {
+        Path home = Files.createDirectory(directory.resolve(name));
+        new Shell(home, ENVIRONMENT)
+                .run(LONG, "tar", "-xzf", archive.toString(), "--strip-components=1")
+                .orFail();
+        return home;
+    }
+
+    private void configure(Path home, int id) throws IOException {
+        String voters = IDS.stream()
+                .map(voter -> voter + "@localhost:" + (port(voter) + 1))
+                .collect(Collectors.joining(","));
+        Path data = directory.resolve("data-" + id);
+        String own = """
+                broker.id=%d
+                listeners=grpc://localhost:%d,raft://localhost:%d,http://localhost:%d
+                metadata.voters=%s
+                log.dirs=%s/log
+                metadata.dir=%s/metadata
+                """.formatted(id, port(id), port(id) + 1, port(id) + 2, voters, data, data);
+        Files.writeString(configuration(id), Files.readString(home.resolve("config/broker.properties")) + own);
+    }
+
+    private void start(Path home, int id) throws IOException {
+        ProcessBuilder broker = new ProcessBuilder(
+                        "bin/lograft",
+                        "broker",
+                        "start",
+                        "-c",
+                        configuration(id).toString())
+                .directory(home.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output(id).toFile());
+        broker.environment().clear();
+        broker.environment().putAll(ENVIRONMENT);
+        // A broker that is killed leaves its native libraries in the temporary directory.
+        broker.environment().put("LOGRAFT_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + directory);
+        brokers.put(id, broker.start());
+    }
+
+    private void awaitReady(int id) {
+        Eventually.holds(
+                LONG,
+                () -> "broker " + id + " is ready:\n" + contentOf(output(id).toFile()),
+                () -> ReadyProbe.isReady(port(id) + 2));
+    }
+
+    private void stopAsSystemdDoes(int id) throws InterruptedException {
+        Process broker = brokers.get(id);
+        broker.destroy();
+        assertThat(broker.waitFor(LONG)).as("broker %d has stopped", id).isTrue();
+        assertThat(unit).content().contains("\nSuccessExitStatus=" + broker.exitValue() + "\n");
+    }
+
+    private String command(Path home, String input, String arguments) throws Exception {
+        return new Shell(home, ENVIRONMENT)
+                .with("LOGRAFT_BOOTSTRAP", "localhost:" + port(1))
+                .run(input, LONG, ("bin/lograft " + arguments).split(" "))
+                .orFail();
+    }
+
+    private int port(int id) {
+        return firstPort + 10 * (id - 1);
+    }
+
+    private Path configuration(int id) {
+        return directory.resolve("broker-" + id + ".properties");
+    }
+
+    private Path output(int id) {
+        return directory.resolve("broker-" + id + ".out");
+    }
+
+    private static void script(Path file, String line) throws IOException {
+        assertThat(Files.writeString(file, "#!/bin/sh\n" + line + "\n").toFile().setExecutable(true))
+                .isTrue();
     }
 
     private static Set<String> names(Path home) throws IOException {

@@ -1,0 +1,12 @@
+apiVersion: 1
+datasources:
+  - name: Prometheus
+    # The dashboard refers to this uid.
+    uid: prometheus
+    type: prometheus
+    access: proxy
+    url: http://prometheus:9090
+    isDefault: true
+    jsonData:
+      # The scrape_interval of prometheus.yml, from which Grafana derives the windows of rates.
+      timeInterval: 10s

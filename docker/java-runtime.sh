@@ -1,0 +1,11 @@
+#!/bin/sh
+# Makes a Java runtime with only the modules that brokers and commands use, and jcmd and jfr for diagnosis.
+#
+#   docker/java-runtime.sh JDK DIRECTORY
+set -eu
+
+modules=java.base,java.logging,java.management,java.naming,java.sql,java.xml
+modules=$modules,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.management,jdk.net,jdk.unsupported,jdk.zipfs
+# Not --strip-debug, which needs binutils.
+"$1/bin/jlink" --add-modules "$modules" --strip-java-debug-attributes --no-header-files --no-man-pages \
+  --generate-cds-archive --output "$2"
