@@ -24,15 +24,15 @@ public final class LograftContainer extends GenericContainer<LograftContainer> {
     private static final int GRPC_PORT = 7400;
     private static final int HTTP_PORT = 7402;
     private static final int HOST_KAFKA_PORT = 19092;
-    private static final String ADVERTISED_FILE = "/tmp/advertised-listeners";
+    private static final String ADVERTISED_FILE = "/tmp/advertised";
 
     /**
-     * Kafka's clients must be told the mapped port, which is known only once the container runs. So the broker waits for a
-     * file with it; "read" succeeds when the line is complete.
+     * Clients must be told the mapped ports, which are known only once the container runs. So the broker waits for a
+     * file with them; "read" succeeds when the line is complete.
      */
     private static final String START = """
-            until [ -r "$1" ] && read -r listeners < "$1"; do sleep 0.1; done
-            exec lograft broker start --set "advertised.listeners=$listeners"
+            until [ -r "$1" ] && read -r address listeners < "$1"; do sleep 0.1; done
+            exec lograft broker start --set "advertised.address=$address" --set "advertised.listeners=$listeners"
             """;
 
     /** From an image that docker/Dockerfile has made. */
@@ -56,7 +56,7 @@ public final class LograftContainer extends GenericContainer<LograftContainer> {
     @Override
     protected void containerIsStarting(InspectContainerResponse container) {
         String listeners = "kafka://" + container.getConfig().getHostName() + ":9092,kafka://" + kafkaBootstrap();
-        copyFileToContainer(Transferable.of(listeners + "\n"), ADVERTISED_FILE);
+        copyFileToContainer(Transferable.of(bootstrap() + " " + listeners + "\n"), ADVERTISED_FILE);
     }
 
     /** The address for {@code Lograft.connect} and other gRPC clients, once it has started. */
