@@ -39,6 +39,8 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <pcollections.version>5.0.0</pcollections.version>
     <micrometer.version>1.17.2</micrometer.version>
+    <!-- The SDK is compiled against Spring Boot 3.0's: later ones add overloads, which an application's may lack. -->
+    <micrometer.oldest.version>1.10.13</micrometer.oldest.version>
     <!-- grpc-core brings it anyway; the command line writes JSON with it. -->
     <gson.version>2.14.0</gson.version>
     <picocli.version>4.7.7</picocli.version>
@@ -95,7 +97,6 @@
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
       <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>${pcollections.version}</version></dependency>
-      <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>${micrometer.version}</version></dependency>
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId><version>${micrometer.version}</version></dependency>
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
