@@ -21,6 +21,7 @@
 #   make damage           every bit of every file of a log damaged, and 20,000 places of a larger one
 #   make bench-start      start to first acknowledged record, and idle memory (bench/start.sh)
 #   make bench-join       how soon a new group reads its first record (bench/join.sh)
+#   make bench-console    how soon the console answers with 10,000 topics and groups (bench/console.sh)
 #   make bench-many       10,000 partitions on one broker and on each of three (bench/many.sh says what can be set)
 #   make bench-restart    how soon a broker with 50 GB in 1,000 partitions serves again (bench/restart.sh)
 #   make bench-compact    compaction next to Kafka's cleaner over the same files (bench/compact.sh)
@@ -32,7 +33,7 @@ VERSION := $(shell sed -n 's|^  <version>\(.*\)</version>|\1|p' pom.xml)
 COMMA := ,
 QUIET_IF_NONE := -Dsurefire.failIfNoSpecifiedTests=false
 
-.PHONY: dist deb install install-test fmt check test sim model it it-large kafka-suite soak formation fuzz bench bench-kafka bench-failover bench-start bench-join bench-many profile proto-lint conformance docker-image clean bench-restart damage bench-compact
+.PHONY: dist deb install install-test fmt check test sim model it it-large kafka-suite soak formation fuzz bench bench-kafka bench-failover bench-start bench-console bench-join bench-many profile proto-lint conformance docker-image clean bench-restart damage bench-compact
 
 dist:
 	packaging/dist
@@ -64,7 +65,7 @@ model:
 it:
 	$(MVN) -DskipTests package -pl broker-node,sdk -am
 	$(MVN) verify -pl it-tests -am -Dtest='io.lograft.it.**' $(QUIET_IF_NONE) -Dit.rounds=10 -Dgroup.rounds=10 \
-		-Dtests.excluded=docker,soak$(if $(filter-out 0,$(shell id -u)),$(COMMA)root)
+		-Dtests.excluded=docker,soak,chromium,prometheus$(if $(filter-out 0,$(shell id -u)),$(COMMA)root)
 
 kafka-suite:
 	$(MVN) package -pl kafka-suite -am -Dtest=KafkaSuiteTest $(QUIET_IF_NONE) -Dkafka.suite=$(or $(TESTS),all)
@@ -113,6 +114,9 @@ bench-compact:
 profile:
 	bench/profile.sh
 
+bench-console:
+	bench/console.sh
+
 bench-join:
 	bench/join.sh
 
@@ -124,7 +128,7 @@ bench-failover:
 
 docker-image:
 	$(MVN) -DskipTests package -pl broker-node -am
-	docker image inspect $(or $(BASE),lograft/base) > /dev/null 2>&1 || docker/base-image.sh $(or $(BASE),lograft/base)
+	$(if $(BASE),,docker image inspect lograft/base > /dev/null 2>&1 || docker/base-image.sh)
 	docker build --build-arg BASE=$(or $(BASE),lograft/base) -f docker/Dockerfile --target prebuilt \
 		-t lograft/broker -t lograft/broker:$(VERSION) .
 

@@ -71,8 +71,8 @@
     <application.netty.version>4.1.118.Final</application.netty.version>
     <application.micrometer.version>1.14.4</application.micrometer.version>
     <application.protobuf.version>3.25.5</application.protobuf.version>
-    <!-- JUnit tags that a plain build leaves out: bin/test brings an engine up and runs "docker", runs "root" where it can, and with "soak" all. -->
-    <tests.excluded>docker,soak,root</tests.excluded>
+    <!-- JUnit tags that a plain build leaves out: bin/test brings an engine up and runs "docker", runs "root" and the programs where it can, and with "soak" all. -->
+    <tests.excluded>docker,soak,root,chromium,prometheus</tests.excluded>
     <!-- Test classes run side by side in so many processes: most of them wait for brokers more than they compute. -->
     <test.forks>2</test.forks>
     <!-- Extra JVM flags of the test processes; a module may add to them. -->

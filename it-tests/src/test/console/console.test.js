@@ -11,6 +11,7 @@ const browser = await chromium.launch({
   args: ["--disable-gpu", "--no-proxy-server"],
 });
 const page = await browser.newPage();
+page.setDefaultTimeout(60_000);
 const mishaps = [];
 page.on("pageerror", (error) => mishaps.push(error));
 page.on("dialog", (dialog) => mishaps.push(dialog.message()));
@@ -35,7 +36,7 @@ async function search(fields) {
   for (const [label, value] of Object.entries(fields)) await page.getByLabel(label).fill(value);
   await press("Search");
   await sees("Searched");
-  return column(4);
+  return (await column(4)).sort();
 }
 
 test("cluster, a broker's disks and settings", async () => {
@@ -66,17 +67,21 @@ test("topics by page, size and name, and one topic", async () => {
 test("records by key, text, header and time", async () => {
   assert.deepEqual(await search({ "Whole key": "customer-2" }), ["customer-2"]);
   assert.deepEqual(await search({ Text: '"order":17,"city":"Zü' }), ["customer-17"]);
-  assert.deepEqual(await search({ Header: "shop=s7" }), ["customer-207", "customer-107", "customer-7"]);
+  assert.deepEqual(await search({ Header: "shop=s7" }), ["customer-107", "customer-207", "customer-7"]);
   assert.deepEqual(await search({ Since: "2020-01-01T13:00", Until: "2020-01-01T13:01" }), [
-    "customer-61",
     "customer-60",
+    "customer-61",
   ]);
 });
 
 test("a long search goes on in steps, and finds each record once", async () => {
   await search({ Text: "order" });
-  await press("Go on: 200");
-  await press("Go on: 100");
+  do {
+    const more = await page.getByRole("button", { name: "Go on" }).elementHandle();
+    await more.click();
+    await more.waitForElementState("hidden");
+    await sees("Searched");
+  } while (await page.getByRole("button", { name: "Go on" }).isVisible());
   await sees("300 read, 300 shown");
   assert.equal(new Set(await column(4)).size, 300);
 });
@@ -121,7 +126,8 @@ test("a group's lag, and its reset after a preview", async () => {
 });
 
 test("no change by a link, from another site, or through a proxy", async () => {
-  const status = async (options) => (await fetch(`${CONSOLE}/api/reset?group=billing&to=earliest`, options)).status;
+  const status = async (options) =>
+    (await fetch(`${CONSOLE}/api/reset?group=billing&offsets=orders:0=0`, options)).status;
   assert.equal(await status({}), 405);
   assert.equal(await status({ method: "POST", headers: { Origin: "http://other.invalid" } }), 403);
   assert.equal(await status({ method: "POST", headers: { Origin: CONSOLE, Via: "1.1 proxy" } }), 403);

@@ -93,6 +93,6 @@ type Answers = {
   };
   groups: Paged<{ group: string; state: string; memberCount: number; coordinator: number; lag: number | null }>;
   group: Paged<Progress> & { state: string; members: { memberId: string; host: string; partitionCount: number }[] };
-  "reset-plan": OffsetMove[];
-  reset: OffsetMove[];
+  "reset-plan": { moves: OffsetMove[]; offsets: string };
+  reset: { former: string };
 };

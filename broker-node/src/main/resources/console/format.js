@@ -20,8 +20,8 @@ export function time(ms) {
 }
 
 /** @param {string | undefined} field the value of a field for date and time, which means UTC */
-export function millis(field) {
-  return field ? String(Date.parse(`${field}Z`)) : "";
+export function millis(field, withinSecond = 0) {
+  return field ? String(Date.parse(`${field}Z`) + withinSecond) : "";
 }
 
 /** Spells out characters that would be invisible, or turn the text around them. @param {string} text */

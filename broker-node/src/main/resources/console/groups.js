@@ -76,23 +76,18 @@ function reset(groupId) {
     );
   /** @param {Params} values */
   const preview = async (values) => {
-    const asked = { ...values, group: groupId, time: millis(values.time) };
-    const change = async () =>
-      show(
-        await ask("reset", asked, "POST"),
-        el("p", { class: "banner good", role: "status" }, "The offsets are reset."),
-      );
-    const confirm = button("Reset", () => {
-      // A second press would shift the offsets again.
-      confirm.remove();
-      return attempt(failure, change);
-    });
+    const { moves, offsets } = await ask("reset-plan", { ...values, group: groupId, time: millis(values.time) });
+    const change = async () => {
+      const { former } = await ask("reset", { group: groupId, offsets }, "POST");
+      show(moves, el("p", { class: "banner good", role: "status" }, `The offsets are reset. They were ${former}`));
+    };
+    const confirm = button("Reset", () => attempt(failure, change));
     const refusal = el(
       "p",
       {},
       "Only a browser on the broker's machine may change offsets. From here: lograft group reset-offsets",
     );
-    show(await ask("reset-plan", asked), (await ask("access")).mayChange ? confirm : refusal);
+    show(moves, (await ask("access")).mayChange ? confirm : refusal);
   };
   const fields = form(
     "Preview",

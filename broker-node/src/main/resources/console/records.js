@@ -8,6 +8,8 @@ import { ask, attempt, repeat } from "./requests.js";
 
 const ROWS_MAX = 500;
 const LINE_CHARS_MAX = 200;
+const HITS_WANTED = 100;
+const REQUESTS_MAX = 10;
 const TAIL_MS = 1000;
 
 /** @param {Shown | null} shown */
@@ -62,14 +64,24 @@ class Scan {
 
   /** @param {Params} params */
   constructor(params) {
-    this.#asked = /** @type {Params} */ ({ ...params, since: millis(params.since), until: millis(params.until) });
+    this.#asked = /** @type {Params} */ ({ ...params, since: millis(params.since), until: millis(params.until, 999) });
   }
 
   step = () =>
-    attempt(this.#failure, async () => this.#take(await ask("records", { ...this.#asked, cursor: this.#cursor })));
+    attempt(this.#failure, async () => {
+      let hits = 0;
+      for (let requests = 1; ; requests++) {
+        const answer = await ask("records", { ...this.#asked, cursor: this.#cursor });
+        hits += answer.records.length;
+        const isLast =
+          answer.recordsLeft === 0 || hits >= HITS_WANTED || requests === REQUESTS_MAX || !this.element.isConnected;
+        this.#take(answer, isLast);
+        if (isLast) return;
+      }
+    });
 
-  /** @param {Answers["records"]} answer */
-  #take(answer) {
+  /** @param {Answers["records"]} answer @param {boolean} isLast of this step */
+  #take(answer, isLast) {
     const isTail = this.#asked.from === "end";
     // A tail that kept every record of a busy topic would fall behind for ever.
     const skips = isTail && answer.recordsLeft > ROWS_MAX;
@@ -88,12 +100,12 @@ class Scan {
       this.#status.querySelector("button")?.focus();
     });
     this.#status.replaceChildren(
-      `${isTail ? "Following" : "Searched"}: ${count(this.#read)} read, ${count(this.#rows.length)} shown.`,
+      `${isTail ? "Following" : isLast ? "Searched" : "Searching"}: ${count(this.#read)} read, ${count(this.#rows.length)} shown.`,
       this.#hasSkipped ? " Records came too fast, and some were skipped." : "",
       answer.silentPartitions.length > 0
         ? ` No leader answered for partition ${answer.silentPartitions.join(", ")}.`
         : "",
-      !isTail && answer.recordsLeft > 0 ? more : "",
+      !isTail && isLast && answer.recordsLeft > 0 ? more : "",
     );
   }
 }

@@ -228,7 +228,7 @@ final class FrontArchitectureTest {
             "console",
             ROOT + "concurrent",
             "io.lograft.cli",
-            "io.lograft.cli.reassign",
+            "io.lograft.cli.group", "io.lograft.cli.reassign",
             "io.lograft.client",
             "io.lograft.client.group",
             "io.lograft.client.storage",

@@ -45,6 +45,9 @@ final class BackupCommands {
                 throw new CliFailure("STORAGE_ERROR", file + " is there, and is no regular file");
             }
             byte[] backup = cluster.admin().operations().saveMetadata();
+            if (cluster.admin().describeCluster().controllerId() < 0) {
+                context.err().println("warning: the broker reaches no controller, so others may have newer metadata");
+            }
             Path partial = Path.of(file + ".partial");
             Files.write(
                     partial,
@@ -117,7 +120,7 @@ final class BackupCommands {
                             isMeant
                                     ? """
                     broker %d is the only voter now. Next:
-                      1. move metadata.dir of every other broker away
+                      1. move metadata.dir of every other broker away; where it is a log directory, too, only its folder "metadata"
                       2. start this broker, then all others
                       3. lograft metadata resume
                       4. lograft metadata add-voter ID, for two others""".formatted(founded.brokerId())

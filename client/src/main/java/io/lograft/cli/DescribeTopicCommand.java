@@ -1,5 +1,7 @@
 package io.lograft.cli;
 
+import io.lograft.client.LograftException;
+import io.lograft.model.ErrorCode;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
 import io.lograft.client.TopicDescription;
@@ -57,6 +59,9 @@ public final class DescribeTopicCommand extends ClusterVerb {
 
     @Override
     int run(CliContext context, Lograft cluster) {
+        if (number != null && (isAll || names.size() != 1)) {
+            throw new CliFailure(CliFailure.USAGE, "a partition can be named of one topic only");
+        }
         Admin admin = cluster.admin();
         List<TopicDescription> topics = isAll || names.isEmpty()
                 ? admin.describeReplicas(List.of()).stream()
@@ -64,6 +69,9 @@ public final class DescribeTopicCommand extends ClusterVerb {
                         .sorted(Comparator.comparing(TopicDescription::name))
                         .toList()
                 : names.stream().map(admin::describeTopic).toList();
+        if (number != null && (number < 0 || number >= topics.get(0).partitions().size())) {
+            throw new LograftException(ErrorCode.UNKNOWN_PARTITION, "no partition " + number + " of topic '" + names.get(0) + "'");
+        }
         if (context.isJson()) {
             List<Map<String, Object>> documents =
                     topics.stream().map(topic -> withSettings(admin, topic)).toList();

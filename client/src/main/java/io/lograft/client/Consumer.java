@@ -9,6 +9,7 @@ import io.lograft.client.core.group.Subscription;
 import io.lograft.client.transport.ConsumerRuntime;
 import io.lograft.client.transport.OffsetLookup;
 import io.lograft.client.transport.Session;
+import io.lograft.client.transport.group.GroupRuntime;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -197,22 +198,26 @@ public final class Consumer implements AutoCloseable {
             }
             Set<TopicPartition> added = new LinkedHashSet<>(partitions);
             added.removeAll(assigned.keySet());
-            Map<TopicPartition, CommitPoint> committed =
-                    group == null || added.isEmpty() ? Map.of() : group.committedPoints(added);
-            added.forEach(partition -> begin(partition, committed.get(partition)));
+            GroupRuntime.Progress progress =
+                    group == null || added.isEmpty() ? GroupRuntime.Progress.NONE : group.progress();
+            added.forEach(partition -> begin(partition, progress));
         } finally {
             leave();
         }
     }
 
-    private void begin(TopicPartition partition, CommitPoint committed) {
+    private void begin(TopicPartition partition, GroupRuntime.Progress progress) {
         ClusterView.Topic topic = questions.awaitTopic(partition.topic());
         beginnings.began(topic);
         PartitionId id = new PartitionId(topic.id(), partition.partition());
+        CommitPoint committed = progress.points().get(id);
+        // An application may leave partitions out on purpose, so the commits count only for one that came later.
+        long oldestMs = progress.oldestMs().getOrDefault(topic.id(), Beginnings.NEVER);
+        long sinceMs = topic.isAddedAfter(id.partition(), oldestMs) ? oldestMs : Beginnings.NEVER;
         if (group != null && committed == null && isFromNowOn()) {
             group.awaitStart(id);
         }
-        begin(partition, committed, beginnings.of(partition.topic(), id, Beginnings.NEVER), offset -> {
+        begin(partition, committed, beginnings.of(partition.topic(), id, sinceMs), offset -> {
             if (group != null) {
                 group.foundStart(id, offset);
             }
@@ -243,7 +248,7 @@ public final class Consumer implements AutoCloseable {
                     : topic.partitions().size();
             for (int i = count - 1; i >= 0 && !assigned.containsKey(new TopicPartition(name, i)); i--) {
                 TopicPartition partition = new TopicPartition(name, i);
-                begin(partition, null);
+                begin(partition, GroupRuntime.Progress.NONE);
                 if (reset == null) {
                     assigned.get(partition).seek(io.lograft.client.core.fetch.OffsetReset.EARLIEST);
                 }

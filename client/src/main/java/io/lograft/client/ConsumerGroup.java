@@ -373,25 +373,22 @@ final class ConsumerGroup {
     /** What the group has committed of these partitions, which exist; waits for the coordinator. */
     Map<TopicPartition, OffsetAndMetadata> committed(Set<TopicPartition> partitions) {
         Map<TopicPartition, OffsetAndMetadata> found = new HashMap<>();
-        committedPoints(partitions)
-                .forEach((partition, point) -> found.put(
-                        partition, new OffsetAndMetadata(point.offset(), point.leaderEpoch(), point.metadata())));
+        Map<PartitionId, CommitPoint> points = progress().points();
+        for (TopicPartition partition : partitions) {
+            CommitPoint point = points.get(idOf(partition));
+            if (point != null) {
+                found.put(partition, new OffsetAndMetadata(point.offset(), point.leaderEpoch(), point.metadata()));
+            }
+        }
         return found;
     }
 
-    Map<TopicPartition, CommitPoint> committedPoints(Set<TopicPartition> partitions) {
-        Calls.Reply<Map<PartitionId, CommitPoint>> reply =
+    GroupRuntime.Progress progress() {
+        Calls.Reply<GroupRuntime.Progress> reply =
                 runtime.committed(requestTimeoutMs).join();
         if (reply.failure() != null) {
             throw new LograftException(reply.failure().code(), reply.failure().message());
         }
-        Map<TopicPartition, CommitPoint> found = new HashMap<>();
-        for (TopicPartition partition : partitions) {
-            CommitPoint point = reply.answer().get(idOf(partition));
-            if (point != null) {
-                found.put(partition, point);
-            }
-        }
-        return found;
+        return reply.answer();
     }
 }

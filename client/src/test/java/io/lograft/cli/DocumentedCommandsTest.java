@@ -20,7 +20,7 @@ import picocli.CommandLine.Model.CommandSpec;
 class DocumentedCommandsTest {
     private static final Path ROOT = Path.of("..");
     /** A block of shell commands. */
-    private static final Pattern BLOCK = Pattern.compile("(?m)^```(?:sh)?\n(.*?)^```", Pattern.DOTALL);
+    private static final Pattern BLOCK = Pattern.compile("(?m)^```[a-z]*\n(.*?)^```", Pattern.DOTALL);
     /** A command up to what the shell does with it, with quoted parts as a whole. */
     private static final Pattern COMMAND =
             Pattern.compile("(?m)(?<![\\w/'\"])(?:bin/)?lograft((?: +(?:'[^']*'|\"[^\"]*\"|[^\\s'\"|;&<>()#]+))+)");
@@ -43,7 +43,7 @@ class DocumentedCommandsTest {
         for (Path page : pages) {
             Matcher block = BLOCK.matcher(Files.readString(page));
             while (block.find()) {
-                count += assertUnderstood(page.toString(), block.group(1).replaceAll("[\\[\\]]", ""));
+                count += assertUnderstood(page.toString(), block.group(1).replaceAll("(?m)^docker .*", "").replaceAll("[\\[\\]]", ""));
             }
         }
         assertThat(count).isGreaterThan(40);

@@ -20,7 +20,7 @@ class HelpExamplesTest {
     @Test
     void eachCommandHasAnExampleThatItUnderstands() {
         assertThat(verbs(Main.parse())).hasSizeGreaterThan(50).allSatisfy(command -> {
-            Matcher example = Pattern.compile(command.qualifiedName() + "[^\n<>|)']*")
+            Matcher example = Pattern.compile(command.qualifiedName() + "[^\n<>|);']*")
                     .matcher(String.join("\n", command.usageMessage().footer()));
             assertThat(example.find()).as(command.qualifiedName()).isTrue();
             String[] words =
@@ -32,7 +32,7 @@ class HelpExamplesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             produce orders:3 -b host:7400               | produce orders --partition 3 -b host:7400
-            consume --topic orders:3 --group team:1     | consume orders --partition 3 --group team:1
+            consume --topic orders:3 --group team:1     | consume --topic orders --partition 3 --group team:1
             topic describe orders:3 --bootstrap=host:1  | topic describe orders --partition 3 --bootstrap=host:1
             partition explain orders:3                  | partition explain orders 3
             partition move-dir orders:3 --to disk:2     | partition move-dir orders 3 --to disk:2

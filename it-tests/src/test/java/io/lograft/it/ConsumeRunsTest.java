@@ -2,17 +2,22 @@ package io.lograft.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.client.Consumer;
+import io.lograft.client.ConsumerOptions;
 import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
+import io.lograft.client.OffsetReset;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.group.Groups;
+import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -107,6 +112,33 @@ class ConsumeRunsTest {
 
         assertThat(printed()).containsExactlyElementsOf(all());
         assertThat(last.lines()).as("what is committed is not printed again").hasSize(100);
+    }
+
+    @Test
+    void aPartitionThatCameBetweenTwoRunsIsReadWhateverItsTimestamps() throws Exception {
+        brokers.start(directory, "offsets.topic.num.partitions=1");
+        cluster = Lograft.connect(brokers.bootstrap());
+        cluster.admin().createTopic(NewTopic.of(TOPIC));
+        for (String group : List.of("billing", "by-hand")) {
+            cluster.admin().groups().alter(group, Map.of(new TopicPartition(TOPIC, 0), 0L));
+        }
+        cluster.admin().addPartitions(TOPIC, 2);
+        Operator operator = new Operator(brokers);
+        try (Lograft later = Lograft.connect(brokers.bootstrap())) {
+            later.producer()
+                    .send(ProducerRecord.of(TOPIC, "of yesterday")
+                            .withPartition(1)
+                            .withTimestamp(System.currentTimeMillis() - 86_400_000))
+                    .join();
+
+            assertThat(operator.runs("consume orders --group billing --until-end"))
+                    .isEqualTo("of yesterday\n");
+            Consumer byHand = later.consumer(
+                    "by-hand",
+                    ConsumerOptions.builder().offsetReset(OffsetReset.LATEST).build());
+            byHand.assign(new TopicPartition(TOPIC, 1));
+            assertThat(byHand.position(new TopicPartition(TOPIC, 1))).isZero();
+        }
     }
 
     private Run consume(String... options) throws IOException {

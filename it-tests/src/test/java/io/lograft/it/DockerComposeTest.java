@@ -33,6 +33,7 @@ import org.testcontainers.containers.wait.strategy.Wait;
  * one of them killed. bin/test decides by the tag whether this runs; where it runs, it never skips itself.
  */
 @Tag("docker")
+@Tag("prometheus")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DockerComposeTest {
     private static final Duration COMMAND_MAX = Duration.ofSeconds(90);

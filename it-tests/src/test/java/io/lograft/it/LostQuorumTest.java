@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("it")
 class LostQuorumTest {
     @RegisterExtension
-    final ClusterProcesses brokers = new ClusterProcesses(3);
+    final ClusterProcesses brokers = new ClusterProcesses(4);
 
     private final Operator operator = new Operator(brokers);
 
@@ -29,21 +29,22 @@ class LostQuorumTest {
 
     @Test
     void comesBackFromAnOldBackupAndFromItsLastVoter() throws Exception {
-        brokers.start(directory, "offsets.topic.num.partitions=1");
+        brokers.startSome(List.of(1, 2, 3), directory, "offsets.topic.num.partitions=1");
         String backup = directory.resolve("backup").toString();
         operator.runs("topic create orders -p 3 -r 3");
         write("orders", 0, 30);
         operator.runs("group reset-offsets billing --topic orders:1 --to-offset 4");
         operator.runs("metadata save", backup);
 
-        // The backup takes broker 1 for in sync, and knows nothing of the second topic.
+        // The backup takes broker 1 for in sync, and knows nothing of the second topic and the fourth broker.
         brokers.stop(List.of(1));
         write("orders", 30, 60);
-        operator.runs("topic create later -p 3 -r 2");
+        brokers.restart(List.of(4));
+operator.runs("topic create later -p 3 -r 1");
         write("later", 0, 9);
         assertThat(onBroker(1, "metadata restore --execute " + backup).err())
                 .contains("UNSAFE_CHANGE: broker 2 still runs");
-        brokers.kill(List.of(2, 3));
+        brokers.kill(List.of(2, 3, 4));
         loseMetadata(1, 2, 3);
 
         assertThat(onBroker(1, "metadata restore " + backup).orFail()).contains("with 2 topics", "nothing was changed");
@@ -51,19 +52,19 @@ class LostQuorumTest {
         onBroker(1, "metadata restore --execute " + backup).orFail();
         brokers.restart(List.of(1));
         assertThat(operator.tries("metadata resume").err()).contains("UNSAFE_CHANGE", "broker 2,3");
-        brokers.restart(List.of(2, 3));
+        brokers.restart(List.of(2, 3, 4));
         resumeWithVoters(2, 3);
         write("orders", 60, 90);
         assertHas("orders", 90);
-        try (Stream<Path> kept = Files.list(brokers.logDirectory(2).resolve("unclaimed"))) {
-            operator.runs("kafka import", kept.findFirst().orElseThrow().toString());
-        }
+operator.runs("kafka import", unclaimed(2), unclaimed(3), unclaimed(4));
+operator.runs("broker decommission 4");
 
         brokers.kill(brokers.ids());
         loseMetadata(1, 2);
         assertThat(onBroker(1, "metadata recover").err()).contains("has no metadata");
         onBroker(3, "metadata recover --execute").orFail();
-        brokers.restart(brokers.ids());
+        brokers.restart(List.of(1, 2, 3));
+operator.runs("broker forget 4");
         resumeWithVoters(1, 2);
         brokers.kill(List.of(3));
         write("orders", 90, 120);
@@ -77,6 +78,12 @@ class LostQuorumTest {
         operator.runs("metadata add-voter " + first);
         operator.runs("metadata add-voter " + second);
         operator.awaitsHealth();
+    }
+
+    private String unclaimed(int id) throws IOException {
+        try (Stream<Path> kept = Files.list(brokers.logDirectory(id).resolve("unclaimed"))) {
+            return kept.findFirst().orElseThrow().toString();
+        }
     }
 
     private Shell.Result onBroker(int id, String line) {

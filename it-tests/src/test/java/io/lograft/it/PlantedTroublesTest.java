@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Troubles are planted in real brokers: each alert fires in a real Prometheus and ends, and {@code explain} names the cause.
- * Broker 3 has small disks of its own, which fill up and hang.
+ * Brokers 2 and 3 have small disks of their own, which fill up, hang and break.
  */
 @Tag("it")
 @Tag("root")
@@ -62,8 +62,8 @@ class PlantedTroublesTest {
 
     @Test
     void eachTroubleCallsAndIsExplained() throws Exception {
-        try (SmallDisk logs = disk("log");
-                SmallDisk metadata = disk("metadata")) {
+        try (SmallDisk logs = disk(3, "log");
+                SmallDisk metadata = disk(3, "metadata"); SmallDisk spare = disk(2, "log-2")) {
             brokers.configure(3, "log.dirs=" + ClusterProcesses.logDirectory(directory, 3));
             brokers.start(directory, "offsets.topic.num.partitions=1", "replica.lag.time.max.ms=3000");
             try (Prometheus watching = new Prometheus(directory.resolve("prometheus"), brokers);
@@ -78,7 +78,7 @@ class PlantedTroublesTest {
                 controllersDiskHangs(metadata);
                 diskFills(logs);
                 brokersDie();
-                brokerComesBackUnwell();
+                brokerComesBackUnwell(spare);
             }
         }
         assertThat(fired).isEqualTo(found("alert: Lograft(\\w+)", Prometheus.rules()));
@@ -201,10 +201,7 @@ class PlantedTroublesTest {
         fires("UncleanLeader");
     }
 
-    private void brokerComesBackUnwell() throws IOException {
-        Path spare = ClusterProcesses.spareDirectory(directory, 2);
-        Path away = Files.move(spare, directory.resolve("away"));
-        Files.createFile(spare);
+    private void brokerComesBackUnwell(SmallDisk spare) {
         brokers.surround(
                 2,
                 Map.of(
@@ -217,11 +214,13 @@ class PlantedTroublesTest {
                         "FAKETIME_FORCE_MONOTONIC_FIX",
                         "0"));
         brokers.restart(List.of(2));
-        fires("LogDirectoryOffline");
         fires("ClockWrong");
+spare.breakDown();
+operator.runs("topic create on-both-disks -p 8 -r 3");
+fires("LogDirectoryOffline");
 
         brokers.kill(List.of(2));
-        Files.move(away, spare, StandardCopyOption.REPLACE_EXISTING);
+        spare.repair();
         brokers.surround(2, Map.of());
         brokers.restart(List.of(2));
         operator.sees("topic list", "short +1 +3");
@@ -258,10 +257,10 @@ class PlantedTroublesTest {
         prometheus.finds("absent(" + alerts(".*") + ")");
     }
 
-    private SmallDisk disk(String name) throws IOException {
+    private SmallDisk disk(int broker, String name) throws IOException {
         return SmallDisk.mount(
                         directory.resolve(name + ".img"),
-                        ClusterProcesses.home(directory, 3).resolve(name),
+                        ClusterProcesses.home(directory, broker).resolve(name),
                         128)
                 .orElseGet(() -> Assumptions.abort("this machine lets nobody mount a disk image"));
     }

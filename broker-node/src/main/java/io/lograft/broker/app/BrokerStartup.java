@@ -122,9 +122,11 @@ final class BrokerStartup implements ImageListener {
     private void askToBeLetIn(long epoch, DirectoryHosts.Recovered result) {
         hosts.onEach(storage -> {
                     ClusterImage image = session.image();
-                    if (LostReplicas.isForgetful(image, self, storage.directoryId(), storage.found())) {
-                        UnclaimedLogs.keep(storage, image, self);
-                    } else {
+                    boolean isForgetful = LostReplicas.isForgetful(image, self, storage.directoryId(), storage.found());
+// Restored metadata do not know a broker that joined after their backup.
+boolean isStranger = image.broker(self).filter(own -> own.lastUnfencedEpoch() >= 0).isEmpty();
+if (isForgetful || isStranger) { UnclaimedLogs.keep(storage, image, self); }
+if (!isForgetful) {
                         storage.record(session.clusterId(), epoch);
                     }
                 })

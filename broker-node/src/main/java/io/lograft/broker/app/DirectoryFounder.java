@@ -42,7 +42,9 @@ public final class DirectoryFounder implements QuorumFounder {
                     throw stillRuns(broker.id());
                 }
             }
-            QuorumRestore.found(quorum, Restoration.of(image, System.currentTimeMillis() - source.timeMs()));
+            long wallMs = System.currentTimeMillis();
+if (wallMs < source.timeMs()) { throw new CliFailure("UNSAFE_CHANGE", "this machine's clock is behind the time of the metadata, " + Instant.ofEpochMilli(source.timeMs()) + "; set it"); }
+QuorumRestore.found(quorum, Restoration.of(image, wallMs));
         }
         return new Founded(
                 image.clusterId(),

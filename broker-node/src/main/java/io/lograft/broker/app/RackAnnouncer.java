@@ -1,5 +1,7 @@
 package io.lograft.broker.app;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.metadata.command.BrokerKeys;
@@ -17,10 +19,14 @@ import java.util.concurrent.CompletableFuture;
 
 /** Keeps the rack in the metadata as this broker's configuration has it. Owned by: metadata loop. */
 final class RackAnnouncer {
+    private static final Logger LOG = LoggerFactory.getLogger(RackAnnouncer.class);
+
     private final BrokerId self;
     private final String rack;
     private final BrokerSession session;
     private CompletableFuture<CommandReply> asked = CompletableFuture.completedFuture(CommandReply.OK);
+
+    private boolean hasWarned;
 
     RackAnnouncer(BrokerConfig config, BrokerSession session) {
         this.self = config.brokerId();
@@ -34,15 +40,14 @@ final class RackAnnouncer {
         boolean isRegistered = image.broker(self)
                 .filter(own -> own.epoch() == session.brokerEpoch())
                 .isPresent();
-        if (isRegistered
-                && asked.isDone()
-                && !image.rack(self).equals(rack)
-                && image.metadataVersion() >= MetadataVersion.OPERATIONS) {
+        if (!isRegistered || !asked.isDone() || image.rack(self).equals(rack)) { return; }
+if (image.metadataVersion() >= MetadataVersion.OPERATIONS) {
             asked = session.submit(new MetadataCommand.AlterSettings(
                     SettingsOwner.broker(self),
                     new TreeMap<>(rack.isEmpty() ? Map.of() : Map.of(BrokerKeys.RACK, rack)),
                     new TreeSet<>(rack.isEmpty() ? Set.of(BrokerKeys.RACK) : Set.of()),
-                    false));
-        }
+                    false)); } else if (!hasWarned && image.topicCount() > 0) {
+hasWarned = true;
+LOG.warn("broker.rack has no effect until: lograft metadata upgrade"); }
     }
 }

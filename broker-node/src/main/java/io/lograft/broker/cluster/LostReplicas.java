@@ -114,7 +114,9 @@ public final class LostReplicas {
         List<LostReplica> lost = new ArrayList<>();
         for (TopicImage topic : image.topics()) {
             for (PartitionImage partition : topic.partitions()) {
-                if (isCountedOn(partition, self)) {
+                // The next leader is chosen by reports, so one that is wrong by now is made anew.
+boolean hasReported = partition.lostMembers().stream().anyMatch(member -> member.broker().equals(self));
+if (hasReported || isCountedOn(partition, self)) {
                     PartitionId id = new PartitionId(topic.id(), partition.partition());
                     DirectoryId named = partition
                             .replica(self)

@@ -13,7 +13,6 @@ import java.util.stream.Stream;
  * @param listenerHost as it is configured; empty for all interfaces
  */
 public record ConsoleAccess(boolean isEnabled, String listenerHost) {
-    private static final Pattern ADDRESS = Pattern.compile("(?i)localhost|[0-9.]+|\\[[0-9a-f:.]+]");
 
     /** Both ends of a connection, and the headers of a request on it. */
     record Visit(InetAddress client, InetAddress server, Headers headers) {
@@ -46,6 +45,12 @@ public record ConsoleAccess(boolean isEnabled, String listenerHost) {
 
     private boolean isOwnName(Visit visit) {
         String name = visit.host().replaceFirst(":[0-9]+$", "");
-        return ADDRESS.matcher(name).matches() || (!name.isEmpty() && name.equalsIgnoreCase(listenerHost));
+        try {
+            // Any other address is that of a forwarder, which serves browsers elsewhere.
+            InetAddress named = InetAddress.ofLiteral(name);
+            return named.isLoopbackAddress() || named.equals(visit.server());
+        } catch (IllegalArgumentException noAddress) {
+            return name.equalsIgnoreCase("localhost") || (!name.isEmpty() && name.equalsIgnoreCase(listenerHost));
+        }
     }
 }

@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
 public final class ConsoleHandler implements HttpHandler, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleHandler.class);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
-    /** A search holds records in memory, which the broker needs for its clients. */
+    private static final long TURN_SECONDS_MAX = 10;
+    /** An answer takes memory until it is sent, which the broker needs for its clients. */
     private static final int REQUESTS_MAX = 4;
 
     private static final Pattern FILE = Pattern.compile("/[a-z]+\\.(html|js|css|svg)");
@@ -52,6 +53,7 @@ public final class ConsoleHandler implements HttpHandler, AutoCloseable {
     private final Supplier<ClusterImage> image;
     private final Lazy<Lograft> cluster;
     private final Semaphore requests = new Semaphore(REQUESTS_MAX, true);
+private final Semaphore scans = new Semaphore(1, true);
 
     /** Connects to its broker's gRPC address at the first request. */
     public ConsoleHandler(ConsoleAccess access, Supplier<ClusterImage> image, Supplier<String> ownAddress) {
@@ -64,18 +66,36 @@ public final class ConsoleHandler implements HttpHandler, AutoCloseable {
     @Override
     public void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
-            Answer answer = answer(exchange);
-            Headers headers = exchange.getResponseHeaders();
-            headers.set("Content-Type", answer.type() + "; charset=utf-8");
-            headers.set("Content-Security-Policy", POLICY);
-            headers.set("X-Content-Type-Options", "nosniff");
-            headers.set("Cache-Control", "no-store");
-            byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
-            boolean isHead = exchange.getRequestMethod().equals("HEAD");
-            exchange.sendResponseHeaders(answer.status(), isHead ? -1 : body.length);
-            if (!isHead) {
-                exchange.getResponseBody().write(body);
+            if (!exchange.getRequestURI().getPath().startsWith("/api/")) {
+                send(exchange, answer(exchange));
+                return;
             }
+            Semaphore turns = exchange.getRequestURI().getPath().equals("/api/records") ? scans : requests;
+            if (!turns.tryAcquire(TURN_SECONDS_MAX, TimeUnit.SECONDS)) {
+                send(exchange, Answer.refusal(503, "BUSY: the console works on " + REQUESTS_MAX + " requests and one search at a time"));
+                return;
+            }
+            try {
+                send(exchange, answer(exchange));
+            } finally {
+                turns.release();
+            }
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void send(HttpExchange exchange, Answer answer) throws IOException {
+        Headers headers = exchange.getResponseHeaders();
+        headers.set("Content-Type", answer.type() + "; charset=utf-8");
+        headers.set("Content-Security-Policy", POLICY);
+        headers.set("X-Content-Type-Options", "nosniff");
+        headers.set("Cache-Control", "no-store");
+        byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
+        boolean isHead = exchange.getRequestMethod().equals("HEAD");
+        exchange.sendResponseHeaders(answer.status(), isHead ? -1 : body.length);
+        if (!isHead) {
+            exchange.getResponseBody().write(body);
         }
     }
 
@@ -100,7 +120,7 @@ public final class ConsoleHandler implements HttpHandler, AutoCloseable {
             return Answer.refusal(403, "only the console in a browser on the broker's machine may change something");
         }
         return path.startsWith("/api/")
-                ? inTurn(() -> page(path, Query.parse(exchange.getRequestURI().getRawQuery()), visit))
+                ? orRefusal(() -> page(path, Query.parse(exchange.getRequestURI().getRawQuery()), visit))
                 : file(path.equals("/") ? "/index.html" : path);
     }
 
@@ -113,15 +133,7 @@ public final class ConsoleHandler implements HttpHandler, AutoCloseable {
         }
     }
 
-    private Answer inTurn(Supplier<Answer> work) {
-        try {
-            if (!requests.tryAcquire(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                return Answer.refusal(503, "BUSY: the console works on " + REQUESTS_MAX + " requests at a time");
-            }
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-            return Answer.refusal(503, "UNAVAILABLE: the broker stops");
-        }
+    private static Answer orRefusal(Supplier<Answer> work) {
         try {
             return work.get();
         } catch (LograftException failed) {
@@ -132,8 +144,6 @@ public final class ConsoleHandler implements HttpHandler, AutoCloseable {
             // The top frame: the JDK's server would close the connection without a word.
             LOG.warn("a request of the console failed", broken);
             return Answer.refusal(500, "INTERNAL: " + broken);
-        } finally {
-            requests.release();
         }
     }
 

@@ -1,5 +1,7 @@
 package io.lograft.broker.console;
 
+import java.util.HashMap;
+import io.lograft.cli.group.PartitionList;
 import io.lograft.cli.Json;
 import io.lograft.client.group.GroupDescription;
 import io.lograft.client.group.GroupListing;
@@ -65,21 +67,21 @@ record GroupPages(Groups groups, Query query) {
         return page;
     }
 
-    List<Map<String, Object>> resetPlan() {
-        return json(plan());
+    /** What would change, and the word that {@link #reset} takes for exactly that. */
+    Map<String, Object> resetPlan() {
+        List<OffsetMove> moves = plan();
+        return Json.object("moves", json(moves), "offsets", PartitionList.write(moves.stream().collect(Collectors.toMap(OffsetMove::topicPartition, OffsetMove::after))));
     }
 
-    List<Map<String, Object>> reset() {
-        List<OffsetMove> moves = plan();
-        groups.alter(
-                query.text("group"),
-                moves.stream().collect(Collectors.toMap(OffsetMove::topicPartition, OffsetMove::after)));
-        // The former offsets are the way back.
-        LOG.info(
-                "the console has reset the offsets of group {}: {}",
-                Json.write(query.text("group")),
-                Json.write(json(moves)));
-        return json(moves);
+    /** Answers with the former offsets, which are the way back. */
+    Map<String, Object> reset() {
+        String group = query.text("group");
+        Map<TopicPartition, Long> offsets = PartitionList.parse(query.text("offsets"));
+        Map<TopicPartition, Long> former = new HashMap<>(groups.committed(group));
+        former.keySet().retainAll(offsets.keySet());
+        groups.alter(group, offsets);
+        LOG.info("the console has reset group {} from {} to {}", Json.write(group), PartitionList.write(former), PartitionList.write(offsets));
+        return Json.object("former", PartitionList.write(former));
     }
 
     private List<OffsetMove> plan() {

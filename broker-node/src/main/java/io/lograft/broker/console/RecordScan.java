@@ -1,5 +1,6 @@
 package io.lograft.broker.console;
 
+import java.util.regex.Pattern;
 import io.lograft.cli.Json;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
@@ -26,12 +27,14 @@ import java.util.stream.Collectors;
 final class RecordScan {
     private static final int HITS_MAX = 100;
     private static final long BYTES_MAX = 64 << 20;
+    private static final Pattern PLACE = Pattern.compile("([0-9]{1,9})_([0-9]{1,18})");
     private static final Duration TIME_MAX = Duration.ofSeconds(2);
+    /** A record keeps its whole batch in memory, up to 64 MiB once decompressed; so one is read at a time. */
     private static final ConsumerOptions READING = ConsumerOptions.builder()
             .offsetReset(OffsetReset.EARLIEST)
             .prefetchBytes(2 << 20)
             .partitionBytesMax(256 << 10)
-            .pollRecordsMax(HITS_MAX)
+            .pollRecordsMax(1)
             .build();
 
     private final Lograft cluster;
@@ -64,8 +67,9 @@ final class RecordScan {
                                 log -> logs.put(new TopicPartition(topic.name(), partition.number()), log),
                                 () -> silent.add(partition.number())));
         try (Consumer consumer = cluster.consumer(READING)) {
-            findStarts(consumer, topic.name());
-            // Also for partitions that have come since the last step.
+            Map<TopicPartition, Long> reached = cursor(topic.name());
+if (!reached.keySet().containsAll(logs.keySet())) { findStarts(consumer); }
+next.putAll(reached);
             logs.forEach((partition, log) -> next.merge(partition, log.logStart(), Math::max));
             read(consumer);
         }
@@ -80,17 +84,16 @@ final class RecordScan {
                 "silentPartitions", silent);
     }
 
+    /** Where the step before ended, in the partitions whose leaders have answered so far. */
+    private Map<TopicPartition, Long> cursor(String topic) {
+        return PLACE.matcher(query.text("cursor")).results().collect(Collectors.toMap(
+                place -> new TopicPartition(topic, Integer.parseInt(place.group(1))), place -> Long.parseLong(place.group(2)), Math::max));
+    }
+
     /** A search goes through all records, from their oldest or a time on; without one the newest are shown. */
-    private void findStarts(Consumer consumer, String topic) {
+    private void findStarts(Consumer consumer) {
         String from = query.text("from");
-        if (!query.text("cursor").isEmpty()) {
-            for (String place : query.text("cursor").split("[.]", -1)) {
-                String[] numbers = place.split("_", 2);
-                next.put(
-                        new TopicPartition(topic, Integer.parseInt(numbers[0])),
-                        Long.parseLong(numbers[numbers.length - 1]));
-            }
-        } else if (from.equals("end")) {
+        if (from.equals("end")) {
             logs.forEach((partition, log) -> next.put(partition, log.highWatermark()));
         } else if (!from.isEmpty()) {
             logs.keySet().forEach(partition -> next.put(partition, query.number("from")));
@@ -118,25 +121,20 @@ final class RecordScan {
         consumer.assign(open);
         open.forEach(partition -> consumer.seek(partition, next.get(partition)));
         long deadlineNs = System.nanoTime() + TIME_MAX.toNanos();
-        while (!open.isEmpty() && bytesRead < BYTES_MAX && System.nanoTime() - deadlineNs < 0) {
-            for (ConsumerRecord record : consumer.poll(Duration.ofMillis(100))) {
-                if (hits.size() == HITS_MAX) {
-                    return;
-                }
-                if (record.offset() < logs.get(record.topicPartition()).highWatermark()) {
-                    take(record);
+        while (!open.isEmpty() && hits.size() < HITS_MAX && bytesRead < BYTES_MAX && System.nanoTime() - deadlineNs < 0) {
+            List<ConsumerRecord> records = consumer.poll(Duration.ofMillis(100));
+            records.forEach(this::take);
+            // Compaction leaves offsets without records, which only the position passes.
+            for (TopicPartition partition : records.isEmpty() ? List.copyOf(open) : List.of(records.getFirst().topicPartition())) {
+                next.put(partition, consumer.position(partition));
+                if (left(partition) == 0 && open.remove(partition)) {
+                    consumer.pause(List.of(partition));
                 }
             }
-            // Compaction leaves offsets without records, which only the position passes.
-            open.forEach(partition -> next.put(
-                    partition,
-                    Math.min(consumer.position(partition), logs.get(partition).highWatermark())));
-            open.removeIf(partition -> left(partition) == 0);
         }
     }
 
     private void take(ConsumerRecord record) {
-        next.put(record.topicPartition(), record.offset() + 1);
         recordsRead++;
         bytesRead += Math.max(0, record.keySizeBytes()) + Math.max(0, record.valueSizeBytes());
         if (filter.admits(record)) {

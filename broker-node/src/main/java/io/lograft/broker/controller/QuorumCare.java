@@ -30,7 +30,6 @@ final class QuorumCare {
     private final VoterWatch watch = new VoterWatch(STALL_MS);
     private VoterSet voters = VoterSet.UNKNOWN;
     private volatile NavigableSet<BrokerId> stalled = new TreeSet<>();
-    private NavigableSet<BrokerId> told = new TreeSet<>();
     private MetadataQuorum quorum;
 
     /** Tells nobody anything before {@link #quorumStarted}. */
@@ -84,10 +83,11 @@ final class QuorumCare {
         boolean isLeader = quorum.isController();
         List<VoterWatch.Effect> effects =
                 watch.observe(quorum.status(), isLeader, loop.clock().nowMs());
+        // Each session has this, by its greeting or by a message since.
+        Set<BrokerId> told = stalled;
         stalled = watch.stalled();
         // First, so that the next leader knows it when it takes over.
         if (isLeader && !told.equals(stalled) && !voters.voters().isEmpty()) {
-            told = stalled;
             sessions.accept(message());
         }
         effects.forEach(this::carryOut);

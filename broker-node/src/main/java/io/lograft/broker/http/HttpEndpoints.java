@@ -39,6 +39,8 @@ public final class HttpEndpoints implements AutoCloseable {
         System.setProperty(
                 "sun.net.httpserver.maxReqTime",
                 System.getProperty("sun.net.httpserver.maxReqTime", REQUEST_SECONDS_MAX));
+        // A client that does not read its answer would keep it in memory for ever.
+        System.getProperties().putIfAbsent("sun.net.httpserver.maxRspTime", "60");
         // Head and body of an answer are written one by one; the body would wait 40 ms for an acknowledgement.
         System.setProperty("sun.net.httpserver.nodelay", "true");
     }

@@ -53,7 +53,7 @@ public final class GroupLags {
         for (GroupStanding group : groups) {
             members.add(group.memberCount(), group.groupId());
             Map<TopicId, Lag> lags = new HashMap<>();
-            spots(group).filter(spot -> ends.containsKey(spot.partition())).forEach(spot -> {
+            spots(group).filter(spot -> spots.contains(spot) ? unread.containsKey(spot) : ends.containsKey(spot.partition())).forEach(spot -> {
                 Unread next = unread.getOrDefault(spot, new Unread(spot.offset(), 0));
                 lags.merge(
                         spot.partition().topic(),

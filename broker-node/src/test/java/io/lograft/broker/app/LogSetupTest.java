@@ -31,7 +31,7 @@ class LogSetupTest {
             setup.setContext(context);
             setup.configure(context);
             var console = (ConsoleAppender<ILoggingEvent>)
-                    context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).getAppender("console");
+                    context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).getAppender(LogSetup.APPENDER);
             LoggingEvent event = new LoggingEvent(
                     "x", context.getLogger("a.Part"), ch.qos.logback.classic.Level.INFO, "it works", null, null);
             event.setTimeStamp(1_000);

@@ -2,6 +2,9 @@ package io.lograft.broker.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.CommandReply;
@@ -29,6 +32,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 @Timeout(240)
 final class BrokerSessionTest {
@@ -52,6 +56,28 @@ final class BrokerSessionTest {
 
     private static CommandReply submit(BrokerSession session, MetadataCommand command) throws Exception {
         return session.submit(command).get(60, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void aWarningNamesThePartitionByItsTopic() throws Exception {
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        Logger logger = (Logger) LoggerFactory.getLogger(MetadataProposals.class);
+        logger.addAppender(lines);
+        try (TestCluster cluster = new TestCluster(dir, 1)) {
+            TestCluster.TestBroker broker = cluster.startVoter(1);
+            cluster.awaitLive(1);
+            submit(broker.session, topic("orders", 1, 1));
+            PartitionId partition =
+                    new PartitionId(broker.image().topic("orders").orElseThrow().id(), 0);
+
+            new MetadataProposals(new BrokerId(1), broker.session)
+                    .requestHandOver(partition, new ReplicaEffect.RequestHandOver(0, "its disk is slow"));
+
+            assertThat(lines.list.getFirst().getFormattedMessage()).startsWith("orders-0: asking");
+        } finally {
+            logger.detachAppender(lines);
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.lograft.broker.cluster;
 
+import io.lograft.metadata.command.LostMember;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.cluster.LostReplicas.Found;
@@ -160,5 +161,13 @@ class LostReplicasTest {
         assertThat(find(new Found(false, LAST_UNFENCED, true), log(FlushMode.OS), Set.of()))
                 .as("the page cache survives the end of a process")
                 .isEmpty();
+    }
+
+    @Test
+    void aLogThatIsGoneSinceItWasReportedIsReportedAgain() {
+        ClusterImage waiting = image.apply(21, List.of(new MetadataRecord.PartitionRecord(IN_SYNC, List.of(new ReplicaAssignment(SELF, DIRECTORY)), List.of(), List.of(),
+                List.of(new LostMember(SELF, LostReplica.Cause.DISK, 3, 100)), -1, 0, 1, -1, Optional.empty())));
+
+        assertThat(LostReplicas.find(waiting, SELF, List.of(), true)).containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.DISK, -1, 0));
     }
 }

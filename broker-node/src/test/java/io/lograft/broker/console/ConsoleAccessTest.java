@@ -15,6 +15,7 @@ class ConsoleAccessTest {
             ::1,        ::1,       ::1,       [::1]:7402,         true,  true
             localhost,  127.0.0.1, 127.0.0.1, other.invalid:7402, false, false
             '',         127.0.0.1, 127.0.0.1, other.invalid:7402, true,  false
+            '',         127.0.0.1, 127.0.0.1, 192.0.2.1:8080,     true,  false
             '',         192.0.2.9, 192.0.2.1, localhost:7402,     true,  false
             host1,      192.0.2.9, 192.0.2.1, host1:7402,         true,  false
             host1,      192.0.2.1, 192.0.2.1, host1:7402,         true,  true

@@ -7,13 +7,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Offsets of partitions as one word of a command line: {@code orders:0=4,1=10,payments:0=7}. Pure. */
-final class PartitionList {
+public final class PartitionList {
     private static final Pattern ITEM = Pattern.compile("(?:([^:,=]+):)?([0-9]{1,9})=([0-9]{1,18})");
 
     private PartitionList() {}
 
     /** Throws IllegalArgumentException for anything else. */
-    static Map<TopicPartition, Long> parse(String text) {
+    public static Map<TopicPartition, Long> parse(String text) {
         Map<TopicPartition, Long> offsets = new TreeMap<>();
         String topic = null;
         for (String item : text.split(",", -1)) {
@@ -31,7 +31,7 @@ final class PartitionList {
     }
 
     /** The word that {@link #parse} takes. */
-    static String write(Map<TopicPartition, Long> offsets) {
+    public static String write(Map<TopicPartition, Long> offsets) {
         StringBuilder text = new StringBuilder();
         String topic = null;
         for (Map.Entry<TopicPartition, Long> offset : new TreeMap<>(offsets).entrySet()) {

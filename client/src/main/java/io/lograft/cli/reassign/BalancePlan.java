@@ -1,5 +1,6 @@
 package io.lograft.cli.reassign;
 
+import java.util.Set;
 import io.lograft.client.Operations;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
@@ -59,12 +60,14 @@ final class BalancePlan {
 
     private final List<Part> parts;
     private final Map<Integer, String> racks;
+private final Set<Integer> full;
     private final Map<TopicPartition, List<Integer>> planned = new TreeMap<>();
     private final Map<Integer, Share> carried = new HashMap<>();
 
-    private BalancePlan(List<Part> parts, SortedMap<Integer, String> racks) {
+    private BalancePlan(List<Part> parts, SortedMap<Integer, String> racks, Set<Integer> full) {
         this.parts = parts;
         this.racks = racks;
+this.full = full;
         parts.forEach(part -> planned.put(part.name(), new ArrayList<>(part.replicas())));
     }
 
@@ -72,9 +75,10 @@ final class BalancePlan {
      * The new replicas of the partitions that change.
      *
      * @param racks of all brokers that have replicas or may get some
+     * @param full brokers that only give replicas away
      */
-    static Map<TopicPartition, List<Integer>> of(List<Part> parts, SortedMap<Integer, String> racks) {
-        BalancePlan plan = new BalancePlan(parts, racks);
+    static Map<TopicPartition, List<Integer>> of(List<Part> parts, SortedMap<Integer, String> racks, Set<Integer> full) {
+        BalancePlan plan = new BalancePlan(parts, racks, full);
         plan.evenOut(
                 load -> new Share((double) load.sizeBytes(), load.producedBytesRate(), 1),
                 replicas -> replicas,
@@ -124,7 +128,7 @@ final class BalancePlan {
         List<Step> steps = new ArrayList<>();
         for (int from : replicas) {
             racks.forEach((to, rack) -> {
-                if (!replicas.contains(to)) {
+                if (!replicas.contains(to) && !full.contains(to)) {
                     int rackGain = rack.equals(racks.get(from))
                             ? 0
                             : Collections.frequency(used, racks.get(from)) - Collections.frequency(used, rack) - 1;

@@ -1,5 +1,6 @@
 package io.lograft.cli.reassign;
 
+import java.util.stream.Collectors;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Json;
@@ -74,9 +75,11 @@ public final class RebalanceCommand extends ReassignVerb {
     int run(CliContext context, Lograft cluster) throws InterruptedException {
         long asked = throttle(throttle);
         Admin admin = cluster.admin();
-        SortedMap<Integer, String> racks = racks(admin.describeCluster());
+        ClusterDescription described = admin.describeCluster();
+SortedMap<Integer, String> racks = racks(described);
+Set<Integer> full = described.brokers().stream().filter(broker -> broker.fullDirectories() > 0).map(ClusterDescription.Broker::id).collect(Collectors.toSet());
         List<BalancePlan.Part> parts = parts(admin, racks.keySet());
-        Map<TopicPartition, List<Integer>> targets = BalancePlan.of(parts, racks);
+        Map<TopicPartition, List<Integer>> targets = BalancePlan.of(parts, racks, full);
         Operations.Load copied = parts.stream()
                 .flatMap(part -> targets.getOrDefault(part.name(), List.of()).stream()
                         .filter(broker -> !part.replicas().contains(broker))

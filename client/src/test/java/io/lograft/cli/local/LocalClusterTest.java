@@ -49,8 +49,8 @@ class LocalClusterTest {
         assertThat(again.start(TIMEOUT)).as("started again").isEmpty();
 
         long pid = again.kill(2);
-        assertThat(ProcessHandle.of(pid).map(ProcessHandle::isAlive).orElse(false))
-                .isFalse();
+        // Not by isAlive, which holds for a dead child until this JVM has reaped it.
+assertThat(ProcessHandle.of(pid).map(ProcessState::of).orElse(ProcessState.ENDED)).isEqualTo(ProcessState.ENDED);
         assertThat(cluster.status())
                 .extracting(status -> status.state())
                 .containsExactly(BrokerState.READY, BrokerState.STOPPED);

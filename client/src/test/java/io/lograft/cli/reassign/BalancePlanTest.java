@@ -1,5 +1,6 @@
 package io.lograft.cli.reassign;
 
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.Operations;
@@ -19,6 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BalancePlanTest {
     private final List<BalancePlan.Part> parts = new ArrayList<>();
 
+    private Set<Integer> full = Set.of();
+
     private void add(long megabytes, double megabytesPerSecond, Integer... replicas) {
         parts.add(new BalancePlan.Part(
                 new TopicPartition("t", parts.size()),
@@ -30,7 +33,7 @@ class BalancePlanTest {
     private int balance(String letters) {
         SortedMap<Integer, String> racks = new TreeMap<>();
         letters.chars().forEach(letter -> racks.put(racks.size() + 1, Character.toString(letter)));
-        Map<TopicPartition, List<Integer>> plan = BalancePlan.of(parts, racks);
+        Map<TopicPartition, List<Integer>> plan = BalancePlan.of(parts, racks, full);
         parts.replaceAll(part ->
                 new BalancePlan.Part(part.name(), plan.getOrDefault(part.name(), part.replicas()), part.load()));
         return plan.size();
@@ -40,6 +43,9 @@ class BalancePlanTest {
     void aNewBrokerGetsItsShareOfReplicasAndLeaders() {
         IntStream.range(0, 12).forEach(i -> add(100, 1, 1 + i % 3, 1 + (i + 1) % 3, 1 + (i + 2) % 3));
         assertThat(balance("aaa")).isZero();
+full = Set.of(4);
+assertThat(balance("aaaa")).as("while its disk is full").isZero();
+full = Set.of();
 
         balance("aaaa");
 

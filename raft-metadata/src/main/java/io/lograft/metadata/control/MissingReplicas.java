@@ -1,5 +1,8 @@
 package io.lograft.metadata.control;
 
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.stream.Stream;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
@@ -48,7 +51,6 @@ public final class MissingReplicas {
                 continue;
             }
             if (topic.partitions().stream().allMatch(partition -> partition.wantedReplicaCount() >= wanted)) {
-                // From here on an operator may lower the number, and it stays so.
                 records.add(topic.withGrowth(topic.growth().wanting(0)).toRecord());
             }
             topic.partitions().stream()
@@ -64,6 +66,21 @@ public final class MissingReplicas {
                     .records());
         }
         return new Decision(records, CommandReply.OK);
+    }
+
+    /** A topic lacks nothing any more once an operator has given one of its partitions fewer replicas. */
+    static Decision yieldTo(ClusterImage image, Decision reassigned) {
+        Set<MetadataRecord> topics = new LinkedHashSet<>();
+        for (MetadataRecord record : reassigned.records()) {
+            if (record instanceof MetadataRecord.PartitionRecord partition) {
+                TopicImage topic = image.topic(partition.id().topic()).orElseThrow();
+                int count = partition.reassignment().map(move -> move.target().size()).orElse(partition.replicas().size());
+                if (topic.growth().wantedReplicaCount() > 0 && count < image.partition(partition.id()).orElseThrow().wantedReplicaCount()) {
+                    topics.add(topic.withGrowth(topic.growth().wanting(0)).toRecord());
+                }
+            }
+        }
+        return new Decision(Stream.concat(reassigned.records().stream(), topics.stream()).toList(), reassigned.reply());
     }
 
     private static Optional<PartitionTarget> target(ClusterImage image, TopicImage topic, PartitionImage partition) {

@@ -1,5 +1,7 @@
 package io.lograft.metadata.control;
 
+import io.lograft.model.BrokerId;
+import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.BrokerImage;
@@ -17,28 +19,30 @@ import java.util.List;
  * and leaves the in-sync sets. Partitions have no leader until an operator's unclean election takes the replica with most.
  */
 public final class Restoration {
-    /** Epochs leap by this and by one for each second of age, so that a second restore of one backup is ahead of the first. */
-    private static final int LEAP_MIN = 100_000;
+    /** The start of 2020. Seconds since then fit into an epoch until 2088. */
+    private static final long ORIGIN_SECONDS = 1_577_836_800;
 
-    private static final long AGE_SECONDS_MAX = 5L * 365 * 24 * 3_600;
-    /** Indexes and producer ids rise faster than the epochs of one partition. */
-    private static final long NUMBERS_PER_EPOCH = 10_000;
+    /** Far more than a cluster uses of indexes or producer ids. */
+    private static final long NUMBERS_PER_SECOND = 100_000;
 
     private Restoration() {}
 
-    /** The image that a new quorum begins with. */
-    public static ClusterImage of(ClusterImage old, long ageMs) {
-        int leap = LEAP_MIN + (int) Math.clamp(ageMs / 1_000, 0, AGE_SECONDS_MAX);
-        long index = old.index() + leap * NUMBERS_PER_EPOCH;
+    /**
+     * The image that a new quorum begins with. Its numbers come from the clock, which runs faster than any of them: so they
+     * are ahead of those of the lost quorum, and of any earlier restore, whichever backup that took.
+     */
+    public static ClusterImage of(ClusterImage old, long wallMs) {
+        int seconds = Math.toIntExact(wallMs / 1_000 - ORIGIN_SECONDS);
+        long index = seconds * NUMBERS_PER_SECOND;
         List<MetadataRecord> records = new ArrayList<>();
-        records.add(new MetadataRecord.ProducerIdsRecord(old.nextProducerId() + leap * NUMBERS_PER_EPOCH));
+        records.add(new MetadataRecord.ProducerIdsRecord(Math.max(index, old.nextProducerId())));
         old.brokers()
                 .values()
                 .forEach(broker -> records.add(fenced(broker, index).toRecord()));
         for (TopicImage topic : old.topics()) {
             topic.partitions()
                     .forEach(
-                            partition -> records.add(leaderless(partition, leap).toRecord(topic.id())));
+                            partition -> records.add(leaderless(partition, seconds).toRecord(topic.id())));
         }
         return old.apply(index, records);
     }
@@ -54,16 +58,18 @@ public final class Restoration {
     }
 
     /** All replicas are in the in-sync set, as a broker reports only the logs that a set counts on. */
-    private static PartitionImage leaderless(PartitionImage partition, int leap) {
+    private static PartitionImage leaderless(PartitionImage partition, int epoch) {
+// A broker drops a log for which the metadata name no directory, so its length must not count.
+List<BrokerId> reporting = partition.replicas().stream().filter(replica -> replica.directory().isAssigned()).map(ReplicaAssignment::broker).toList();
         return new PartitionImage(
                 partition.partition(),
                 partition.replicas(),
-                partition.replicaIds(),
+                reporting,
                 List.of(),
                 List.of(),
                 MetadataRecord.PartitionRecord.NO_LEADER,
-                Math.addExact(partition.leaderEpoch(), leap),
-                Math.addExact(partition.partitionEpoch(), leap),
+                Math.max(partition.leaderEpoch() + 1, epoch),
+                Math.max(partition.partitionEpoch() + 1, epoch),
                 partition.lastUncleanEpoch(),
                 partition.reassignment());
     }

@@ -265,7 +265,12 @@ public final class QuorumDirectory {
      * was set aside before.
      */
     public QuorumDirectory renew() throws IOException {
-        Path retired = dir.resolve(RETIRED);
+        return renew(RETIRED);
+    }
+
+    /** The same below another name. */
+    QuorumDirectory renew(String place) throws IOException {
+        Path retired = dir.resolve(place);
         CheckpointStorage.deleteTree(retired);
         Files.createDirectories(retired);
         for (String name : List.of(FILE, RAFT, STORE)) {

@@ -24,6 +24,7 @@ public final class QuorumRestore {
         if (!QuorumDirectory.isPresent(config.dir())) {
             throw nothingIn(config);
         }
+        // Under a name of its own, as a second try must not delete what the first one set aside.
         QuorumDirectory directory =
                 QuorumDirectory.open(config.dir(), config.self().broker());
         RaftLogFiles.cutTornEntry(directory.raftDir());
@@ -62,8 +63,9 @@ public final class QuorumRestore {
      * group is a new one, so no voter of the former quorum is heard in it.
      */
     public static void found(QuorumConfig config, ClusterImage image) throws IOException {
+        // Under a name of its own, as a second try must not delete what the first one set aside.
         QuorumDirectory directory =
-                QuorumDirectory.open(config.dir(), config.self().broker()).renew();
+                QuorumDirectory.open(config.dir(), config.self().broker()).renew("before-" + image.index());
         List<Voter> alone = List.of(new Voter(config.self(), directory.directoryId()));
         Path group = directory.raftDir().resolve(directory.groupOf(alone).toString());
         MetadataStore.Position position = new MetadataStore.Position(TERM, image.index(), image.index());

@@ -24,14 +24,12 @@ class MissingReplicasTest {
     }
 
     @Test
-    void comeOnceTheBrokerIsBackAndOnlyOnce() {
+    void comeOnceTheBrokerIsBackUnlessAnOperatorCancelsThat() {
         PartitionId partition = madeWithoutBroker3(MetadataVersion.LATEST, 0);
 
         world.submit(new MetadataCommand.AddMissingReplicas());
         assertThat(world.partition(partition).reassignment().orElseThrow().added())
                 .isEqualTo(MetadataWorld.ids(3));
-
-        world.submit(new MetadataCommand.AddMissingReplicas());
         world.submit(
                 new MetadataCommand.ReassignPartitions(List.of(new PartitionTarget(partition, List.of())), 0, false));
         assertThat(world.partition(partition).replicas()).hasSize(2);

@@ -51,9 +51,10 @@ class MetadataBackupTest {
     }
 
     @Test
-    void aLaterRestoreOfTheSameBackupUsesNoNumberAgain() {
-        ClusterImage first = Restoration.of(world.image(), 0);
-        ClusterImage second = Restoration.of(world.image(), 60_000);
+    void aLaterRestoreOfAnOlderBackupUsesNoNumberAgain() {
+        long wallMs = 1_800_000_000_000L;
+ClusterImage first = Restoration.of(Restoration.of(world.image(), wallMs - 60_000), wallMs);
+        ClusterImage second = Restoration.of(world.image(), wallMs + 60_000);
 
         assertThat(first.offlineCount()).isEqualTo(2);
         assertThat(second.index()).isGreaterThan(first.index());

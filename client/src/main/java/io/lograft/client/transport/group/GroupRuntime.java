@@ -18,6 +18,7 @@ import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.Session;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.CommitOffsetsRequest;
 import io.lograft.proto.v1.ConsumerHeartbeatRequest;
@@ -67,7 +68,7 @@ public final class GroupRuntime {
     private final Arrivals arrivals = new Arrivals();
 
     /** Who waits for the offsets of the group. */
-    private final Map<Long, CompletableFuture<Calls.Reply<Map<PartitionId, CommitPoint>>>> asking = new HashMap<>();
+    private final Map<Long, CompletableFuture<Calls.Reply<Progress>>> asking = new HashMap<>();
 
     private long lastAsked;
 
@@ -217,9 +218,14 @@ public final class GroupRuntime {
                 .setGroupInstanceId(settings.instanceId());
     }
 
+    /** The offsets of a group, and for each topic when the oldest of them was committed. */
+    public record Progress(Map<PartitionId, CommitPoint> points, Map<TopicId, Long> oldestMs) {
+        public static final Progress NONE = new Progress(Map.of(), Map.of());
+    }
+
     /** All that the group has committed. */
-    public CompletableFuture<Calls.Reply<Map<PartitionId, CommitPoint>>> committed(long timeoutMs) {
-        CompletableFuture<Calls.Reply<Map<PartitionId, CommitPoint>>> done = new CompletableFuture<>();
+    public CompletableFuture<Calls.Reply<Progress>> committed(long timeoutMs) {
+        CompletableFuture<Calls.Reply<Progress>> done = new CompletableFuture<>();
         loop.execute(() -> {
             if (isClosed) {
                 done.complete(Calls.Reply.failed(CLOSED));
@@ -233,12 +239,13 @@ public final class GroupRuntime {
         return done;
     }
 
-    private void fetchCommitted(
-            long deadlineMs, int failures, CompletableFuture<Calls.Reply<Map<PartitionId, CommitPoint>>> done) {
+    private void fetchCommitted(long deadlineMs, int failures, CompletableFuture<Calls.Reply<Progress>> done) {
         fetchOffsets(reply -> {
             long delayMs = RetryPolicy.REQUESTS.delayMs(failures + 1);
             if (reply.failure() == null) {
-                done.complete(new Calls.Reply<>(GroupWire.committed(reply.answer()), null));
+                done.complete(new Calls.Reply<>(
+                        new Progress(GroupWire.committed(reply.answer()), GroupWire.oldestCommitsMs(reply.answer())),
+                        null));
             } else if (isClosed
                     || !reply.failure().code().isRetriable()
                     || ClientLoop.nowMs() + delayMs >= deadlineMs) {
