@@ -76,7 +76,9 @@
     <!-- Test classes run side by side in so many processes: most of them wait for brokers more than they compute. -->
     <test.forks>2</test.forks>
     <!-- Extra JVM flags of the test processes; a module may add to them. -->
-    <test.jvm.flags>-Xmx1g --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading</test.jvm.flags>
+    <test.jvm.flags>-Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading</test.jvm.flags>
+    <!-- Most tests end before the optimising compiler has paid for its CPU time. -->
+    <test.compiler.flags>-XX:TieredStopAtLevel=1</test.compiler.flags>
   </properties>
 
   <dependencyManagement>
@@ -209,7 +211,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>${test.jvm.flags}</argLine>
+          <argLine>${test.jvm.flags} ${test.compiler.flags}</argLine>
           <forkCount>${test.forks}</forkCount>
           <systemPropertyVariables><test.fork>$${surefire.forkNumber}</test.fork></systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>

@@ -18,5 +18,5 @@ rm -rf "$data"
 find_ports
 trap stop EXIT
 lograft local start --brokers 3 --dir "$data" --port "$port" >&2
-"$(lograft --build-tools)/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
+"$("$home/bin/lograft" --build-tools)/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
   -cp "$home/broker-node/target/dist/lib/*" "$home/bench/ConsoleTimes.java" "$port" "${COUNT:-10000}" "${RUNS:-21}"

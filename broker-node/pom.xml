@@ -10,6 +10,11 @@
   <artifactId>lograft-broker-node</artifactId>
   <name>Lograft broker</name>
 
+  <properties>
+    <!-- Simulations run long enough for the optimising compiler. -->
+    <test.compiler.flags>-XX:FreqInlineSize=70 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=1000</test.compiler.flags>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-proto</artifactId></dependency>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-client</artifactId></dependency>

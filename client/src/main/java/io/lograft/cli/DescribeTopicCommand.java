@@ -1,11 +1,11 @@
 package io.lograft.cli;
 
-import io.lograft.client.LograftException;
-import io.lograft.model.ErrorCode;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
 import io.lograft.client.TopicDescription;
 import io.lograft.model.Amount;
+import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -69,8 +69,10 @@ public final class DescribeTopicCommand extends ClusterVerb {
                         .sorted(Comparator.comparing(TopicDescription::name))
                         .toList()
                 : names.stream().map(admin::describeTopic).toList();
-        if (number != null && (number < 0 || number >= topics.get(0).partitions().size())) {
-            throw new LograftException(ErrorCode.UNKNOWN_PARTITION, "no partition " + number + " of topic '" + names.get(0) + "'");
+        if (number != null
+                && (number < 0 || number >= topics.get(0).partitions().size())) {
+            throw new LograftException(
+                    ErrorCode.UNKNOWN_PARTITION, "no partition " + number + " of topic '" + names.get(0) + "'");
         }
         if (context.isJson()) {
             List<Map<String, Object>> documents =

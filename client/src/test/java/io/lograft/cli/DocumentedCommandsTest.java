@@ -43,7 +43,9 @@ class DocumentedCommandsTest {
         for (Path page : pages) {
             Matcher block = BLOCK.matcher(Files.readString(page));
             while (block.find()) {
-                count += assertUnderstood(page.toString(), block.group(1).replaceAll("(?m)^docker .*", "").replaceAll("[\\[\\]]", ""));
+                count += assertUnderstood(
+                        page.toString(),
+                        block.group(1).replaceAll("(?m)^docker .*", "").replaceAll("[\\[\\]]", ""));
             }
         }
         assertThat(count).isGreaterThan(40);

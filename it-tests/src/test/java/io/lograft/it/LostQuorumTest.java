@@ -40,7 +40,7 @@ class LostQuorumTest {
         brokers.stop(List.of(1));
         write("orders", 30, 60);
         brokers.restart(List.of(4));
-operator.runs("topic create later -p 3 -r 1");
+        operator.runs("topic create later -p 3 -r 1");
         write("later", 0, 9);
         assertThat(onBroker(1, "metadata restore --execute " + backup).err())
                 .contains("UNSAFE_CHANGE: broker 2 still runs");
@@ -56,15 +56,15 @@ operator.runs("topic create later -p 3 -r 1");
         resumeWithVoters(2, 3);
         write("orders", 60, 90);
         assertHas("orders", 90);
-operator.runs("kafka import", unclaimed(2), unclaimed(3), unclaimed(4));
-operator.runs("broker decommission 4");
+        operator.runs("kafka import", unclaimed(2), unclaimed(3), unclaimed(4));
+        operator.runs("broker decommission 4");
 
         brokers.kill(brokers.ids());
         loseMetadata(1, 2);
         assertThat(onBroker(1, "metadata recover").err()).contains("has no metadata");
         onBroker(3, "metadata recover --execute").orFail();
         brokers.restart(List.of(1, 2, 3));
-operator.runs("broker forget 4");
+        operator.runs("broker forget 4");
         resumeWithVoters(1, 2);
         brokers.kill(List.of(3));
         write("orders", 90, 120);

@@ -15,7 +15,6 @@ import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -63,7 +62,8 @@ class PlantedTroublesTest {
     @Test
     void eachTroubleCallsAndIsExplained() throws Exception {
         try (SmallDisk logs = disk(3, "log");
-                SmallDisk metadata = disk(3, "metadata"); SmallDisk spare = disk(2, "log-2")) {
+                SmallDisk metadata = disk(3, "metadata");
+                SmallDisk spare = disk(2, "log-2")) {
             brokers.configure(3, "log.dirs=" + ClusterProcesses.logDirectory(directory, 3));
             brokers.start(directory, "offsets.topic.num.partitions=1", "replica.lag.time.max.ms=3000");
             try (Prometheus watching = new Prometheus(directory.resolve("prometheus"), brokers);
@@ -215,9 +215,9 @@ class PlantedTroublesTest {
                         "0"));
         brokers.restart(List.of(2));
         fires("ClockWrong");
-spare.breakDown();
-operator.runs("topic create on-both-disks -p 8 -r 3");
-fires("LogDirectoryOffline");
+        spare.breakDown();
+        operator.runs("topic create on-both-disks -p 8 -r 3");
+        fires("LogDirectoryOffline");
 
         brokers.kill(List.of(2));
         spare.repair();

@@ -33,7 +33,9 @@ public record Shell(Path directory, Map<String, String> environment) {
 
     /** The same, where {@code bin/lograft} neither builds nor makes caches in the background. */
     static Shell asBuilt() {
-        return inRoot().with("LOGRAFT_BUILD", "never").with("LOGRAFT_AOT", StartCaches.ARE_MADE ? "on" : "off");
+        return inRoot().with("LOGRAFT_JAVA_OPTS", "-XX:TieredStopAtLevel=1")
+                .with("LOGRAFT_BUILD", "never")
+                .with("LOGRAFT_AOT", StartCaches.ARE_MADE ? "on" : "off");
     }
 
     /** Runs a command of the product as it was built, for at most a minute. */

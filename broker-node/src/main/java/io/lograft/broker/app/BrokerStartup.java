@@ -123,10 +123,14 @@ final class BrokerStartup implements ImageListener {
         hosts.onEach(storage -> {
                     ClusterImage image = session.image();
                     boolean isForgetful = LostReplicas.isForgetful(image, self, storage.directoryId(), storage.found());
-// Restored metadata do not know a broker that joined after their backup.
-boolean isStranger = image.broker(self).filter(own -> own.lastUnfencedEpoch() >= 0).isEmpty();
-if (isForgetful || isStranger) { UnclaimedLogs.keep(storage, image, self); }
-if (!isForgetful) {
+                    // Restored metadata do not know a broker that joined after their backup.
+                    boolean isStranger = image.broker(self)
+                            .filter(own -> own.lastUnfencedEpoch() >= 0)
+                            .isEmpty();
+                    if (isForgetful || isStranger) {
+                        UnclaimedLogs.keep(storage, image, self);
+                    }
+                    if (!isForgetful) {
                         storage.record(session.clusterId(), epoch);
                     }
                 })

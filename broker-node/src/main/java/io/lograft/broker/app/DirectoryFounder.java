@@ -43,8 +43,13 @@ public final class DirectoryFounder implements QuorumFounder {
                 }
             }
             long wallMs = System.currentTimeMillis();
-if (wallMs < source.timeMs()) { throw new CliFailure("UNSAFE_CHANGE", "this machine's clock is behind the time of the metadata, " + Instant.ofEpochMilli(source.timeMs()) + "; set it"); }
-QuorumRestore.found(quorum, Restoration.of(image, wallMs));
+            if (wallMs < source.timeMs()) {
+                throw new CliFailure(
+                        "UNSAFE_CHANGE",
+                        "this machine's clock is behind the time of the metadata, "
+                                + Instant.ofEpochMilli(source.timeMs()) + "; set it");
+            }
+            QuorumRestore.found(quorum, Restoration.of(image, wallMs));
         }
         return new Founded(
                 image.clusterId(),

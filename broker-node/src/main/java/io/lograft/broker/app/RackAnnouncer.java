@@ -1,7 +1,5 @@
 package io.lograft.broker.app;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.metadata.command.BrokerKeys;
@@ -16,6 +14,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Keeps the rack in the metadata as this broker's configuration has it. Owned by: metadata loop. */
 final class RackAnnouncer {
@@ -40,14 +40,18 @@ final class RackAnnouncer {
         boolean isRegistered = image.broker(self)
                 .filter(own -> own.epoch() == session.brokerEpoch())
                 .isPresent();
-        if (!isRegistered || !asked.isDone() || image.rack(self).equals(rack)) { return; }
-if (image.metadataVersion() >= MetadataVersion.OPERATIONS) {
+        if (!isRegistered || !asked.isDone() || image.rack(self).equals(rack)) {
+            return;
+        }
+        if (image.metadataVersion() >= MetadataVersion.OPERATIONS) {
             asked = session.submit(new MetadataCommand.AlterSettings(
                     SettingsOwner.broker(self),
                     new TreeMap<>(rack.isEmpty() ? Map.of() : Map.of(BrokerKeys.RACK, rack)),
                     new TreeSet<>(rack.isEmpty() ? Set.of(BrokerKeys.RACK) : Set.of()),
-                    false)); } else if (!hasWarned && image.topicCount() > 0) {
-hasWarned = true;
-LOG.warn("broker.rack has no effect until: lograft metadata upgrade"); }
+                    false));
+        } else if (!hasWarned && image.topicCount() > 0) {
+            hasWarned = true;
+            LOG.warn("broker.rack has no effect until: lograft metadata upgrade");
+        }
     }
 }

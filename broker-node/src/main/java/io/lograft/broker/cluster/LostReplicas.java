@@ -115,8 +115,9 @@ public final class LostReplicas {
         for (TopicImage topic : image.topics()) {
             for (PartitionImage partition : topic.partitions()) {
                 // The next leader is chosen by reports, so one that is wrong by now is made anew.
-boolean hasReported = partition.lostMembers().stream().anyMatch(member -> member.broker().equals(self));
-if (hasReported || isCountedOn(partition, self)) {
+                boolean hasReported = partition.lostMembers().stream()
+                        .anyMatch(member -> member.broker().equals(self));
+                if (hasReported || isCountedOn(partition, self)) {
                     PartitionId id = new PartitionId(topic.id(), partition.partition());
                     DirectoryId named = partition
                             .replica(self)

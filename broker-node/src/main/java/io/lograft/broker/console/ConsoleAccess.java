@@ -3,7 +3,6 @@ package io.lograft.broker.console;
 import com.sun.net.httpserver.Headers;
 import java.net.InetAddress;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**

@@ -53,7 +53,7 @@ public final class ConsoleHandler implements HttpHandler, AutoCloseable {
     private final Supplier<ClusterImage> image;
     private final Lazy<Lograft> cluster;
     private final Semaphore requests = new Semaphore(REQUESTS_MAX, true);
-private final Semaphore scans = new Semaphore(1, true);
+    private final Semaphore scans = new Semaphore(1, true);
 
     /** Connects to its broker's gRPC address at the first request. */
     public ConsoleHandler(ConsoleAccess access, Supplier<ClusterImage> image, Supplier<String> ownAddress) {
@@ -72,7 +72,11 @@ private final Semaphore scans = new Semaphore(1, true);
             }
             Semaphore turns = exchange.getRequestURI().getPath().equals("/api/records") ? scans : requests;
             if (!turns.tryAcquire(TURN_SECONDS_MAX, TimeUnit.SECONDS)) {
-                send(exchange, Answer.refusal(503, "BUSY: the console works on " + REQUESTS_MAX + " requests and one search at a time"));
+                send(
+                        exchange,
+                        Answer.refusal(
+                                503,
+                                "BUSY: the console works on " + REQUESTS_MAX + " requests and one search at a time"));
                 return;
             }
             try {
@@ -120,7 +124,8 @@ private final Semaphore scans = new Semaphore(1, true);
             return Answer.refusal(403, "only the console in a browser on the broker's machine may change something");
         }
         return path.startsWith("/api/")
-                ? orRefusal(() -> page(path, Query.parse(exchange.getRequestURI().getRawQuery()), visit))
+                ? orRefusal(
+                        () -> page(path, Query.parse(exchange.getRequestURI().getRawQuery()), visit))
                 : file(path.equals("/") ? "/index.html" : path);
     }
 

@@ -1,8 +1,7 @@
 package io.lograft.broker.console;
 
-import java.util.HashMap;
-import io.lograft.cli.group.PartitionList;
 import io.lograft.cli.Json;
+import io.lograft.cli.group.PartitionList;
 import io.lograft.client.group.GroupDescription;
 import io.lograft.client.group.GroupListing;
 import io.lograft.client.group.Groups;
@@ -11,6 +10,7 @@ import io.lograft.client.group.OffsetTarget;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -70,7 +70,12 @@ record GroupPages(Groups groups, Query query) {
     /** What would change, and the word that {@link #reset} takes for exactly that. */
     Map<String, Object> resetPlan() {
         List<OffsetMove> moves = plan();
-        return Json.object("moves", json(moves), "offsets", PartitionList.write(moves.stream().collect(Collectors.toMap(OffsetMove::topicPartition, OffsetMove::after))));
+        return Json.object(
+                "moves",
+                json(moves),
+                "offsets",
+                PartitionList.write(
+                        moves.stream().collect(Collectors.toMap(OffsetMove::topicPartition, OffsetMove::after))));
     }
 
     /** Answers with the former offsets, which are the way back. */
@@ -80,7 +85,11 @@ record GroupPages(Groups groups, Query query) {
         Map<TopicPartition, Long> former = new HashMap<>(groups.committed(group));
         former.keySet().retainAll(offsets.keySet());
         groups.alter(group, offsets);
-        LOG.info("the console has reset group {} from {} to {}", Json.write(group), PartitionList.write(former), PartitionList.write(offsets));
+        LOG.info(
+                "the console has reset group {} from {} to {}",
+                Json.write(group),
+                PartitionList.write(former),
+                PartitionList.write(offsets));
         return Json.object("former", PartitionList.write(former));
     }
 

@@ -1,6 +1,5 @@
 package io.lograft.broker.console;
 
-import java.util.regex.Pattern;
 import io.lograft.cli.Json;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -68,8 +68,10 @@ final class RecordScan {
                                 () -> silent.add(partition.number())));
         try (Consumer consumer = cluster.consumer(READING)) {
             Map<TopicPartition, Long> reached = cursor(topic.name());
-if (!reached.keySet().containsAll(logs.keySet())) { findStarts(consumer); }
-next.putAll(reached);
+            if (!reached.keySet().containsAll(logs.keySet())) {
+                findStarts(consumer);
+            }
+            next.putAll(reached);
             logs.forEach((partition, log) -> next.merge(partition, log.logStart(), Math::max));
             read(consumer);
         }
@@ -86,8 +88,12 @@ next.putAll(reached);
 
     /** Where the step before ended, in the partitions whose leaders have answered so far. */
     private Map<TopicPartition, Long> cursor(String topic) {
-        return PLACE.matcher(query.text("cursor")).results().collect(Collectors.toMap(
-                place -> new TopicPartition(topic, Integer.parseInt(place.group(1))), place -> Long.parseLong(place.group(2)), Math::max));
+        return PLACE.matcher(query.text("cursor"))
+                .results()
+                .collect(Collectors.toMap(
+                        place -> new TopicPartition(topic, Integer.parseInt(place.group(1))),
+                        place -> Long.parseLong(place.group(2)),
+                        Math::max));
     }
 
     /** A search goes through all records, from their oldest or a time on; without one the newest are shown. */
@@ -121,11 +127,16 @@ next.putAll(reached);
         consumer.assign(open);
         open.forEach(partition -> consumer.seek(partition, next.get(partition)));
         long deadlineNs = System.nanoTime() + TIME_MAX.toNanos();
-        while (!open.isEmpty() && hits.size() < HITS_MAX && bytesRead < BYTES_MAX && System.nanoTime() - deadlineNs < 0) {
+        while (!open.isEmpty()
+                && hits.size() < HITS_MAX
+                && bytesRead < BYTES_MAX
+                && System.nanoTime() - deadlineNs < 0) {
             List<ConsumerRecord> records = consumer.poll(Duration.ofMillis(100));
             records.forEach(this::take);
             // Compaction leaves offsets without records, which only the position passes.
-            for (TopicPartition partition : records.isEmpty() ? List.copyOf(open) : List.of(records.getFirst().topicPartition())) {
+            for (TopicPartition partition : records.isEmpty()
+                    ? List.copyOf(open)
+                    : List.of(records.getFirst().topicPartition())) {
                 next.put(partition, consumer.position(partition));
                 if (left(partition) == 0 && open.remove(partition)) {
                     consumer.pause(List.of(partition));

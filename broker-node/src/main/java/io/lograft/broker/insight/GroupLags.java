@@ -53,13 +53,16 @@ public final class GroupLags {
         for (GroupStanding group : groups) {
             members.add(group.memberCount(), group.groupId());
             Map<TopicId, Lag> lags = new HashMap<>();
-            spots(group).filter(spot -> spots.contains(spot) ? unread.containsKey(spot) : ends.containsKey(spot.partition())).forEach(spot -> {
-                Unread next = unread.getOrDefault(spot, new Unread(spot.offset(), 0));
-                lags.merge(
-                        spot.partition().topic(),
-                        new Lag(Math.max(0, ends.get(spot.partition()) - next.offset()), next.ageMs()),
-                        Lag::plus);
-            });
+            spots(group)
+                    .filter(spot ->
+                            spots.contains(spot) ? unread.containsKey(spot) : ends.containsKey(spot.partition()))
+                    .forEach(spot -> {
+                        Unread next = unread.getOrDefault(spot, new Unread(spot.offset(), 0));
+                        lags.merge(
+                                spot.partition().topic(),
+                                new Lag(Math.max(0, ends.get(spot.partition()) - next.offset()), next.ageMs()),
+                                Lag::plus);
+                    });
             lags.forEach((id, lag) -> image.topic(id).ifPresent(topic -> {
                 records.add(lag.records(), group.groupId(), topic.name());
                 time.add(lag.ageMs() / 1_000.0, group.groupId(), topic.name());

@@ -1,6 +1,5 @@
 package io.lograft.broker.cluster;
 
-import io.lograft.metadata.command.LostMember;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.cluster.LostReplicas.Found;
@@ -8,6 +7,7 @@ import io.lograft.broker.cluster.LostReplicas.LogState;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.ReplicaAssignment;
@@ -165,9 +165,21 @@ class LostReplicasTest {
 
     @Test
     void aLogThatIsGoneSinceItWasReportedIsReportedAgain() {
-        ClusterImage waiting = image.apply(21, List.of(new MetadataRecord.PartitionRecord(IN_SYNC, List.of(new ReplicaAssignment(SELF, DIRECTORY)), List.of(), List.of(),
-                List.of(new LostMember(SELF, LostReplica.Cause.DISK, 3, 100)), -1, 0, 1, -1, Optional.empty())));
+        ClusterImage waiting = image.apply(
+                21,
+                List.of(new MetadataRecord.PartitionRecord(
+                        IN_SYNC,
+                        List.of(new ReplicaAssignment(SELF, DIRECTORY)),
+                        List.of(),
+                        List.of(),
+                        List.of(new LostMember(SELF, LostReplica.Cause.DISK, 3, 100)),
+                        -1,
+                        0,
+                        1,
+                        -1,
+                        Optional.empty())));
 
-        assertThat(LostReplicas.find(waiting, SELF, List.of(), true)).containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.DISK, -1, 0));
+        assertThat(LostReplicas.find(waiting, SELF, List.of(), true))
+                .containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.DISK, -1, 0));
     }
 }

@@ -1,6 +1,5 @@
 package io.lograft.cli.reassign;
 
-import java.util.Set;
 import io.lograft.client.Operations;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
@@ -60,14 +60,14 @@ final class BalancePlan {
 
     private final List<Part> parts;
     private final Map<Integer, String> racks;
-private final Set<Integer> full;
+    private final Set<Integer> full;
     private final Map<TopicPartition, List<Integer>> planned = new TreeMap<>();
     private final Map<Integer, Share> carried = new HashMap<>();
 
     private BalancePlan(List<Part> parts, SortedMap<Integer, String> racks, Set<Integer> full) {
         this.parts = parts;
         this.racks = racks;
-this.full = full;
+        this.full = full;
         parts.forEach(part -> planned.put(part.name(), new ArrayList<>(part.replicas())));
     }
 
@@ -77,7 +77,8 @@ this.full = full;
      * @param racks of all brokers that have replicas or may get some
      * @param full brokers that only give replicas away
      */
-    static Map<TopicPartition, List<Integer>> of(List<Part> parts, SortedMap<Integer, String> racks, Set<Integer> full) {
+    static Map<TopicPartition, List<Integer>> of(
+            List<Part> parts, SortedMap<Integer, String> racks, Set<Integer> full) {
         BalancePlan plan = new BalancePlan(parts, racks, full);
         plan.evenOut(
                 load -> new Share((double) load.sizeBytes(), load.producedBytesRate(), 1),

@@ -1,6 +1,5 @@
 package io.lograft.cli.reassign;
 
-import java.util.stream.Collectors;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Json;
@@ -21,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -76,8 +76,11 @@ public final class RebalanceCommand extends ReassignVerb {
         long asked = throttle(throttle);
         Admin admin = cluster.admin();
         ClusterDescription described = admin.describeCluster();
-SortedMap<Integer, String> racks = racks(described);
-Set<Integer> full = described.brokers().stream().filter(broker -> broker.fullDirectories() > 0).map(ClusterDescription.Broker::id).collect(Collectors.toSet());
+        SortedMap<Integer, String> racks = racks(described);
+        Set<Integer> full = described.brokers().stream()
+                .filter(broker -> broker.fullDirectories() > 0)
+                .map(ClusterDescription.Broker::id)
+                .collect(Collectors.toSet());
         List<BalancePlan.Part> parts = parts(admin, racks.keySet());
         Map<TopicPartition, List<Integer>> targets = BalancePlan.of(parts, racks, full);
         Operations.Load copied = parts.stream()

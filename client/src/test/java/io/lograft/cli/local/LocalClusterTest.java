@@ -50,7 +50,8 @@ class LocalClusterTest {
 
         long pid = again.kill(2);
         // Not by isAlive, which holds for a dead child until this JVM has reaped it.
-assertThat(ProcessHandle.of(pid).map(ProcessState::of).orElse(ProcessState.ENDED)).isEqualTo(ProcessState.ENDED);
+        assertThat(ProcessHandle.of(pid).map(ProcessState::of).orElse(ProcessState.ENDED))
+                .isEqualTo(ProcessState.ENDED);
         assertThat(cluster.status())
                 .extracting(status -> status.state())
                 .containsExactly(BrokerState.READY, BrokerState.STOPPED);

@@ -1,6 +1,5 @@
 package io.lograft.cli.reassign;
 
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.Operations;
@@ -10,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -43,9 +43,9 @@ class BalancePlanTest {
     void aNewBrokerGetsItsShareOfReplicasAndLeaders() {
         IntStream.range(0, 12).forEach(i -> add(100, 1, 1 + i % 3, 1 + (i + 1) % 3, 1 + (i + 2) % 3));
         assertThat(balance("aaa")).isZero();
-full = Set.of(4);
-assertThat(balance("aaaa")).as("while its disk is full").isZero();
-full = Set.of();
+        full = Set.of(4);
+        assertThat(balance("aaaa")).as("while its disk is full").isZero();
+        full = Set.of();
 
         balance("aaaa");
 

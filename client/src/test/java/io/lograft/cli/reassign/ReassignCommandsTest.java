@@ -87,7 +87,9 @@ class ReassignCommandsTest {
         fake.partition("bills", 0, 3, 1);
         assertThat(run("broker", "list")).isZero();
         String plan = "partition reassign plan --all-topics --brokers 1,2,3,4";
-        assertThat(err).isEqualTo("note: broker 4 has no replicas; a plan that gives some: lograft cluster rebalance --dry-run\n");
+        assertThat(err)
+                .isEqualTo(
+                        "note: broker 4 has no replicas; a plan that gives some: lograft cluster rebalance --dry-run\n");
         assertThat(run("cluster", "describe")).isZero();
         assertThat(err).endsWith("cluster rebalance --dry-run\n");
 

@@ -1,8 +1,5 @@
 package io.lograft.metadata.control;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
-import java.util.stream.Stream;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
@@ -17,8 +14,11 @@ import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** Gives a topic that was made while brokers were down the replicas that it would have got, by reassignments. */
 public final class MissingReplicas {
@@ -74,13 +74,18 @@ public final class MissingReplicas {
         for (MetadataRecord record : reassigned.records()) {
             if (record instanceof MetadataRecord.PartitionRecord partition) {
                 TopicImage topic = image.topic(partition.id().topic()).orElseThrow();
-                int count = partition.reassignment().map(move -> move.target().size()).orElse(partition.replicas().size());
-                if (topic.growth().wantedReplicaCount() > 0 && count < image.partition(partition.id()).orElseThrow().wantedReplicaCount()) {
+                int count = partition
+                        .reassignment()
+                        .map(move -> move.target().size())
+                        .orElse(partition.replicas().size());
+                if (topic.growth().wantedReplicaCount() > 0
+                        && count < image.partition(partition.id()).orElseThrow().wantedReplicaCount()) {
                     topics.add(topic.withGrowth(topic.growth().wanting(0)).toRecord());
                 }
             }
         }
-        return new Decision(Stream.concat(reassigned.records().stream(), topics.stream()).toList(), reassigned.reply());
+        return new Decision(
+                Stream.concat(reassigned.records().stream(), topics.stream()).toList(), reassigned.reply());
     }
 
     private static Optional<PartitionTarget> target(ClusterImage image, TopicImage topic, PartitionImage partition) {

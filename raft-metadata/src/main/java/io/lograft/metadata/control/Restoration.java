@@ -1,13 +1,13 @@
 package io.lograft.metadata.control;
 
-import io.lograft.model.BrokerId;
-import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.BrokerId;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -41,8 +41,8 @@ public final class Restoration {
                 .forEach(broker -> records.add(fenced(broker, index).toRecord()));
         for (TopicImage topic : old.topics()) {
             topic.partitions()
-                    .forEach(
-                            partition -> records.add(leaderless(partition, seconds).toRecord(topic.id())));
+                    .forEach(partition ->
+                            records.add(leaderless(partition, seconds).toRecord(topic.id())));
         }
         return old.apply(index, records);
     }
@@ -59,8 +59,11 @@ public final class Restoration {
 
     /** All replicas are in the in-sync set, as a broker reports only the logs that a set counts on. */
     private static PartitionImage leaderless(PartitionImage partition, int epoch) {
-// A broker drops a log for which the metadata name no directory, so its length must not count.
-List<BrokerId> reporting = partition.replicas().stream().filter(replica -> replica.directory().isAssigned()).map(ReplicaAssignment::broker).toList();
+        // A broker drops a log for which the metadata name no directory, so its length must not count.
+        List<BrokerId> reporting = partition.replicas().stream()
+                .filter(replica -> replica.directory().isAssigned())
+                .map(ReplicaAssignment::broker)
+                .toList();
         return new PartitionImage(
                 partition.partition(),
                 partition.replicas(),

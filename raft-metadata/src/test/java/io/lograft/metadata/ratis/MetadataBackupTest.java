@@ -53,7 +53,7 @@ class MetadataBackupTest {
     @Test
     void aLaterRestoreOfAnOlderBackupUsesNoNumberAgain() {
         long wallMs = 1_800_000_000_000L;
-ClusterImage first = Restoration.of(Restoration.of(world.image(), wallMs - 60_000), wallMs);
+        ClusterImage first = Restoration.of(Restoration.of(world.image(), wallMs - 60_000), wallMs);
         ClusterImage second = Restoration.of(world.image(), wallMs + 60_000);
 
         assertThat(first.offlineCount()).isEqualTo(2);

@@ -161,7 +161,8 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
             // Voters of an earlier build would stop at the command.
             client.onError(GrpcErrors.exception(
                     ErrorCode.UNSUPPORTED_VERSION,
-                    "a broker can be forgotten once all voters and live brokers run this build of Lograft," + " and after lograft metadata upgrade"));
+                    "a broker can be forgotten once all voters and live brokers run this build of Lograft,"
+                            + " and after lograft metadata upgrade"));
             return;
         }
         BrokerRef ref = broker.get().ref();
