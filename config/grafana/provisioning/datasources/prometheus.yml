@@ -1,7 +1,6 @@
 apiVersion: 1
 datasources:
   - name: Prometheus
-    # The dashboard refers to this uid.
     uid: prometheus
     type: prometheus
     access: proxy

@@ -133,6 +133,20 @@ test("no change by a link, from another site, or through a proxy", async () => {
   assert.equal(await status({ method: "POST", headers: { Origin: CONSOLE, Via: "1.1 proxy" } }), 403);
 });
 
+test("a wrong parameter is answered with its cause", async () => {
+  const causes = {
+    "broker?id=-5": /UNKNOWN_BROKER/,
+    "broker?id=9": /UNKNOWN_BROKER/,
+    "topics?page=x": /page is 'x'/,
+    "records?topic=orders&partition=7": /no partition 7/,
+    "records?topic=none": /UNKNOWN_TOPIC/,
+    "group?group=none": /UNKNOWN_GROUP/,
+    "reset-plan?group=billing&to=time": /time is ''/,
+  };
+  for (const [path, cause] of Object.entries(causes))
+    assert.match(await (await fetch(`${CONSOLE}/api/${path}`)).text(), cause);
+});
+
 test("moves and events, by the keyboard alone", async () => {
   await page.keyboard.press("4");
   await row(/big-0 .* lacks .* 1.0 kB\/s/);

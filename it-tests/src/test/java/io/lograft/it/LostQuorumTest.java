@@ -74,7 +74,7 @@ class LostQuorumTest {
     }
 
     private void resumeWithVoters(int first, int second) {
-        operator.runs("metadata resume");
+        operator.sees("metadata resume", "leaders were elected");
         operator.runs("metadata add-voter " + first);
         operator.runs("metadata add-voter " + second);
         operator.awaitsHealth();

@@ -106,6 +106,20 @@ class SurroundingsTest {
     }
 
     @Test
+    void eventsAreFollowedAndEachIsPrintedOnce() throws Exception {
+        String events = run("""
+                timeout 80 %s cluster events --follow > events &
+                until grep -q 'topic t ' events; do sleep 0.1; done
+                L topic delete t > /dev/null
+                until grep -q deleted events; do sleep 0.1; done
+                kill $!
+                grep -o 'topic t was [a-z]*' events
+                """.formatted(Shell.ROOT.resolve("bin/lograft"))).orFail();
+
+        assertThat(events).isEqualTo("topic t was created\ntopic t was deleted\n");
+    }
+
+    @Test
     void aSlowReaderOfTheOutputIsNoSilenceOfTheTopic() throws Exception {
         run("seq 200000 | L produce t").orFail();
         assertThat(run("L consume t --from-beginning --timeout-ms 5000 | { read -r first; sleep 7; wc -l; }")

@@ -1,6 +1,7 @@
 package io.lograft.broker.app;
 
 import com.google.protobuf.ByteString;
+import io.lograft.broker.api.operations.PeerCalls;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.CleanerConfig;
 import io.lograft.broker.app.config.ConfigException;
@@ -143,7 +144,7 @@ public final class BrokerNode implements AutoCloseable {
             node.startup.begin();
             node.compactor.start();
             node.metadataLoop.scheduleEvery(CHECKPOINT_MS, node.hosts::checkpoint);
-            node.kafka.keepAnnounced(node.metadataLoop);
+            node.kafka.keepAnnounced(node.metadataLoop, new PeerCalls(node.peers::channelTo));
             node.metadataLoop.scheduleEvery(HEALTH_MS, node.endpoints::tellHealth);
             node.keepReserves(BrokerDirectories.reserves(node.config));
             return node;
@@ -361,6 +362,7 @@ public final class BrokerNode implements AutoCloseable {
         return ProbeResponse.newBuilder()
                 .setBrokerId(config.brokerId().value())
                 .setBrokerEpoch(session.brokerEpoch())
+                .addAllKafkaAddresses(kafka.endpoints())
                 .setIncarnationId(ByteString.copyFrom(bytes))
                 .setClusterId(session.clusterId())
                 .build();

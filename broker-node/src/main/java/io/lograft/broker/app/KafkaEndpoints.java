@@ -1,5 +1,6 @@
 package io.lograft.broker.app;
 
+import io.lograft.broker.api.operations.PeerCalls;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.HostPort;
 import io.lograft.broker.app.config.KafkaConfig;
@@ -17,6 +18,7 @@ import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.BrokerImage;
+import io.lograft.proto.v1.BrokerEndpoint;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +40,7 @@ final class KafkaEndpoints implements AutoCloseable {
     private final Endpoints others;
     private final List<KafkaListener> listeners = new ArrayList<>();
     private final AtomicBoolean isAnnouncing = new AtomicBoolean();
+    private final ProbedAddresses probed = new ProbedAddresses();
     private volatile List<BrokerAddress> addresses = List.of();
 
     /**
@@ -65,7 +68,7 @@ final class KafkaEndpoints implements AutoCloseable {
         KafkaService service = new KafkaService(
                 new KafkaService.Parts(
                         services.state(),
-                        () -> addresses,
+                        this::addressesOf,
                         parts.facts(),
                         parts.registry(),
                         services.intakes(),
@@ -110,10 +113,35 @@ final class KafkaEndpoints implements AutoCloseable {
         }
     }
 
-    /** Sees to it that the cluster knows the addresses. */
-    void keepAnnounced(EventLoop metadata) {
+    /** This broker's own count before the cluster knows them. */
+    private List<BrokerAddress> addressesOf(BrokerImage broker) {
+        if (broker.id().equals(config.brokerId())) {
+            return addresses;
+        }
+        return broker.kafkaAddresses().isEmpty() ? probed.of(broker.ref()) : broker.kafkaAddresses();
+    }
+
+    /** For the answer to a probe. */
+    List<BrokerEndpoint> endpoints() {
+        return addresses.stream()
+                .map(own -> BrokerEndpoint.newBuilder()
+                        .setBrokerId(config.brokerId().value())
+                        .setHost(own.host())
+                        .setPort(own.port())
+                        .build())
+                .toList();
+    }
+
+    /** Sees to it that brokers know each other's addresses. */
+    void keepAnnounced(EventLoop metadata, PeerCalls peers) {
         if (!addresses.isEmpty()) {
-            metadata.scheduleEvery(ANNOUNCE_MS, this::announce);
+            metadata.scheduleEvery(ANNOUNCE_MS, () -> {
+                if (session.image().metadataVersion() >= MetadataVersion.KAFKA_ADDRESSES) {
+                    announce();
+                } else {
+                    probed.refresh(session.image(), peers);
+                }
+            });
         }
     }
 
@@ -121,8 +149,7 @@ final class KafkaEndpoints implements AutoCloseable {
         Optional<BrokerImage> self = session.image().broker(config.brokerId());
         boolean isLacking = self.isPresent()
                 && self.get().epoch() == session.brokerEpoch()
-                && !self.get().kafkaAddresses().equals(addresses)
-                && session.image().metadataVersion() >= MetadataVersion.KAFKA_ADDRESSES;
+                && !self.get().kafkaAddresses().equals(addresses);
         if (isLacking && isAnnouncing.compareAndSet(false, true)) {
             session.submit(new MetadataCommand.AnnounceKafkaAddresses(
                             new BrokerRef(config.brokerId(), session.brokerEpoch()), addresses))

@@ -12,16 +12,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 
 /**
  * The cluster as Kafka clients see it: brokers at the addresses of the listener that the client came by, topics by name or by
  * id. Safe for use by several threads.
  *
- * @param ownAddresses of this broker's listeners for Kafka's protocol, which count before the cluster knows them
+ * @param listeners the addresses of a broker's listeners for Kafka's protocol
  */
-record ClusterView(ClusterState state, Supplier<List<BrokerAddress>> ownAddresses) {
+record ClusterView(ClusterState state, Function<BrokerImage, List<BrokerAddress>> listeners) {
 
     /** No topic has so many partitions. */
     private static final int NOBODYS = Integer.MAX_VALUE;
@@ -50,7 +50,7 @@ record ClusterView(ClusterState state, Supplier<List<BrokerAddress>> ownAddresse
     }
 
     private Optional<BrokerAddress> address(BrokerImage broker, int listener) {
-        List<BrokerAddress> addresses = broker.id().equals(self()) ? ownAddresses.get() : broker.kafkaAddresses();
+        List<BrokerAddress> addresses = listeners.apply(broker);
         // A broker with fewer listeners than this one has is reached by its first, if at all.
         return listener < addresses.size()
                 ? Optional.of(addresses.get(listener))

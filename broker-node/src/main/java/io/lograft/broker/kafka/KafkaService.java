@@ -18,6 +18,7 @@ import io.lograft.broker.service.TopicChanges;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.quorum.QuorumReader;
 import io.lograft.metadata.command.BrokerAddress;
+import io.lograft.metadata.image.BrokerImage;
 import io.netty.channel.Channel;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -25,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Serves all requests that are known, for all listeners of a broker. Safe for use by several threads. */
@@ -58,7 +59,7 @@ public final class KafkaService {
     /** The parts of the broker that serve, whatever the protocol. */
     public record Parts(
             ClusterState state,
-            Supplier<List<BrokerAddress>> ownAddresses,
+            Function<BrokerImage, List<BrokerAddress>> listeners,
             Leaderships leaderships,
             PartitionRegistry partitions,
             ProduceIntake.Environment intakes,
@@ -88,7 +89,7 @@ public final class KafkaService {
     KafkaService(Parts parts, EventLoopGroup readers, long memoryBytes) {
         this.memory = new FrameMemory(memoryBytes);
         this.frameBytesMax = (int) Math.min(FRAME_BYTES_MAX, memoryBytes / 2);
-        ClusterView cluster = new ClusterView(parts.state(), parts.ownAddresses());
+        ClusterView cluster = new ClusterView(parts.state(), parts.listeners());
         TopicCreation creation =
                 new TopicCreation(parts.topics().changes(), parts.topics().areMadeWhenUsed());
         handlers.put(ApiKeys.METADATA, new MetadataHandler(cluster, creation));

@@ -33,8 +33,7 @@ public final class RuntimeChanges {
                 .orElseGet(() -> {
                     SortedSet<String> emptied = TopicSettings.emptied(set);
                     emptied.addAll(removed);
-                    // Kafka's older call replaces all settings of a broker, and so names the rack among those to
-                    // remove.
+                    // Kafka's older call replaces all settings of a broker, and would take the rack away.
                     emptied.remove(BrokerKeys.RACK);
                     return controller.submit(
                             new MetadataCommand.AlterSettings(owner, TopicSettings.plain(set), emptied, validateOnly));

@@ -76,7 +76,9 @@ final class ServedBroker implements AutoCloseable {
         return new KafkaService(
                 new KafkaService.Parts(
                         state,
-                        () -> List.of(new BrokerAddress("localhost", 9092, "")),
+                        known -> known.id().equals(state.self())
+                                ? List.of(new BrokerAddress("localhost", 9092, ""))
+                                : known.kafkaAddresses(),
                         ServedBroker::leadership,
                         broker.registry(),
                         new ProduceIntake.Environment(broker.registry(), ServedBroker::leadership, broker.loops()),

@@ -18,6 +18,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,7 +81,9 @@ class RollingUpgradeTest {
                 admin.addPartitions("with-1", 3);
                 replaceAll(release.classPath());
                 assertThat(admin.describeCluster().metadataVersion()).isEqualTo(MetadataVersion.FIRST);
+                brokers.withKafka();
                 replaceAll(ClusterProcesses.todaysClassPath());
+                kafkasClientWritesToEachLeader();
                 operator.sees("metadata upgrade", "the metadata version is " + MetadataVersion.LATEST);
                 load.finish(WAIT);
                 named.finish(WAIT);
@@ -92,6 +98,20 @@ class RollingUpgradeTest {
                     .extracting(TopicListing::name)
                     .contains("without-1", "with-1", "without-2", "with-2", "without-3", "with-3")
                     .doesNotContain("imported");
+        }
+    }
+
+    private void kafkasClientWritesToEachLeader() throws Exception {
+        operator.runs("topic create by-kafka -p 3 -r 1");
+        Map<String, Object> settings = Map.of("bootstrap.servers", brokers.kafkaAddress(1));
+        try (KafkaProducer<String, String> producer =
+                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            for (int partition = 0; partition < 3; partition++) {
+                assertThat(producer.send(new ProducerRecord<>("by-kafka", partition, "key", "value"))
+                                .get()
+                                .offset())
+                        .isZero();
+            }
         }
     }
 

@@ -18,7 +18,8 @@ import java.util.function.Function;
 public record PeerCalls(Function<BrokerId, Optional<? extends Channel>> channels) {
     static final long ANSWER_MS_MAX = 2_000;
 
-    <Q, R> CompletableFuture<R> ask(BrokerId broker, MethodDescriptor<Q, R> method, Q request) {
+    /** Fails with the status of the call. */
+    public <Q, R> CompletableFuture<R> ask(BrokerId broker, MethodDescriptor<Q, R> method, Q request) {
         Optional<? extends Channel> channel = channels.apply(broker);
         if (channel.isEmpty()) {
             return CompletableFuture.failedFuture(unknown(broker.value()));
