@@ -139,7 +139,7 @@ class PlantedTroublesTest {
     }
 
     private void disksHang(SmallDisk logs, SmallDisk metadata) {
-        operator.sees("metadata transfer-leader 1", "the controller is broker 1");
+        makeController(1);
         logs.freeze();
         metadata.freeze();
         write(ProducerRecord.of("orders", "not for broker 3"));
@@ -153,12 +153,19 @@ class PlantedTroublesTest {
     }
 
     private void controllersDiskHangs(SmallDisk metadata) {
-        operator.sees("metadata transfer-leader 3", "the controller is broker 3");
+        makeController(3);
         metadata.freeze();
         operator.sees("cluster describe -b " + brokers.address(1), "controller [12]");
         operator.sees("topic alter orders -c retention.ms=9d", "changed topic");
         metadata.thaw();
         operator.awaitsHealth();
+    }
+
+    /** Returns once the election is on all disks. A disk that hangs during one is another trouble: see docs/quorum.md. */
+    private void makeController(int id) {
+        operator.sees("metadata transfer-leader " + id, "the controller is broker " + id);
+        operator.sees("topic alter orders -c retention.ms=" + id + "d", "changed topic");
+        operator.sees("metadata status", "(?s)(.*?(leader|follower) +\\d+ +0 ){3}");
     }
 
     private void diskFills(SmallDisk logs) throws IOException {
