@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A Prometheus that scrapes some brokers every two seconds, with the shipped alerts, which fire at once here. */
+/** A Prometheus that scrapes some brokers every three seconds, with the shipped alerts, which fire at once here. */
 final class Prometheus implements AutoCloseable {
     private final String address = "127.0.0.1:" + FreePorts.forBrokers(1);
     private final Process process;
@@ -19,7 +19,7 @@ final class Prometheus implements AutoCloseable {
         Files.createDirectories(directory);
         Files.writeString(directory.resolve("rules.yml"), rules().replaceAll(" +for: .*\n", ""));
         Files.writeString(directory.resolve("prometheus.yml"), """
-                global: {scrape_interval: 2s, evaluation_interval: 500ms}
+                global: {scrape_interval: 3s, evaluation_interval: 500ms}
                 rule_files: [rules.yml]
                 scrape_configs: [{job_name: lograft, params: {detail: [topic]}, static_configs: [{targets: %s}]}]
                 """.formatted(Json.write(

@@ -10,6 +10,7 @@ import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.Workers;
+import io.lograft.broker.group.GroupStanding;
 import io.lograft.broker.http.HttpEndpoints;
 import io.lograft.broker.insight.GroupLags;
 import io.lograft.broker.insight.Journal;
@@ -20,6 +21,7 @@ import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.metadata.command.BrokerKeys;
 import io.lograft.metadata.image.ClusterImage;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -96,8 +98,11 @@ final class NodeInsight implements AutoCloseable {
     /** All metrics. Blocks while the leaders are asked for lag, five seconds at most. */
     String scrape(HttpEndpoints.Detail detail) {
         ClusterImage image = parts.session().image();
-        String lags =
-                GroupLags.metrics(parts.coordinators().standings(GROUPS_MS_MAX).join(), image, leaders);
+        // Without a controller no leader confirms its offsets, and the scrape that tells so must not wait for them.
+        List<GroupStanding> groups = parts.session().controller().isPresent()
+                ? parts.coordinators().standings(GROUPS_MS_MAX).join()
+                : List.of();
+        String lags = GroupLags.metrics(groups, image, leaders);
         return metrics.scrape() + lags + (detail == HttpEndpoints.Detail.TOPICS ? traffic.metrics(image) : "");
     }
 
