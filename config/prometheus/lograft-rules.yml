@@ -44,7 +44,7 @@ groups:
         annotations:
           summary: "{{ $value }} partitions have a leader that may lack acknowledged records"
       - alert: LograftVoterStalled
-        expr: max by (job) (lograft_stalled_voters) > 0
+        expr: max by (job) (lograft_stalled_voters) > 0 or max by (job) (lograft_silent_voters) > 0
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -9,6 +9,8 @@ import io.lograft.broker.controller.ControllerNode;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.MetricNames;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.ratis.MetadataQuorum;
 import java.io.File;
 import java.nio.file.Path;
 
@@ -106,6 +108,10 @@ record NodeGauges(BrokerMetrics metrics, BrokerConfig config, BrokerSession sess
                 "Voters of the metadata quorum that answer, but whose log stands still",
                 () -> controller.stalledVoters().size());
         metrics.gauge(
+                MetricNames.SILENT_VOTERS,
+                "Voters that the controller does not hear, though their brokers are live",
+                () -> silentVoters(controller));
+        metrics.gauge(
                 MetricNames.IS_WITHOUT_ITS_VOTE,
                 "1 while this broker has something to tell about its vote in the metadata quorum (see /healthz)",
                 () -> controller.note().isEmpty() ? 0 : 1);
@@ -118,5 +124,15 @@ record NodeGauges(BrokerMetrics metrics, BrokerConfig config, BrokerSession sess
                                 .isPresent()
                         ? 0
                         : 1);
+    }
+
+    /** A voter whose disk hangs stalls at first, and falls silent at the next election, whose term it cannot record. */
+    private long silentVoters(ControllerNode controller) {
+        return controller.quorum().filter(MetadataQuorum::isController).stream()
+                .flatMap(quorum -> quorum.status().voters().stream())
+                .filter(voter -> !voter.isHeard())
+                .flatMap(voter -> session.image().broker(voter.broker()).stream())
+                .filter(BrokerImage::isLive)
+                .count();
     }
 }
