@@ -54,6 +54,10 @@
     <logback.version>1.6.6</logback.version>
     <!-- Topic patterns come from clients: RE2 takes linear time, which java.util.regex does not. -->
     <re2j.version>1.8</re2j.version>
+    <!-- The one that this Netty is built with. -->
+    <tcnative.version>2.0.81.Final</tcnative.version>
+    <nimbus.version>10.11.1</nimbus.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <errorprone.version>2.52.0</errorprone.version>
     <palantir.version>2.103.0</palantir.version>
     <checkstyle.version>12.3.1</checkstyle.version>
@@ -110,6 +114,8 @@
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
+      <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus.version}</version></dependency>
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><version>${testcontainers.version}</version></dependency>

@@ -8,8 +8,14 @@
 #   docker compose -f docker/docker-compose.yml up --wait
 #   bin/lograft cluster health
 #
-# "--profile monitoring" before "up" adds Prometheus at localhost:9090 and Grafana at localhost:3000. There is no access
-# control, so ports are published on loopback unless PUBLISH_ADDRESS says otherwise. docs/install.md lists the variables.
+# "--profile monitoring" before "up" adds Prometheus at localhost:9090 and Grafana at localhost:3000. The brokers are open
+# to all, so ports are published on loopback unless PUBLISH_ADDRESS says otherwise. docs/install.md lists the variables.
+#
+# "--profile secure" gives them certificates; they need TLS, an identity and rights from then on:
+#
+#   docker compose -f docker/docker-compose.yml --profile secure up --wait --force-recreate
+#   docker compose -f docker/docker-compose.yml cp certificates:/var/lib/lograft/security .
+#   bin/lograft cluster health --security security
 
 x-broker: &broker
   image: lograft/broker:${LOGRAFT_VERSION:-latest}
@@ -19,6 +25,15 @@ x-broker: &broker
   stop_grace_period: 60s
   ulimits:
     nofile: 20000
+  depends_on:
+    certificates: { condition: service_completed_successfully, required: false }
+  # A profile cannot change the settings of a service, so the certificates that it leaves decide.
+  entrypoint:
+    - sh
+    - -c
+    - if [ -d security ]; then export LOGRAFT_SECURITY_DIR=security; else export LOGRAFT_SECURITY_MODE=open; fi; exec lograft "$$@"
+    - lograft
+  command: [broker, start]
 
 x-environment: &environment
   LOGRAFT_METADATA_VOTERS: 1@broker-1:7401,2@broker-2:7401,3@broker-3:7401
@@ -72,6 +87,27 @@ services:
       - "${PUBLISH_ADDRESS:-127.0.0.1}:${BROKER_3_KAFKA_PORT:-9094}:19092"
     volumes: ["broker-3:/var/lib/lograft"]
 
+  # Makes the authority once, and gives each broker its own files alone.
+  certificates:
+    profiles: [secure]
+    image: lograft/broker:${LOGRAFT_VERSION:-latest}
+    pull_policy: never
+    # A new volume is root's.
+    user: root
+    healthcheck: { disable: true }
+    environment:
+      OUTSIDE: ${KAFKA_ADVERTISED_HOST:-localhost}
+    entrypoint:
+      - sh
+      - -ec
+      - |
+        [ -d security ] || lograft security init --brokers "1@broker-1,2@broker-2,3@broker-3,1@$$OUTSIDE,2@$$OUTSIDE,3@$$OUTSIDE"
+        for id in 1 2 3; do
+          install -d -o 10001 -g 10001 /$$id /$$id/security
+          install -m 600 -o 10001 -g 10001 security/broker-$$id/* /$$id/security
+        done
+    volumes: ["certificates:/var/lib/lograft", "broker-1:/1", "broker-2:/2", "broker-3:/3"]
+
   prometheus:
     profiles: [monitoring]
     image: ${PROMETHEUS_IMAGE:-prom/prometheus:v3.5.0}
@@ -104,5 +140,6 @@ volumes:
   broker-1:
   broker-2:
   broker-3:
+  certificates:
   prometheus:
   grafana:

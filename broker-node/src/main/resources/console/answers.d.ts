@@ -67,7 +67,9 @@ type Progress = {
 
 /** By path below /api/. */
 type Answers = {
-  access: { mayChange: boolean };
+  access: { mayChange: boolean; user: string };
+  "sign-in": object;
+  "sign-out": object;
   cluster: {
     clusterId: string;
     answeredBy: number;

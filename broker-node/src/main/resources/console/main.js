@@ -1,4 +1,5 @@
 // Shows the page that the address names, and listens to keys and to the choice of colours.
+import { showAccount, signIn } from "./account.js";
 import { broker, cluster, events } from "./cluster.js";
 import { el } from "./elements.js";
 import { group, groups } from "./groups.js";
@@ -10,12 +11,13 @@ const PARENTS = new Map(Object.entries({ broker: "cluster", topic: "topics", rec
 const main = document.getElementsByTagName("main")[0];
 const tabs = [...document.getElementsByTagName("nav")[0].querySelectorAll("a")];
 let visit = new AbortController();
+let isUnknown = false;
 
 function show() {
   visit.abort();
   visit = new AbortController();
   const [name, query] = (location.hash.slice(1) || "cluster").split("?");
-  const page = PAGES.get(name) ?? (() => [el("h1", {}, "No such page")]);
+  const page = isUnknown ? signIn : (PAGES.get(name) ?? (() => [el("h1", {}, "No such page")]));
   main.replaceChildren(el("div", {}, ...page(Object.fromEntries(new URLSearchParams(query)), visit.signal)));
   main.focus({ preventScroll: true });
   document.title = `${main.querySelector("h1")?.textContent} · Lograft`;
@@ -42,8 +44,16 @@ function changeColours() {
   localStorage.setItem("colours", style.colorScheme);
 }
 
+function askWho() {
+  isUnknown = true;
+  show();
+  main.querySelector("input")?.focus();
+}
+
+addEventListener("unknown-user", askWho, { once: true });
 addEventListener("hashchange", show);
 addEventListener("keydown", onKey);
 document.getElementById("theme")?.addEventListener("click", changeColours);
 show();
+void showAccount(document.getElementsByTagName("header")[0]);
 document.documentElement.style.colorScheme = localStorage.getItem("colours") ?? "";

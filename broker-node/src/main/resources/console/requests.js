@@ -10,12 +10,14 @@ const REFRESH_MS = 3000;
  * @template {keyof Answers} Path
  * @param {Path} path
  * @param {Params} params
+ * @param {Record<string, string>} headers
  * @returns {Promise<Answers[Path]>}
  */
-export async function ask(path, params = {}, method = "GET") {
-  const answer = await fetch(address(`api/${path}`, params), { method }).catch((cause) => {
+export async function ask(path, params = {}, method = "GET", headers = {}) {
+  const answer = await fetch(address(`api/${path}`, params), { method, headers }).catch((cause) => {
     throw new Error("The broker does not answer.", { cause });
   });
+  if (answer.status === 401) dispatchEvent(new Event("unknown-user"));
   if (!answer.ok) throw new Error(await answer.text());
   return answer.json();
 }

@@ -1,13 +1,16 @@
 package io.lograft.cli;
 
+import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.LograftOptions;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
@@ -22,6 +25,7 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 public record CliContext(
         String bootstrap,
+        Optional<Path> security,
         Map<String, String> environment,
         OutputFormat format,
         ResultStream out,
@@ -37,12 +41,18 @@ public record CliContext(
 
     /** Connects to the cluster; throws CliFailure with USAGE for addresses that are none. The caller closes it. */
     public Lograft connect() {
-        return Lograft.connect(options().withRequestTimeout(REQUEST_TIMEOUT).withConnectTimeout(CONNECT_TIMEOUT));
+        return Lograft.connect(
+                options().withRequestTimeout(REQUEST_TIMEOUT).withConnectTimeout(CONNECT_TIMEOUT), credentials());
     }
 
     /** The same with the SDK's own timeouts, for runs that measure what applications get. */
     public Lograft connectAsApplicationsDo() {
-        return Lograft.connect(options());
+        return Lograft.connect(options(), credentials());
+    }
+
+    /** By {@code --security}. */
+    public Credentials credentials() {
+        return security.map(Credentials::of).orElseGet(Credentials::none);
     }
 
     private LograftOptions options() {
@@ -57,7 +67,14 @@ public record CliContext(
     void checkTopic(Lograft cluster, String topic) {
         if (cluster.admin().listTopics().stream()
                 .noneMatch(listed -> listed.name().equals(topic))) {
-            throw new LograftException(ErrorCode.UNKNOWN_TOPIC, "no topic '" + topic + "'; create it first");
+            try {
+                // The list leaves out what the user may not see; a question by name tells that from a missing topic.
+                cluster.admin().describeTopic(topic);
+            } catch (LograftException refused) {
+                throw refused.code() != ErrorCode.UNKNOWN_TOPIC
+                        ? refused
+                        : new LograftException(ErrorCode.UNKNOWN_TOPIC, "no topic '" + topic + "'; create it first");
+            }
         }
     }
 

@@ -68,6 +68,7 @@ final class ClusterCommand extends NounCommand {
             ClusterDescription description = report.cluster();
             Optional<QuorumDescription> quorum = report.quorum();
             List<String> troubles = ClusterHealth.troubles(description, quorum, Map.of());
+            List<String> notes = context.security().isPresent() ? HealthReport.notes(cluster.admin()) : List.of();
             if (context.isJson()) {
                 Map<String, Object> json = Json.object("healthy", troubles.isEmpty(), "troubles", troubles);
                 json.putAll(json(description));
@@ -76,11 +77,15 @@ final class ClusterCommand extends NounCommand {
                 Map<Problem, Long> sinceMs = new EnumMap<>(Problem.class);
                 report.since().forEach((problem, time) -> sinceMs.put(problem, time.toEpochMilli()));
                 json.put("sinceMs", sinceMs);
+                json.put("notes", notes);
                 context.printJson(json);
             } else if (troubles.isEmpty()) {
                 context.out()
                         .println("healthy: " + Amount.of(description.brokers().size(), "broker") + ", "
                                 + Amount.of(description.partitionCount(), "partition"));
+            }
+            if (!context.isJson()) {
+                notes.forEach(note -> context.out().println("note: " + note));
             }
             if (!troubles.isEmpty()) {
                 throw new CliFailure("NOT_HEALTHY", String.join("; ", report.troubles(Instant.now())));

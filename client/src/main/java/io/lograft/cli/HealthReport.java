@@ -49,4 +49,12 @@ public record HealthReport(
                 (problem, time) -> ages.put(problem, now.isAfter(time) ? Duration.between(time, now) : Duration.ZERO));
         return ClusterHealth.troubles(cluster, quorum, ages);
     }
+
+    /** What is no trouble yet but will be one, such as a certificate that expires soon. */
+    static List<String> notes(Admin admin) {
+        return ifAnswered(admin.access()::protection).orElse(List.of()).stream()
+                .filter(broker -> !broker.note().isEmpty())
+                .map(broker -> "broker " + broker.brokerId() + ": " + broker.note())
+                .toList();
+    }
 }

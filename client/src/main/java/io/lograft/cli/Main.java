@@ -6,8 +6,10 @@ import io.lograft.cli.log.LogCommand;
 import io.lograft.cli.migration.KafkaCommand;
 import io.lograft.cli.perf.PerfCommand;
 import io.lograft.cli.quickstart.QuickstartCommand;
+import io.lograft.cli.security.SecurityCommand;
 import io.lograft.cli.storage.PartitionCommand;
 import io.lograft.client.Acks;
+import io.lograft.client.Credentials;
 import io.lograft.client.LograftException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -15,12 +17,14 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -60,6 +64,13 @@ public final class Main implements Callable<Integer> {
     private String bootstrap;
 
     @Option(
+            names = "--security",
+            paramLabel = "DIR",
+            scope = ScopeType.INHERIT,
+            description = "The client's files for a secure cluster. Default: $LOGRAFT_SECURITY.")
+    private String security;
+
+    @Option(
             names = {"--output", "-o"},
             paramLabel = "table|json",
             defaultValue = "table",
@@ -93,6 +104,7 @@ public final class Main implements Callable<Integer> {
         nouns.put("cluster", ClusterCommand::new);
         nouns.put("metadata", MetadataCommand::new);
         nouns.put("broker", BrokerCommand::new);
+        nouns.put("security", SecurityCommand::new);
         nouns.put("local", LocalCommand::new);
         nouns.put("log", LogCommand::new);
         nouns.put("kafka", KafkaCommand::new);
@@ -139,8 +151,12 @@ public final class Main implements Callable<Integer> {
     private CommandLine commandLine(String[] args) {
         CommandLine commandLine = new CommandLine(this);
         Map<String, Supplier<Object>> nouns = nouns();
-        String asked =
-                List.of(args).stream().filter(nouns::containsKey).findFirst().orElse(null);
+        String asked = IntStream.range(0, args.length)
+                .filter(at -> at == 0 || !args[at - 1].equals("--security"))
+                .mapToObj(at -> args[at])
+                .filter(nouns::containsKey)
+                .findFirst()
+                .orElse(null);
         nouns.forEach((noun, command) -> {
             if (asked == null || asked.equals(noun) || asked.equals(COMPLETION)) {
                 commandLine.addSubcommand(noun, command.get());
@@ -189,7 +205,15 @@ public final class Main implements Callable<Integer> {
         // A variable that is empty is one that was not set: compose files pass on ${NAME:-} so.
         String usual = environment.getOrDefault("LOGRAFT_BOOTSTRAP", "");
         String address = bootstrap != null ? bootstrap : usual.isBlank() ? "localhost:7400" : usual;
-        return new CliContext(address, environment, format, out, err, end);
+        String files = security != null ? security : environment.getOrDefault(Credentials.VARIABLE, "");
+        return new CliContext(
+                address,
+                files.isBlank() ? Optional.empty() : Optional.of(Path.of(files)),
+                environment,
+                format,
+                out,
+                err,
+                end);
     }
 
     private static int onWrongUsage(ParameterException e, String[] args) {

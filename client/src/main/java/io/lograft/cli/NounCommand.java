@@ -6,7 +6,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** A noun of the command line, which does nothing without a verb. */
-abstract class NounCommand implements Callable<Integer> {
+public abstract class NounCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 

@@ -93,6 +93,11 @@ public final class Admin {
         return new Operations(this);
     }
 
+    /** Users, rights and quotas. */
+    public Access access() {
+        return new Access(this);
+    }
+
     /** Creates a topic; returns what it got. */
     public TopicListing createTopic(NewTopic topic) {
         return join(createTopicAsync(topic));

@@ -41,11 +41,12 @@ public final class Lograft implements AutoCloseable {
     private final Admin admin;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    private Lograft(LograftOptions options) {
+    private Lograft(LograftOptions options, Credentials credentials) {
         this.options = options;
         this.session = new Session(
                 BrokerAddress.parseList(options.bootstrap()),
-                options.connectTimeout().toMillis());
+                options.connectTimeout().toMillis(),
+                credentials.forChannels());
         this.admin = new Admin(session, options.requestTimeout());
     }
 
@@ -56,7 +57,12 @@ public final class Lograft implements AutoCloseable {
 
     /** Connects. */
     public static Lograft connect(LograftOptions options) {
-        return new Lograft(options);
+        return connect(options, Credentials.fromEnvironment());
+    }
+
+    /** The same with these credentials; the other two take {@link Credentials#fromEnvironment}. */
+    public static Lograft connect(LograftOptions options, Credentials credentials) {
+        return new Lograft(options, credentials);
     }
 
     /** A producer with the safe defaults: idempotent, acks from all in-sync replicas. */

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -324,6 +325,12 @@ public final class Producer implements AutoCloseable {
                 session.metadata()
                         .outage()
                         .ifPresent(why -> LOG.warn("no broker can be reached, waiting up to {} ms: {}", silentMs, why));
+                Optional<Failure> denial = session.denialOf(topic, waitMs)
+                        .applyToEither(known.thenApply(any -> Optional.empty()), first -> first)
+                        .join();
+                if (denial.isPresent()) {
+                    return denial.get();
+                }
             }
             Calls.Reply<ClusterView> reply = known.join();
             if (reply.failure() != null && reply.answer().isEmpty()) {

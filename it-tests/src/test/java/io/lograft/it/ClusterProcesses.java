@@ -302,6 +302,9 @@ public final class ClusterProcesses implements AfterEachCallback {
                     .redirectInput(new File("/dev/null"))
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(output(id).toFile()));
             builder.environment().keySet().removeIf(name -> name.startsWith("LOGRAFT_"));
+            if (isOnHosts) {
+                builder.environment().put("LOGRAFT_SECURITY_MODE", "open");
+            }
             builder.environment().putAll(environments.getOrDefault(id, Map.of()));
             processes.put(id, builder.start());
         } catch (IOException e) {

@@ -69,7 +69,13 @@ public enum ErrorCode {
     FENCED_INSTANCE_ID(107, Action.GIVE_UP),
     GROUP_NOT_EMPTY(108, Action.GIVE_UP),
     UNKNOWN_GROUP(109, Action.GIVE_UP),
-    INVALID_GROUP_ID(110, Action.GIVE_UP);
+    INVALID_GROUP_ID(110, Action.GIVE_UP),
+    UNAUTHENTICATED(120, Action.GIVE_UP),
+    TOPIC_AUTHORIZATION_FAILED(121, Action.GIVE_UP),
+    GROUP_AUTHORIZATION_FAILED(122, Action.GIVE_UP),
+    CLUSTER_AUTHORIZATION_FAILED(123, Action.GIVE_UP),
+    TRANSACTIONAL_ID_AUTHORIZATION_FAILED(124, Action.GIVE_UP),
+    SECURITY_DISABLED(125, Action.GIVE_UP);
 
     /** What the one who gets the code does about it. */
     public enum Action {

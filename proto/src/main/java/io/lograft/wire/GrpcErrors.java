@@ -91,6 +91,11 @@ public final class GrpcErrors {
         return switch (code) {
             case NONE -> Code.OK;
             case INTERNAL -> Code.INTERNAL;
+            case UNAUTHENTICATED -> Code.UNAUTHENTICATED;
+            case TOPIC_AUTHORIZATION_FAILED,
+                    GROUP_AUTHORIZATION_FAILED,
+                    CLUSTER_AUTHORIZATION_FAILED,
+                    TRANSACTIONAL_ID_AUTHORIZATION_FAILED -> Code.PERMISSION_DENIED;
             case INVALID_REQUEST,
                     INVALID_TOPIC_NAME,
                     INVALID_PARTITION_COUNT,
@@ -124,6 +129,7 @@ public final class GrpcErrors {
             case OUTCOME_UNKNOWN, REBALANCE_IN_PROGRESS -> Code.ABORTED;
             case UNKNOWN_PRODUCER,
                     POLICY_VIOLATION,
+                    SECURITY_DISABLED,
                     PRODUCER_FENCED,
                     OUT_OF_ORDER_SEQUENCE,
                     NOT_LEADER,

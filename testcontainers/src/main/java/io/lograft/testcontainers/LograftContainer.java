@@ -48,6 +48,7 @@ public final class LograftContainer extends GenericContainer<LograftContainer> {
                 "LOGRAFT_LISTENERS",
                 "grpc://:" + GRPC_PORT + ",raft://:7401,http://:" + HTTP_PORT + ",kafka://:9092,kafka://:"
                         + HOST_KAFKA_PORT);
+        withEnv("LOGRAFT_SECURITY_MODE", "open");
         withCreateContainerCmdModifier(command -> command.withEntrypoint("sh"));
         withCommand("-c", START, "start", ADVERTISED_FILE);
         waitingFor(Wait.forHttp("/readyz").forPort(HTTP_PORT).withStartupTimeout(Duration.ofMinutes(2)));

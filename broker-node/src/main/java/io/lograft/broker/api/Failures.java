@@ -1,5 +1,6 @@
 package io.lograft.broker.api;
 
+import io.lograft.broker.access.Refusal;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.Failure;
@@ -20,5 +21,10 @@ public final class Failures {
     /** What the controller refused. */
     public static Failure of(CommandReply refusal) {
         return of(refusal.error(), refusal.message());
+    }
+
+    /** What the caller may not do. */
+    public static Failure of(Refusal refusal) {
+        return of(refusal.code(), refusal.message());
     }
 }

@@ -177,7 +177,9 @@ public final class BrokerMain {
             throws ConfigException, IOException, InterruptedException {
         BrokerConfig config = reading.config();
         BrokerDirectories directories = new BrokerDirectories(config);
+        OpenListeners listeners = new OpenListeners(config);
         directories.prepare();
+        listeners.check();
         Optional<ProcessHandle> other = directories.runningProcess();
         if (other.isPresent()) {
             return fail(
@@ -192,6 +194,7 @@ public final class BrokerMain {
         LogSettings.OF_PROCESS.use(
                 config.operations().loggingLevel(), config.operations().loggingFormat());
         tell(reading);
+        listeners.markAndTell();
         return startHere(reading, directories);
     }
 
@@ -208,9 +211,6 @@ public final class BrokerMain {
                 config.brokerId(),
                 changes.isEmpty() ? "none" : changes);
         reading.notes().forEach(log::warn);
-        log.info(
-                "there is no access control: all who reach {} may read, write and delete",
-                config.network().grpc());
     }
 
     /** Not a field: how a broker logs is settled in {@link #main}, after this class is there. */

@@ -33,6 +33,7 @@ import io.lograft.broker.controller.ControllerNode;
 import io.lograft.broker.controller.ControllerSettings;
 import io.lograft.broker.controller.LivenessSettings;
 import io.lograft.broker.gateway.LogServiceApi;
+import io.lograft.broker.gateway.OwnClients;
 import io.lograft.broker.group.runtime.CoordinatorRuntime;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.replica.ReplicaSettings;
@@ -47,6 +48,7 @@ import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.metadata.command.BrokerAddress;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.AddressText;
@@ -94,7 +96,8 @@ public final class BrokerNode implements AutoCloseable {
 
     private final BrokerConfig config;
     private final MicrometerMetrics metrics = new MicrometerMetrics();
-    private final GrpcTransport transport = new GrpcTransport(WRITE_LOOPS);
+    private final NodeSecurity security;
+    private final GrpcTransport transport;
     private final EventLoop metadataLoop;
     private final EventLoopGroup partitionLoops;
     private final EventLoopGroup codecLoops;
@@ -136,9 +139,10 @@ public final class BrokerNode implements AutoCloseable {
         BrokerNode node = new BrokerNode(reading, fatal);
         try {
             node.endpoints.start(node.insight::scrape, node.console);
+            node.security.start(node.metrics);
             node.insight.start(node.metadataLoop);
             node.checkRaftListener();
-            node.kafka.start(node.serviceParts, node.sharedServices, node.transport, node.fetchLoops, node.metrics);
+            node.kafka.start(node.serviceParts, node.sharedServices, node.security, node.fetchLoops, node.metrics);
             node.warnOfStaleVoters();
             node.controller.start();
             node.startup.begin();
@@ -156,6 +160,8 @@ public final class BrokerNode implements AutoCloseable {
 
     private BrokerNode(ConfigReading reading, Consumer<Throwable> fatal) throws IOException, ConfigException {
         config = reading.config();
+        security = new NodeSecurity(config, this::image, WRITE_LOOPS, fatal);
+        transport = security.transport();
         BrokerDirectories.separate(config);
         storages = LogStorages.open(
                 config.brokerId(),
@@ -200,7 +206,8 @@ public final class BrokerNode implements AutoCloseable {
         gauges.ofPartitions(registry);
         gauges.ofStorage(registry, storages, hosts, clocks);
         gauges.ofMetadata(controller);
-        logService = new LogServiceApi(this::ownAddress, fatal);
+        OwnClients ownClients = new OwnClients(this::ownAddress, security.credentials());
+        logService = new LogServiceApi(ownClients, fatal);
         serviceParts = new NodeServices.Parts(
                 config,
                 session,
@@ -216,12 +223,17 @@ public final class BrokerNode implements AutoCloseable {
                 new ConsoleAccess(
                         config.operations().hasConsole(),
                         config.network().http().host()),
-                session::image,
-                this::ownAddress);
+                security.visitors(),
+                ownClients);
         endpoints = new Endpoints(
                 config.network(),
-                transport,
-                NodeServices.of(serviceParts, sharedServices, threads, metrics, List.of(logService, insight.service())),
+                security,
+                NodeServices.of(
+                        serviceParts,
+                        sharedServices,
+                        threads,
+                        metrics,
+                        List.of(logService, insight.service(), security.service(session::submit))),
                 peers,
                 metrics,
                 readiness,
@@ -263,13 +275,22 @@ public final class BrokerNode implements AutoCloseable {
         }
     }
 
+    private ClusterImage image() {
+        return session.image();
+    }
+
     private ReplicaDefaults replicaDefaults() {
         return new ReplicaDefaults(-1, config.storage().log(), config.storage().produce());
     }
 
     private CoordinatorRuntime coordinatorRuntime() {
         CoordinatorRuntime made = new CoordinatorRuntime(
-                groupLoops, clocks::isSound, session::image, config.groups().settings(), GroupKinds::create);
+                groupLoops,
+                clocks::isSound,
+                session::image,
+                config.groups().settings(),
+                GroupKinds::create,
+                security::mayRead);
         registry.watch(made);
         session.addListener(made::imageChanged);
         return made;
@@ -308,7 +329,7 @@ public final class BrokerNode implements AutoCloseable {
 
     private ControllerNode controllerNode(Consumer<Throwable> fatal) {
         return new ControllerNode(
-                BrokerDirectories.quorum(config),
+                security.guarding(BrokerDirectories.quorum(config)),
                 ControllerSettings.of(LivenessSettings.of(
                         config.liveness().sessionTimeout().toMillis(),
                         config.liveness().disconnectGrace().toMillis())),
@@ -348,7 +369,7 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     private String note() {
-        return Stream.of(controller.note(), storages.note(), hosts.note())
+        return Stream.of(controller.note(), storages.note(), hosts.note(), security.note())
                 .filter(text -> !text.isEmpty())
                 .collect(Collectors.joining("; "));
     }
@@ -363,6 +384,7 @@ public final class BrokerNode implements AutoCloseable {
                 .setBrokerId(config.brokerId().value())
                 .setBrokerEpoch(session.brokerEpoch())
                 .addAllKafkaAddresses(kafka.endpoints())
+                .setProtection(security.protection())
                 .setIncarnationId(ByteString.copyFrom(bytes))
                 .setClusterId(session.clusterId())
                 .build();
@@ -487,6 +509,7 @@ public final class BrokerNode implements AutoCloseable {
         insight.close();
         controller.close();
         peers.close();
+        security.close();
         partitionLoops.close();
         codecLoops.close();
         fetchLoops.close();

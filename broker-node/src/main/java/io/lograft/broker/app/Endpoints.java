@@ -8,12 +8,14 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.lograft.broker.api.access.GrpcGate;
 import io.lograft.broker.app.config.HostPort;
 import io.lograft.broker.app.config.NetworkConfig;
 import io.lograft.broker.concurrent.ThreadPerTask;
 import io.lograft.broker.http.HttpEndpoints;
 import io.lograft.broker.metrics.MicrometerMetrics;
-import io.lograft.broker.transport.GrpcTransport;
+import io.lograft.broker.transport.BrokerTls;
+import io.lograft.broker.transport.HttpFront;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.broker.transport.RelayRegistry;
 import io.lograft.broker.transport.RequestGuard;
@@ -21,6 +23,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -33,7 +36,7 @@ final class Endpoints implements AutoCloseable {
     private static final long STOP_MS_MAX = 500;
 
     private final NetworkConfig network;
-    private final GrpcTransport transport;
+    private final NodeSecurity security;
     private final List<BindableService> services;
     private final PeerChannels peers;
     private final MicrometerMetrics metrics;
@@ -42,6 +45,7 @@ final class Endpoints implements AutoCloseable {
     private final HealthStatusManager health = new HealthStatusManager();
     private Server server;
     private HttpEndpoints http;
+    private HttpFront front;
 
     /**
      * Listens nowhere yet.
@@ -50,14 +54,14 @@ final class Endpoints implements AutoCloseable {
      */
     Endpoints(
             NetworkConfig network,
-            GrpcTransport transport,
+            NodeSecurity security,
             List<BindableService> services,
             PeerChannels peers,
             MicrometerMetrics metrics,
             BrokerReadiness readiness,
             Consumer<Throwable> fatal) {
         this.network = network;
-        this.transport = transport;
+        this.security = security;
         this.services = List.copyOf(services);
         this.peers = peers;
         this.metrics = metrics;
@@ -67,8 +71,11 @@ final class Endpoints implements AutoCloseable {
 
     /** Opens both ports; fails with a {@link PortTakenException} that names the listener. */
     void start(Function<HttpEndpoints.Detail, String> scrape, HttpHandler console) throws IOException {
-        NettyServerBuilder builder = transport
+        GrpcGate gate = security.newGate();
+        NettyServerBuilder builder = security.transport()
                 .server(address(network.grpc()))
+                .addTransportFilter(gate)
+                .intercept(gate)
                 .intercept(metrics.grpcInterceptor())
                 .fallbackHandlerRegistry(new RelayRegistry(peers::channelTo))
                 .addService(health.getHealthService())
@@ -82,8 +89,7 @@ final class Endpoints implements AutoCloseable {
         }
         tellHealth();
         try {
-            http = new HttpEndpoints(
-                    address(network.http()), httpThreads, readiness::health, readiness::readiness, scrape, console);
+            startHttp(scrape, console);
         } catch (IOException taken) {
             throw new PortTakenException("http", network.http(), taken);
         }
@@ -103,6 +109,26 @@ final class Endpoints implements AutoCloseable {
         server.getServices()
                 .forEach(service ->
                         health.setStatus(service.getServiceDescriptor().getName(), status));
+    }
+
+    private void startHttp(Function<HttpEndpoints.Detail, String> scrape, HttpHandler console) throws IOException {
+        Optional<BrokerTls> tls = security.tls();
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        http = new HttpEndpoints(
+                tls.isPresent() ? new InetSocketAddress(loopback, 0) : address(network.http()),
+                httpThreads,
+                readiness::health,
+                readiness::readiness,
+                scrape,
+                security.visitors()::admitToMetrics,
+                console);
+        if (tls.isPresent()) {
+            front = new HttpFront(
+                    security.transport(),
+                    tls.get(),
+                    address(network.http()),
+                    new InetSocketAddress(loopback, http.port()));
+        }
     }
 
     /** Version v1alpha of reflection, the only one that many tools know, Python's client among them. */
@@ -130,7 +156,7 @@ final class Endpoints implements AutoCloseable {
     }
 
     int httpPort() {
-        return http.port();
+        return front == null ? http.port() : front.port();
     }
 
     /** Health checks fail from now on, so that balancers send nobody here; calls are still served. */
@@ -141,6 +167,9 @@ final class Endpoints implements AutoCloseable {
 
     @Override
     public void close() {
+        if (front != null) {
+            front.close();
+        }
         if (http != null) {
             http.close();
         }

@@ -58,10 +58,11 @@ final class KafkaEndpoints implements AutoCloseable {
     void start(
             NodeServices.Parts parts,
             SharedServices services,
-            GrpcTransport transport,
+            NodeSecurity security,
             EventLoopGroup readers,
             BrokerMetrics metrics)
             throws IOException {
+        GrpcTransport transport = security.transport();
         KafkaConfig kafka = config.network().kafka();
         // Ports that the system chooses are known only once they are open.
         List<BrokerAddress> known = new ArrayList<>();
@@ -84,6 +85,7 @@ final class KafkaEndpoints implements AutoCloseable {
                         new KafkaService.Topics(
                                 new TopicChanges(session::submit, config.topics()), kafka.createsTopics()),
                         new KafkaService.Settings(new RuntimeChanges(session::submit), DefaultSettings.of(config)),
+                        security.forKafka(session::submit),
                         metrics),
                 readers);
         for (KafkaConfig.Listener listener : kafka.listeners()) {

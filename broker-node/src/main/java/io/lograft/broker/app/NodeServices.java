@@ -95,7 +95,7 @@ final class NodeServices {
                         new AssignmentOperations(shared.changes()),
                         new RecordDeletions(state, parts.registry(), barrier, parts.peers()::channelTo)),
                 new LogDirectoryServiceApi(state.self(), parts.directories(), parts.peers()::channelTo),
-                new GroupServiceApi(parts.coordinators(), shared.groups(), state, parts.facts()).service()));
+                new GroupServiceApi(parts.coordinators(), shared.groups(), state, parts.facts())));
         services.addAll(others);
         return List.copyOf(services);
     }

@@ -82,6 +82,8 @@ public final class ReplicaFeed implements ImageListener {
             case MetadataRecord.RemoveBrokerRecord removed -> true;
             case MetadataRecord.SettingsRecord settings -> false;
             case MetadataRecord.RemoveSettingsRecord removed -> false;
+            case MetadataRecord.AccessRecord access -> false;
+            case MetadataRecord.RemoveAccessRecord removed -> false;
             case MetadataRecord.TopicRecord topic -> {
                 now.topic(topic.id())
                         .map(TopicImage::partitions)

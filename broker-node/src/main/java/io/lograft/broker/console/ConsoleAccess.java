@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Who may see the console, and who may change something in it, while there is no access control. A page of another site
+ * Who may see the console, and who may change something in it, without having signed in. A page of another site
  * runs in the operator's browser, too, so the client's address alone says too little. Pure.
  *
  * @param listenerHost as it is configured; empty for all interfaces
@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 public record ConsoleAccess(boolean isEnabled, String listenerHost) {
 
     /** Both ends of a connection, and the headers of a request on it. */
-    record Visit(InetAddress client, InetAddress server, Headers headers) {
+    record Visit(InetAddress client, InetAddress server, Headers headers, boolean isEncrypted) {
         String host() {
             return Objects.toString(headers.getFirst("Host"), "");
         }
@@ -27,7 +27,7 @@ public record ConsoleAccess(boolean isEnabled, String listenerHost) {
     /** Another site can point its own name at 127.0.0.1, and would read what only this machine is to reach. */
     boolean mayRead(Visit visit) {
         boolean isForAll = listenerHost.isEmpty() || listenerHost.matches("[0.:\\[\\]]+");
-        return isForAll || !visit.server().isLoopbackAddress() || isOwnName(visit);
+        return isForAll || visit.isEncrypted() || !visit.server().isLoopbackAddress() || isOwnName(visit);
     }
 
     /** A proxy on this machine speaks for browsers anywhere. */
@@ -39,7 +39,8 @@ public record ConsoleAccess(boolean isEnabled, String listenerHost) {
 
     /** Browsers name the page that sends a POST. */
     boolean isFromConsole(Visit visit) {
-        return ("http://" + visit.host()).equals(visit.headers().getFirst("Origin"));
+        return ((visit.isEncrypted() ? "https://" : "http://") + visit.host())
+                .equals(visit.headers().getFirst("Origin"));
     }
 
     private boolean isOwnName(Visit visit) {

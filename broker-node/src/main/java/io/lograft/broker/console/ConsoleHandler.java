@@ -3,19 +3,23 @@ package io.lograft.broker.console;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
-import io.lograft.broker.concurrent.Lazy;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.Identity;
+import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.gateway.OwnClients;
+import io.lograft.broker.http.Visitors;
+import io.lograft.broker.transport.Origins;
 import io.lograft.cli.Json;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
-import io.lograft.client.LograftOptions;
-import io.lograft.metadata.image.ClusterImage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -27,7 +31,9 @@ import org.slf4j.LoggerFactory;
 /** Serves the console's files and its JSON below {@code /api/}. Blocks; safe for use by several threads. */
 public final class ConsoleHandler implements HttpHandler, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleHandler.class);
-    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
+    private static final Set<String> CHANGES = Set.of("/api/reset", "/api/sign-in", "/api/sign-out");
+    private static final String WHO_CHANGES =
+            "only the console in a browser on the broker's machine may change something, or that of a user who has signed in";
     private static final long TURN_SECONDS_MAX = 10;
     /** An answer takes memory until it is sent, which the broker needs for its clients. */
     private static final int REQUESTS_MAX = 4;
@@ -50,42 +56,86 @@ public final class ConsoleHandler implements HttpHandler, AutoCloseable {
     }
 
     private final ConsoleAccess access;
-    private final Supplier<ClusterImage> image;
-    private final Lazy<Lograft> cluster;
+    private final Visitors visitors;
+    private final UserClients clients;
     private final Semaphore requests = new Semaphore(REQUESTS_MAX, true);
     private final Semaphore scans = new Semaphore(1, true);
 
     /** Connects to its broker's gRPC address at the first request. */
-    public ConsoleHandler(ConsoleAccess access, Supplier<ClusterImage> image, Supplier<String> ownAddress) {
+    public ConsoleHandler(ConsoleAccess access, Visitors visitors, OwnClients own) {
         this.access = access;
-        this.image = image;
-        this.cluster = new Lazy<>(
-                () -> Lograft.connect(LograftOptions.of(ownAddress.get()).withRequestTimeout(REQUEST_TIMEOUT)));
+        this.visitors = visitors;
+        this.clients = new UserClients(own);
     }
 
     @Override
     public void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
-            if (!exchange.getRequestURI().getPath().startsWith("/api/")) {
-                send(exchange, answer(exchange));
-                return;
-            }
-            Semaphore turns = exchange.getRequestURI().getPath().equals("/api/records") ? scans : requests;
-            if (!turns.tryAcquire(TURN_SECONDS_MAX, TimeUnit.SECONDS)) {
-                send(
-                        exchange,
-                        Answer.refusal(
-                                503,
-                                "BUSY: the console works on " + REQUESTS_MAX + " requests and one search at a time"));
-                return;
-            }
-            try {
-                send(exchange, answer(exchange));
-            } finally {
-                turns.release();
+            Origins.Origin origin = visitors.origin(exchange);
+            ConsoleAccess.Visit visit = new ConsoleAccess.Visit(
+                    origin.client().getAddress(),
+                    origin.server().getAddress(),
+                    exchange.getRequestHeaders(),
+                    origin.session().isPresent());
+            String path = exchange.getRequestURI().getPath();
+            Optional<Answer> refusal = refusal(exchange.getRequestMethod(), path, visit);
+            if (refusal.isPresent()) {
+                send(exchange, refusal.get());
+            } else if (path.startsWith("/api/")) {
+                serve(exchange, path, visit);
+            } else {
+                send(exchange, file(path.equals("/") ? "/index.html" : path));
             }
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private void serve(HttpExchange exchange, String path, ConsoleAccess.Visit visit)
+            throws IOException, InterruptedException {
+        try {
+            if (path.equals("/api/sign-out")) {
+                visitors.endSession(exchange);
+                send(exchange, Answer.json(Json.object()));
+                return;
+            }
+            Caller caller = visitors.caller(exchange);
+            Identity who = caller.identity();
+            boolean mayChange = !who.isAnonymous() || access.mayChange(visit);
+            if (path.equals("/api/sign-in")) {
+                visitors.beginSession(exchange, who);
+                send(exchange, Answer.json(Json.object()));
+            } else if (path.equals("/api/access")) {
+                send(
+                        exchange,
+                        Answer.json(Json.object("mayChange", mayChange, "user", who.isAnonymous() ? "" : who.name())));
+            } else if (CHANGES.contains(path) && !mayChange) {
+                send(exchange, Answer.refusal(403, WHO_CHANGES));
+            } else {
+                sendInTurn(exchange, path, caller);
+            }
+        } catch (RefusedException refused) {
+            send(exchange, Answer.refusal(Visitors.status(refused.refusal().code()), refused.getMessage()));
+        }
+    }
+
+    private void sendInTurn(HttpExchange exchange, String path, Caller caller)
+            throws IOException, InterruptedException {
+        Semaphore turns = path.equals("/api/records") ? scans : requests;
+        if (!turns.tryAcquire(TURN_SECONDS_MAX, TimeUnit.SECONDS)) {
+            send(
+                    exchange,
+                    Answer.refusal(
+                            503, "BUSY: the console works on " + REQUESTS_MAX + " requests and one search at a time"));
+            return;
+        }
+        try {
+            send(
+                    exchange,
+                    orRefusal(() ->
+                            page(path, Query.parse(exchange.getRequestURI().getRawQuery()), caller)));
+        } finally {
+            turns.release();
         }
     }
 
@@ -103,30 +153,24 @@ public final class ConsoleHandler implements HttpHandler, AutoCloseable {
         }
     }
 
-    private Answer answer(HttpExchange exchange) throws IOException {
-        ConsoleAccess.Visit visit = new ConsoleAccess.Visit(
-                exchange.getRemoteAddress().getAddress(),
-                exchange.getLocalAddress().getAddress(),
-                exchange.getRequestHeaders());
-        String path = exchange.getRequestURI().getPath();
-        boolean isChange = path.equals("/api/reset");
-        List<String> methods = isChange ? List.of("POST") : List.of("GET", "HEAD");
+    private Optional<Answer> refusal(String method, String path, ConsoleAccess.Visit visit) {
+        List<String> methods = CHANGES.contains(path) ? List.of("POST") : List.of("GET", "HEAD");
         if (!access.isEnabled()) {
-            return Answer.refusal(404, "the console is off: console.enable=false");
+            return Optional.of(Answer.refusal(404, "the console is off: console.enable=false"));
         }
-        if (!methods.contains(exchange.getRequestMethod())) {
-            return Answer.refusal(405, "served here: " + String.join(", ", methods));
+        if (!methods.contains(method)) {
+            return Optional.of(Answer.refusal(405, "served here: " + String.join(", ", methods)));
+        }
+        if (visitors.isEnforcing() && !visit.isEncrypted()) {
+            return Optional.of(Answer.refusal(403, "the console needs TLS: https://" + visit.host() + "/"));
         }
         if (!access.mayRead(visit)) {
-            return Answer.refusal(403, "this listener is for this machine alone; call it localhost, or by its address");
+            return Optional.of(Answer.refusal(
+                    403, "this listener is for this machine alone; call it localhost, or by its address"));
         }
-        if (isChange && !(access.mayChange(visit) && access.isFromConsole(visit))) {
-            return Answer.refusal(403, "only the console in a browser on the broker's machine may change something");
-        }
-        return path.startsWith("/api/")
-                ? orRefusal(
-                        () -> page(path, Query.parse(exchange.getRequestURI().getRawQuery()), visit))
-                : file(path.equals("/") ? "/index.html" : path);
+        return CHANGES.contains(path) && !access.isFromConsole(visit)
+                ? Optional.of(Answer.refusal(403, WHO_CHANGES))
+                : Optional.empty();
     }
 
     private static Answer file(String path) throws IOException {
@@ -142,7 +186,7 @@ public final class ConsoleHandler implements HttpHandler, AutoCloseable {
         try {
             return work.get();
         } catch (LograftException failed) {
-            return Answer.refusal(failed.code().isRetriable() ? 503 : 400, failed.getMessage());
+            return Answer.refusal(Visitors.status(failed.code()), failed.getMessage());
         } catch (IllegalArgumentException wrong) {
             return Answer.refusal(400, "INVALID_REQUEST: " + wrong.getMessage());
         } catch (RuntimeException broken) {
@@ -152,20 +196,20 @@ public final class ConsoleHandler implements HttpHandler, AutoCloseable {
         }
     }
 
-    private Answer page(String path, Query query, ConsoleAccess.Visit visit) {
-        Admin admin = cluster.value().admin();
+    private Answer page(String path, Query query, Caller caller) {
+        Lograft cluster = clients.of(caller.identity());
+        Admin admin = cluster.admin();
         ClusterPages brokers = new ClusterPages(admin, query);
-        TopicPages topics = new TopicPages(admin, image.get(), query);
+        TopicPages topics = new TopicPages(admin, caller.gatekeeper().image(), caller, query);
         GroupPages groups = new GroupPages(admin.groups(), query);
         return switch (path) {
-            case "/api/access" -> Answer.json(Json.object("mayChange", access.mayChange(visit)));
             case "/api/cluster" -> Answer.json(brokers.cluster());
             case "/api/broker" -> Answer.json(brokers.broker());
             case "/api/events" -> Answer.json(brokers.events());
             case "/api/topics" -> Answer.json(topics.topics());
             case "/api/topic" -> Answer.json(topics.topic());
             case "/api/moves" -> Answer.json(topics.moves());
-            case "/api/records" -> Answer.json(new RecordScan(cluster.value(), query).run());
+            case "/api/records" -> Answer.json(new RecordScan(cluster, query).run());
             case "/api/groups" -> Answer.json(groups.list());
             case "/api/group" -> Answer.json(groups.group());
             case "/api/reset-plan" -> Answer.json(groups.resetPlan());
@@ -176,6 +220,6 @@ public final class ConsoleHandler implements HttpHandler, AutoCloseable {
 
     @Override
     public void close() {
-        cluster.ifMade().ifPresent(Lograft::close);
+        clients.close();
     }
 }

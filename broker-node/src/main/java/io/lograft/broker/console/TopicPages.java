@@ -1,5 +1,8 @@
 package io.lograft.broker.console;
 
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.broker.access.Caller;
 import io.lograft.cli.BrokerConfigCommand;
 import io.lograft.cli.DescribeTopicCommand;
 import io.lograft.cli.Json;
@@ -17,7 +20,7 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /** The JSON of the pages about topics and moves. Lists come from the broker's own image, as they may be long. */
-record TopicPages(Admin admin, ClusterImage image, Query query) {
+record TopicPages(Admin admin, ClusterImage image, Caller caller, Query query) {
 
     private record Listed(TopicImage topic, Operations.Load load) {}
 
@@ -33,7 +36,7 @@ record TopicPages(Admin admin, ClusterImage image, Query query) {
             default -> listed -> listed.topic().internal() ? 0 : 1;
         };
         List<Listed> topics = image.topicIdsByName().entrySet().stream()
-                .filter(named -> query.admits(named.getKey()))
+                .filter(named -> query.admits(named.getKey()) && caller.maySee(named.getKey()))
                 .map(named -> new Listed(
                         image.topic(named.getValue()).orElseThrow(),
                         byTopic.getOrDefault(named.getKey(), Operations.Load.NONE)))
@@ -66,7 +69,12 @@ record TopicPages(Admin admin, ClusterImage image, Query query) {
         TopicDescription topic = admin.describeTopic(query.text("topic"));
         Map<String, Object> page =
                 query.page(topic.partitions(), partition -> DescribeTopicCommand.json(topic, partition));
-        page.put("settings", BrokerConfigCommand.json(admin.operations().topicSettings(topic.name())));
+        page.put(
+                "settings",
+                BrokerConfigCommand.json(
+                        caller.may(Operation.DESCRIBE_CONFIGS, Resource.topic(topic.name()))
+                                ? admin.operations().topicSettings(topic.name())
+                                : List.of()));
         return page;
     }
 
@@ -75,6 +83,7 @@ record TopicPages(Admin admin, ClusterImage image, Query query) {
                 .filter(topic -> topic.partitions().stream()
                         .anyMatch(partition -> partition.reassignment().isPresent()))
                 .map(TopicImage::name)
+                .filter(caller::maySee)
                 .sorted()
                 .toList();
         List<Move> moves = names.isEmpty()

@@ -235,6 +235,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
             case MetadataCommand.AddPartitions add -> true;
             case MetadataCommand.AlterTopic alter -> true;
             case MetadataCommand.AlterSettings alter -> true;
+            case MetadataCommand.AlterAccess alter -> true;
             case MetadataCommand.AlterIsr alter -> true;
             case MetadataCommand.ReportDirectories report -> true;
             case MetadataCommand.AssignDirectories assign -> true;

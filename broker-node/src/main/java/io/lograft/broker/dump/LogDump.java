@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * The command {@code log dump}: finds out what kind of file or directory it is asked about, and has it shown or checked. The
@@ -117,7 +118,7 @@ public final class LogDump {
 
     /** Files without content to show. */
     private static boolean isOurs(String name) {
-        return name.equals(".lock") || name.equals(".reserve") || name.equals("broker.out") || name.endsWith(".tmp");
+        return Set.of(".lock", ".reserve", ".security", "broker.out").contains(name) || name.endsWith(".tmp");
     }
 
     private void file(String path) throws IOException {

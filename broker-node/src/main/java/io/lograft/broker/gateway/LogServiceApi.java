@@ -3,7 +3,10 @@ package io.lograft.broker.gateway;
 import com.google.protobuf.Message;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.Identity;
 import io.lograft.broker.concurrent.BoundedTasks;
+import io.lograft.broker.transport.Callers;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
@@ -20,6 +23,7 @@ import io.lograft.proto.v1.SubscribeRequest;
 import io.lograft.proto.v1.SubscribeResponse;
 import io.lograft.wire.GrpcErrors;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -56,11 +60,10 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     /**
      * Serves by a client that connects to this broker when it is first needed.
      *
-     * @param ownAddress where this broker's gRPC port is, {@code host:port}
      * @param fatal told of a broken invariant
      */
-    public LogServiceApi(Supplier<String> ownAddress, Consumer<Throwable> fatal) {
-        this(new SdkGateway(ownAddress), fatal);
+    public LogServiceApi(OwnClients clients, Consumer<Throwable> fatal) {
+        this(new SdkGateway(clients), fatal);
     }
 
     LogServiceApi(RecordGateway gateway, Consumer<Throwable> fatal) {
@@ -162,7 +165,10 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     @Override
     public StreamObserver<SubscribeRequest> subscribe(StreamObserver<SubscribeResponse> responses) {
         SubscribeSession session = new SubscribeSession((ServerCallStreamObserver<SubscribeResponse>) responses);
-        SubscribeRun run = new SubscribeRun(session, gateway::reader);
+        Optional<Identity> user = Callers.current()
+                .filter(caller -> caller.gatekeeper().isEnforcing())
+                .map(Caller::identity);
+        SubscribeRun run = new SubscribeRun(session, start -> gateway.reader(start, user));
         subscribeSessions.add(session);
         boolean isTaken = subscribeStreams.tryExecute(() -> {
             try {

@@ -1,11 +1,13 @@
 package io.lograft.broker.gateway;
 
+import io.lograft.broker.access.Identity;
 import io.lograft.client.LograftException;
 import io.lograft.client.ProducerRecord;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.LogRecord;
 import io.lograft.proto.v1.SubscribeRequest;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Writes and reads single records wherever their partitions are led. All methods wait for the answer, and throw {@link
@@ -46,7 +48,7 @@ interface RecordGateway extends AutoCloseable {
     List<Long> lastSequences(String producerName, String topic);
 
     /** For the partitions of a stream, whose first message has been checked. */
-    RecordReader reader(SubscribeRequest.Start start);
+    RecordReader reader(SubscribeRequest.Start start, Optional<Identity> user);
 
     /** Reads committed records from an offset on. */
     Read read(TopicPartition partition, long offset, Limits limits);

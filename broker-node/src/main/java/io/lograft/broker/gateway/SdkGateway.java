@@ -1,12 +1,12 @@
 package io.lograft.broker.gateway;
 
+import io.lograft.broker.access.Identity;
 import io.lograft.broker.concurrent.Lazy;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
-import io.lograft.client.LograftOptions;
 import io.lograft.client.OffsetReset;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerOptions;
@@ -20,8 +20,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -47,6 +47,7 @@ final class SdkGateway implements RecordGateway {
             .build();
 
     private final StreamBytes streamBytes = new StreamBytes(STREAM_BYTES_MAX);
+    private final OwnClients clients;
     private final Lazy<Connection> connection;
     private volatile boolean isClosed;
 
@@ -54,12 +55,12 @@ final class SdkGateway implements RecordGateway {
     private record Connection(Lograft cluster, Producer producer, Producer streams) {}
 
     /** Will connect to this broker's own address, {@code host:port}. */
-    SdkGateway(Supplier<String> ownAddress) {
-        this.connection = new Lazy<>(() -> connect(ownAddress.get()));
+    SdkGateway(OwnClients clients) {
+        this.clients = clients;
+        this.connection = new Lazy<>(() -> connect(clients.asBroker(REQUEST_TIMEOUT)));
     }
 
-    private static Connection connect(String address) {
-        Lograft cluster = Lograft.connect(LograftOptions.of(address).withRequestTimeout(REQUEST_TIMEOUT));
+    private static Connection connect(Lograft cluster) {
         return new Connection(cluster, cluster.producer(OPTIONS), cluster.producer(OPTIONS));
     }
 
@@ -82,9 +83,19 @@ final class SdkGateway implements RecordGateway {
     }
 
     @Override
-    public RecordReader reader(SubscribeRequest.Start start) {
+    public RecordReader reader(SubscribeRequest.Start start, Optional<Identity> user) {
         checkOpen();
-        return new SdkReader(connection.value().cluster(), start);
+        if (user.isEmpty() || start.getTopicPattern().isEmpty()) {
+            return new SdkReader(connection.value().cluster(), start, () -> {});
+        }
+        // The gate cannot know which topics a pattern will match.
+        Lograft theirs = clients.charged().onBehalfOf(user.get(), REQUEST_TIMEOUT);
+        try {
+            return new SdkReader(theirs, start, theirs::close);
+        } catch (RuntimeException refused) {
+            theirs.close();
+            throw refused;
+        }
     }
 
     @Override

@@ -43,13 +43,15 @@ final class SdkReader implements RecordReader {
 
     private final SubscribeRequest.Start start;
     private final Consumer consumer;
+    private final Runnable closed;
     /** What the client has been told that it reads, where it has no group. */
     private final Set<TopicPartition> told = new HashSet<>();
     /** Null with a group. */
     private Partitions listener;
 
     /** Takes part in nothing yet; the start message has been checked. */
-    SdkReader(Lograft cluster, SubscribeRequest.Start start) {
+    SdkReader(Lograft cluster, SubscribeRequest.Start start, Runnable closed) {
+        this.closed = closed;
         this.start = start;
         this.consumer = start.getGroup().isEmpty()
                 ? cluster.consumer(options(start))
@@ -213,6 +215,10 @@ final class SdkReader implements RecordReader {
 
     @Override
     public void close() {
-        consumer.close();
+        try {
+            consumer.close();
+        } finally {
+            closed.run();
+        }
     }
 }

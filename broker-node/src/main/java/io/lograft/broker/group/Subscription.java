@@ -8,11 +8,16 @@ import java.util.List;
  * @param assignor how it wants partitions to be spread; empty: no wish
  * @param topics names of topics, sorted and without repetition
  * @param pattern empty, or a regular expression (RE2) for whole names
+ * @param reader whose rights limit what the pattern matches; empty for no limit
  */
-public record Subscription(String assignor, List<String> topics, String pattern) {
+public record Subscription(String assignor, List<String> topics, String pattern, String reader) {
     public static final Subscription NONE = new Subscription("", List.of(), "");
 
     public Subscription {
         topics = topics.stream().distinct().sorted().toList();
+    }
+
+    public Subscription(String assignor, List<String> topics, String pattern) {
+        this(assignor, topics, pattern, "");
     }
 }

@@ -10,6 +10,11 @@ public interface TopicCatalog {
     /** Names of all topics that users may subscribe to, sorted; internal ones are not among them. */
     List<String> names();
 
+    /** True where a pattern of this reader may match the topic. */
+    default boolean isReadable(String reader, String topic) {
+        return true;
+    }
+
     Optional<Topic> find(String name);
 
     /** False where a topic was deleted, or made anew under another id. */

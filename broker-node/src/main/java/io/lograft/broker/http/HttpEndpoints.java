@@ -3,10 +3,12 @@ package io.lograft.broker.http;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import io.lograft.broker.access.RefusedException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -54,16 +56,28 @@ public final class HttpEndpoints implements AutoCloseable {
             Supplier<State> health,
             Supplier<State> readiness,
             Function<Detail, String> metrics,
+            Consumer<HttpExchange> admitToMetrics,
             HttpHandler console)
             throws IOException {
         server = HttpServer.create(address, 16);
         server.setExecutor(threads);
         server.createContext("/healthz", exchange -> answer(exchange, "/healthz", health.get()));
         server.createContext("/readyz", exchange -> answer(exchange, "/readyz", readiness.get()));
-        server.createContext(
-                "/metrics",
-                exchange -> answer(
-                        exchange, "/metrics", 200, "text/plain; version=0.0.4", metrics.apply(detail(exchange))));
+        server.createContext("/metrics", exchange -> {
+            try {
+                admitToMetrics.accept(exchange);
+                answer(exchange, "/metrics", 200, "text/plain; version=0.0.4", metrics.apply(detail(exchange)));
+            } catch (RefusedException refused) {
+                exchange.getResponseHeaders().set("WWW-Authenticate", "Basic realm=\"Lograft\", charset=\"UTF-8\"");
+                exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
+                answer(
+                        exchange,
+                        "/metrics",
+                        Visitors.status(refused.refusal().code()),
+                        "text/plain; charset=utf-8",
+                        refused.getMessage() + "\n");
+            }
+        });
         server.createContext("/", console);
         server.start();
     }

@@ -60,6 +60,8 @@ final class ImageEvents {
                 }
             }
             case MetadataRecord.ProducerIdsRecord ids -> {}
+            case MetadataRecord.AccessRecord access -> add("access", "added: " + access.entry());
+            case MetadataRecord.RemoveAccessRecord access -> add("access", "removed: " + access.entry());
             case MetadataRecord.BrokerRecord broker -> compareBroker(broker.id());
             case MetadataRecord.RemoveBrokerRecord broker -> compareBroker(broker.id());
             case MetadataRecord.TopicRecord topic -> compareTopic(topic.id());

@@ -1,12 +1,16 @@
 package io.lograft.broker.kafka;
 
+import io.lograft.broker.access.Caller;
 import io.lograft.broker.service.ProduceIntake;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -27,6 +31,8 @@ final class Call {
     private final CompletableFuture<Void> over = new CompletableFuture<>();
     private volatile boolean isReady;
     private ApiMessage answer;
+    private Caller caller;
+    private Consumer<ApiMessage> amendments = message -> {};
 
     /** What a call knows of where it came from. */
     interface Connection {
@@ -35,6 +41,9 @@ final class Call {
 
         /** Address of the client, for people. */
         String clientHost();
+
+        /** Who the client is. Network loop only. */
+        SignIn signIn();
 
         /** Takes the batches of this client; made with the first one. Network loop only. */
         ProduceIntake produceIntake(Supplier<ProduceIntake> first);
@@ -143,6 +152,20 @@ final class Call {
         return over;
     }
 
+    /** Who was signed in when the call's turn came. First asked on the network loop. */
+    Caller caller() {
+        if (caller == null) {
+            caller = connection.signIn().caller(clientId, api.name);
+        }
+        return caller;
+    }
+
+    /** Changes the answer, if there is one, before it is written. To be called before the call is served. */
+    @SuppressWarnings("unchecked") // Each rule knows what it is for.
+    <R extends ApiMessage> void amend(Consumer<R> change) {
+        amendments = amendments.andThen(message -> change.accept((R) message));
+    }
+
     /** Answers. Any thread. */
     void answer(ApiMessage message) {
         if (!isAnswered.compareAndSet(false, true)) {
@@ -167,8 +190,8 @@ final class Call {
     /** What a number of parts comes to, once all of them are there. */
     static <T, A> CompletableFuture<A> all(List<CompletableFuture<T>> parts, Function<List<T>, A> answer) {
         return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
-                .thenApply(done ->
-                        answer.apply(parts.stream().map(CompletableFuture::join).toList()));
+                .thenApply(done -> answer.apply(
+                        parts.stream().map(CompletableFuture::join).collect(Collectors.toCollection(ArrayList::new))));
     }
 
     /** Ends the call without an answer, as the client asked for none. Any thread. */
@@ -182,6 +205,12 @@ final class Call {
 
     /** Null for a call that gets none. */
     ApiMessage answer() {
+        return answer;
+    }
+
+    /** The answer as it is written. Network loop, once. */
+    ApiMessage amendedAnswer() {
+        amendments.accept(answer);
         return answer;
     }
 }

@@ -1,5 +1,6 @@
 package io.lograft.broker.kafka;
 
+import io.lograft.access.AccessEntry;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.image.BrokerImage;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -80,5 +82,10 @@ record ClusterView(ClusterState state, Function<BrokerImage, List<BrokerAddress>
     String rack(BrokerId broker) {
         String rack = image().rack(broker);
         return rack.isEmpty() ? null : rack;
+    }
+
+    /** The entries about access that are of one kind. */
+    <E extends AccessEntry> Stream<E> access(Class<E> kind) {
+        return image().access().values().stream().filter(kind::isInstance).map(kind::cast);
     }
 }

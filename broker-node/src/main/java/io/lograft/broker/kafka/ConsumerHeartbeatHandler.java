@@ -65,7 +65,8 @@ final class ConsumerHeartbeatHandler implements RequestHandler {
                 new Subscription(
                         MembershipHandlers.orEmpty(request.serverAssignor()),
                         Objects.requireNonNullElse(request.subscribedTopicNames(), List.of()),
-                        pattern),
+                        pattern,
+                        call.caller().readerOf(pattern)),
                 owned(request),
                 0,
                 unchanged(request));

@@ -12,9 +12,9 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Tells which broker coordinates a group. */
 final class CoordinatorHandler implements RequestHandler {
-    private static final byte GROUP = 0;
+    static final byte GROUP = 0;
     /** The first version that asks for several groups at once. */
-    private static final int SEVERAL = 4;
+    static final int SEVERAL = 4;
 
     private final ClusterView cluster;
     private final GroupCoordination groups;

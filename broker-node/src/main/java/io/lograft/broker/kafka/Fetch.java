@@ -1,5 +1,8 @@
 package io.lograft.broker.kafka;
 
+import io.lograft.access.Operation;
+import io.lograft.access.Quota;
+import io.lograft.broker.access.Refusal;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.replica.FetchVerdict;
@@ -93,12 +96,18 @@ final class Fetch {
             FetchableTopicResponse answer =
                     new FetchableTopicResponse().setTopic(topic.topic()).setTopicId(topic.topicId());
             response.responses().add(answer);
+            Optional<Refusal> denial =
+                    RequestRules.ofTopic(call.caller(), Operation.READ, topic.topic(), topic.topicId());
             for (FetchPartition asked : topic.partitions()) {
                 PartitionData partition = new PartitionData()
                         .setPartitionIndex(asked.partition())
                         .setHighWatermark(-1)
                         .setRecords(LogSlices.NONE);
                 answer.partitions().add(partition);
+                if (denial.isPresent()) {
+                    fail(partition, denial.get().code(), Optional.empty(), -1);
+                    continue;
+                }
                 begin(
                         environment.cluster().partition(topic.topic(), topic.topicId(), asked.partition()),
                         asked,
@@ -252,6 +261,12 @@ final class Fetch {
         end();
         int bytes = 0;
         for (Position position : positions) {
+            if (position.bytes > 0 && timer != null) {
+                // The right may have been revoked while the fetch waited.
+                call.caller()
+                        .refusal(Operation.READ, position.partition.id().topic())
+                        .ifPresent(why -> fail(position.answer, why.code(), Optional.empty(), -1));
+            }
             if (position.bytes > 0 && position.answer.errorCode() == 0) {
                 position.answer.setRecords(new LogSlices(position.slices, position.bytes));
                 bytes += position.bytes;
@@ -259,6 +274,7 @@ final class Fetch {
             }
         }
         environment.metrics().fetched(bytes);
+        call.caller().charge(Quota.Kind.CONSUMER_BYTE_RATE, bytes);
         session.end(response);
         call.answer(response);
     }

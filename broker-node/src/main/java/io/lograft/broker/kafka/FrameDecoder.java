@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 
 /**
  * Cuts what a connection brings into frames: four bytes with the size, then a request. Each frame is an array of its own, as
@@ -28,7 +29,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     private static final int TLS_HANDSHAKE = 0x16;
 
     private final FrameMemory memory;
-    private final int frameBytesMax;
+    private final IntSupplier frameBytesMax;
     /** What came behind a size while there was no memory for its frame. */
     private ByteBuf held;
 
@@ -42,7 +43,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     private ChannelHandlerContext context;
     private Future<?> progressCheck;
 
-    FrameDecoder(FrameMemory memory, int frameBytesMax) {
+    FrameDecoder(FrameMemory memory, IntSupplier frameBytesMax) {
         this.memory = memory;
         this.frameBytesMax = frameBytesMax;
     }
@@ -125,9 +126,9 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
         if (sizeBytesRead < SIZE_BYTES) {
             return false;
         }
-        if (size < FRAME_BYTES_MIN || size > frameBytesMax) {
+        if (size < FRAME_BYTES_MIN || size > frameBytesMax.getAsInt()) {
             isClosed = true;
-            context.fireExceptionCaught(new UnreadableRequestException(describe(size, frameBytesMax)));
+            context.fireExceptionCaught(new UnreadableRequestException(describe(size, frameBytesMax.getAsInt())));
             return false;
         }
         if (!memory.take(size, () -> context.executor().execute(this::resume))) {

@@ -39,7 +39,7 @@ import org.apache.kafka.common.protocol.Errors;
 /** Keeps how far groups got. */
 final class GroupOffsetHandlers {
     /** The first version of OffsetFetch that asks for several groups at once. */
-    private static final int SEVERAL_GROUPS = 8;
+    static final int SEVERAL_GROUPS = 8;
 
     /** The first version of both requests that has ids of topics instead of names. */
     private static final int TOPIC_IDS = 10;

@@ -1,5 +1,6 @@
 package io.lograft.broker.kafka;
 
+import io.lograft.broker.access.Gatekeeper;
 import io.lograft.broker.service.ProduceIntake;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFutureListener;
@@ -7,15 +8,16 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +39,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
     private final FrameMemory memory;
     private final FrameDecoder decoder;
     private final int listener;
+    private final SignIn signIn;
     private final ArrayDeque<Call> calls = new ArrayDeque<>();
     private final AtomicBoolean isWriteQueued = new AtomicBoolean();
     private final FetchSession fetchSession = new FetchSession(SESSION_PARTITIONS_MAX);
@@ -46,9 +49,11 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
 
     private long callBytes;
     private boolean isBeginning;
+    private boolean isPaused;
     private ProduceIntake intake;
 
-    KafkaConnection(RequestHandler handler, FrameMemory memory, FrameDecoder decoder, int listener) {
+    KafkaConnection(RequestHandler handler, FrameMemory memory, FrameDecoder decoder, int listener, SignIn signIn) {
+        this.signIn = signIn;
         this.handler = handler;
         this.memory = memory;
         this.decoder = decoder;
@@ -67,9 +72,18 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
 
     @Override
     public String clientHost() {
-        return context.channel().remoteAddress() instanceof InetSocketAddress internet
-                ? internet.getAddress().getHostAddress()
-                : "";
+        return signIn.host();
+    }
+
+    @Override
+    public SignIn signIn() {
+        return signIn;
+    }
+
+    /** True while a call is under way that needs a user. */
+    boolean isServing() {
+        return begun > 0
+                && !RequestRules.BEFORE_SIGN_IN.contains(calls.getFirst().api());
     }
 
     @Override
@@ -101,6 +115,11 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
     public void channelRead(ChannelHandlerContext reading, Object frame) {
         ByteBuffer bytes = (ByteBuffer) frame;
         int frameBytes = bytes.remaining();
+        if (signIn.takesBareMessages()) {
+            memory.release(frameBytes);
+            signIn.authenticate(bytes);
+            return;
+        }
         try {
             calls.addLast(Call.read(bytes, this));
         } catch (UnreadableRequestException unreadable) {
@@ -123,7 +142,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
         }
         isBeginning = true;
         try {
-            for (Call next = nextToBegin(); next != null; next = nextToBegin()) {
+            for (Call next = nextToBegin(); next != null && !pausesFor(next); next = nextToBegin()) {
                 begun++;
                 handler.handle(next);
             }
@@ -132,6 +151,24 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
         } finally {
             isBeginning = false;
         }
+    }
+
+    /** True while the call has to wait for its quota. Waits in short steps, so that a raised quota counts at once. */
+    private boolean pausesFor(Call call) {
+        long waitMs = isPaused ? 0 : Math.min(RequestCosts.delayMs(call), Gatekeeper.LOOK_MS);
+        if (waitMs > 0) {
+            isPaused = true;
+            call.caller().gatekeeper().throttled(waitMs);
+            context.executor()
+                    .schedule(
+                            () -> {
+                                isPaused = false;
+                                begin();
+                            },
+                            waitMs,
+                            TimeUnit.MILLISECONDS);
+        }
+        return isPaused;
     }
 
     /** Null where the next one, if there is any, has to wait. */
@@ -193,7 +230,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
                 context.alloc(),
                 call.correlationId(),
                 isUnderstood ? call.api().responseHeaderVersion(call.version()) : 0,
-                call.answer(),
+                call.amendedAnswer(),
                 isUnderstood ? call.version() : 0);
         for (ByteBuf part : parts.subList(0, parts.size() - 1)) {
             context.write(part, context.voidPromise());
@@ -237,7 +274,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
     /** Ends the connection, with a word in the log where it was not the client that went. */
     @Override
     public void exceptionCaught(ChannelHandlerContext failed, Throwable cause) {
-        if (cause instanceof IOException) {
+        if (cause instanceof IOException || cause.getCause() instanceof SSLException) {
             LOG.debug("connection of {} broke: {}", clientHost(), cause.getMessage());
         } else if (cause instanceof UnreadableRequestException || cause instanceof IllegalArgumentException) {
             LOG.warn("ending a Kafka connection of {}: {}", clientHost(), cause.getMessage());

@@ -12,7 +12,7 @@ final class KafkaErrors {
     }
 
     /** For a request whose newer versions name topics by their ids. */
-    private static short code(ErrorCode code, boolean isById) {
+    static short code(ErrorCode code, boolean isById) {
         return isById && code == ErrorCode.UNKNOWN_TOPIC ? Errors.UNKNOWN_TOPIC_ID.code() : code(code);
     }
 
@@ -43,6 +43,13 @@ final class KafkaErrors {
     static Errors of(ErrorCode code) {
         return switch (code) {
             case NONE -> Errors.NONE;
+            case UNAUTHENTICATED -> Errors.SASL_AUTHENTICATION_FAILED;
+            case TOPIC_AUTHORIZATION_FAILED -> Errors.TOPIC_AUTHORIZATION_FAILED;
+            case GROUP_AUTHORIZATION_FAILED -> Errors.GROUP_AUTHORIZATION_FAILED;
+            case CLUSTER_AUTHORIZATION_FAILED -> Errors.CLUSTER_AUTHORIZATION_FAILED;
+            case TRANSACTIONAL_ID_AUTHORIZATION_FAILED -> Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+            case SECURITY_DISABLED -> Errors.SECURITY_DISABLED;
+
             case INTERNAL, DUPLICATE_BROKER_ID, CLUSTER_ID_MISMATCH -> Errors.UNKNOWN_SERVER_ERROR;
             case INVALID_REQUEST,
                     ALREADY_A_VOTER,

@@ -1,8 +1,13 @@
 package io.lograft.broker.kafka;
 
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.access.login.Logins;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.service.AccessChanges;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.GroupCoordination;
 import io.lograft.broker.service.LeadershipBarrier;
@@ -17,6 +22,7 @@ import io.lograft.broker.service.RuntimeChanges;
 import io.lograft.broker.service.TopicChanges;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.quorum.QuorumReader;
+import io.lograft.broker.transport.BrokerTls;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.image.BrokerImage;
 import io.netty.channel.Channel;
@@ -24,6 +30,7 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Function;
@@ -34,11 +41,16 @@ public final class KafkaService {
     /** As Kafka has it. */
     private static final int FRAME_BYTES_MAX = 100 << 20;
 
+    /** Of a client that has not signed in. */
+    private static final int STRANGERS_FRAME_BYTES_MAX = 64 << 10;
+
     private static final int MEMORY_SHARE = 4;
 
     private final Map<ApiKeys, RequestHandler> handlers = new EnumMap<>(ApiKeys.class);
     private final FrameMemory memory;
     private final int frameBytesMax;
+    private final ClusterView cluster;
+    private final Security security;
 
     /** What clients may do with topics. */
     public record Topics(TopicChanges changes, boolean areMadeWhenUsed) {}
@@ -55,6 +67,9 @@ public final class KafkaService {
 
     /** Who changes settings while brokers run, and what holds without a change. */
     public record Settings(RuntimeChanges changes, Defaults defaults) {}
+
+    /** Who signs clients in, and who changes their rights. */
+    public record Security(Logins logins, Optional<BrokerTls> tls, AccessChanges changes) {}
 
     /** The parts of the broker that serve, whatever the protocol. */
     public record Parts(
@@ -74,6 +89,7 @@ public final class KafkaService {
             LogDirectories directories,
             Topics topics,
             Settings settings,
+            Security security,
             BrokerMetrics metrics) {}
 
     /**
@@ -89,7 +105,8 @@ public final class KafkaService {
     KafkaService(Parts parts, EventLoopGroup readers, long memoryBytes) {
         this.memory = new FrameMemory(memoryBytes);
         this.frameBytesMax = (int) Math.min(FRAME_BYTES_MAX, memoryBytes / 2);
-        ClusterView cluster = new ClusterView(parts.state(), parts.listeners());
+        this.security = parts.security();
+        this.cluster = new ClusterView(parts.state(), parts.listeners());
         TopicCreation creation =
                 new TopicCreation(parts.topics().changes(), parts.topics().areMadeWhenUsed());
         handlers.put(ApiKeys.METADATA, new MetadataHandler(cluster, creation));
@@ -108,12 +125,13 @@ public final class KafkaService {
                         readers));
         handlers.put(ApiKeys.LIST_OFFSETS, new OffsetsHandler(cluster, parts.offsets()));
         handlers.put(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new EpochEndsHandler(cluster, parts.offsets()));
-        addGroups(cluster, parts.groups());
-        addAdministration(cluster, parts);
+        addGroups(parts.groups());
+        addAdministration(parts);
+        addSecurity();
         handlers.put(ApiKeys.API_VERSIONS, new ApiVersionsHandler(Set.copyOf(served())));
     }
 
-    private void addGroups(ClusterView cluster, GroupCoordination groups) {
+    private void addGroups(GroupCoordination groups) {
         MembershipHandlers membership = new MembershipHandlers(groups);
         GroupOffsetHandlers offsets = new GroupOffsetHandlers(cluster, groups);
         handlers.put(ApiKeys.FIND_COORDINATOR, new CoordinatorHandler(cluster, groups));
@@ -128,7 +146,7 @@ public final class KafkaService {
         handlers.put(ApiKeys.CONSUMER_GROUP_DESCRIBE, new ConsumerGroupDescriptions(cluster, groups));
     }
 
-    private void addAdministration(ClusterView cluster, Parts parts) {
+    private void addAdministration(Parts parts) {
         ConfigDescriptions descriptions =
                 new ConfigDescriptions(cluster, parts.settings().defaults());
         TopicHandlers topics = new TopicHandlers(cluster, parts.topics().changes(), descriptions);
@@ -164,6 +182,22 @@ public final class KafkaService {
                         cluster, parts.partitions(), parts.leaderships(), parts.barrier(), parts.limits()));
     }
 
+    private void addSecurity() {
+        AclHandlers rules = new AclHandlers(cluster, security.changes());
+        ScramHandlers passwords = new ScramHandlers(cluster, security.changes());
+        QuotaHandlers quotas = new QuotaHandlers(cluster, security.changes());
+        handlers.put(ApiKeys.SASL_HANDSHAKE, call -> call.connection().signIn().handshake(call));
+        handlers.put(
+                ApiKeys.SASL_AUTHENTICATE, call -> call.connection().signIn().authenticate(call));
+        handlers.put(ApiKeys.DESCRIBE_ACLS, rules::describe);
+        handlers.put(ApiKeys.CREATE_ACLS, rules::create);
+        handlers.put(ApiKeys.DELETE_ACLS, rules::delete);
+        handlers.put(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, passwords::describe);
+        handlers.put(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, passwords::alter);
+        handlers.put(ApiKeys.DESCRIBE_CLIENT_QUOTAS, quotas::describe);
+        handlers.put(ApiKeys.ALTER_CLIENT_QUOTAS, quotas::alter);
+    }
+
     /** What is served. */
     Set<ApiKeys> served() {
         Set<ApiKeys> served = EnumSet.of(ApiKeys.API_VERSIONS);
@@ -173,8 +207,14 @@ public final class KafkaService {
 
     /** Has this service answer what comes over a new connection to one of the listeners, which are numbered from 0. */
     void serve(Channel connection, int listener) {
-        FrameDecoder decoder = new FrameDecoder(memory, frameBytesMax);
-        connection.pipeline().addLast(decoder, new KafkaConnection(this::handle, memory, decoder, listener));
+        SignIn signIn = new SignIn(security.logins(), connection);
+        FrameDecoder decoder =
+                new FrameDecoder(memory, () -> signIn.isAwaited() ? STRANGERS_FRAME_BYTES_MAX : frameBytesMax);
+        KafkaConnection calls = new KafkaConnection(this::handle, memory, decoder, listener, signIn);
+        security.tls()
+                .ifPresent(tls ->
+                        connection.pipeline().addLast(tls.forKafka(), new SignInWatch(calls, tls.certificates())));
+        connection.pipeline().addLast(decoder, calls);
     }
 
     private void handle(Call call) {
@@ -182,6 +222,25 @@ public final class KafkaService {
         if (handler == null) {
             throw new UnreadableRequestException("a request " + call.api().name + ", which is not served here");
         }
-        handler.handle(call);
+        if (RequestRules.BEFORE_SIGN_IN.contains(call.api())) {
+            handler.handle(call);
+        } else if (call.connection().signIn().admits()) {
+            handleAllowed(call, handler);
+        }
+    }
+
+    private void handleAllowed(Call call, RequestHandler handler) {
+        Caller caller = call.caller();
+        long startNs = System.nanoTime();
+        try {
+            if (caller.gatekeeper().mode() != SecurityMode.OPEN) {
+                new RequestRules(call).apply();
+            }
+            RequestCosts.charge(call, cluster);
+            handler.handle(call);
+        } catch (RefusedException refused) {
+            call.answer(Denials.of(call, call.request(), refused.refusal()));
+        }
+        caller.chargeTime(System.nanoTime() - startNs);
     }
 }

@@ -1,5 +1,8 @@
 package io.lograft.broker.kafka;
 
+import io.lograft.access.Operation;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.Refusal;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
@@ -47,30 +50,40 @@ final class MetadataHandler implements RequestHandler {
         boolean isAboutAll = request.topics() == null
                 || (call.version() == 0 && request.topics().isEmpty());
         if (isAboutAll) {
-            cluster.image().topics().forEach(topic -> response.topics().add(described(topic, brokers.keySet())));
+            cluster.image().topics().stream()
+                    .filter(topic -> call.caller().maySee(topic.name()))
+                    .forEach(topic -> response.topics().add(described(topic, brokers.keySet())));
         } else {
             Set<Object> answered = new HashSet<>();
             for (MetadataRequestTopic asked : request.topics()) {
                 if (answered.add(asked.name() == null || asked.name().isEmpty() ? asked.topicId() : asked.name())) {
-                    response.topics().add(answer(asked, request.allowAutoTopicCreation(), brokers.keySet()));
+                    response.topics()
+                            .add(answer(call.caller(), asked, request.allowAutoTopicCreation(), brokers.keySet()));
                 }
             }
         }
         call.answer(response);
     }
 
-    private MetadataResponseTopic answer(MetadataRequestTopic asked, boolean mayCreate, Set<BrokerId> reachable) {
+    private MetadataResponseTopic answer(
+            Caller caller, MetadataRequestTopic asked, boolean mayCreate, Set<BrokerId> reachable) {
+        Optional<Refusal> refusal = RequestRules.ofTopic(caller, Operation.DESCRIBE, asked.name(), asked.topicId());
         Optional<TopicImage> topic = cluster.topic(asked.name(), asked.topicId());
-        if (topic.isPresent()) {
+        if (topic.isPresent() && refusal.isEmpty()) {
             return described(topic.get(), reachable);
         }
         MetadataResponseTopic unknown =
                 new MetadataResponseTopic().setName(asked.name()).setTopicId(asked.topicId());
+        if (refusal.isPresent()) {
+            return unknown.setErrorCode(KafkaErrors.code(refusal.get().code(), asked.name() == null));
+        }
         if (asked.name() == null) {
             return unknown.setErrorCode(Errors.UNKNOWN_TOPIC_ID.code());
         }
         return unknown.setErrorCode(
-                mayCreate ? creation.createUnasked(asked.name()).code() : Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+                mayCreate
+                        ? creation.createUnasked(caller, asked.name()).code()
+                        : Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
     }
 
     static MetadataResponseTopic described(TopicImage topic, Set<BrokerId> reachable) {

@@ -1,5 +1,8 @@
 package io.lograft.broker.kafka;
 
+import io.lograft.access.Operation;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.Refusal;
 import io.lograft.broker.replica.Acks;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.service.ProduceIntake;
@@ -54,7 +57,13 @@ final class ProduceHandler implements RequestHandler {
         for (TopicProduceData topic : request.topicData()) {
             for (PartitionProduceData data : topic.partitionData()) {
                 int at = index++;
-                if (acks.isEmpty()) {
+                Optional<Refusal> refusal = refusal(call.caller(), topic, data);
+                if (refusal.isPresent()) {
+                    answers.take(
+                            at,
+                            Errors.forCode(KafkaErrors.code(refusal.get().code(), call.version() >= TOPIC_IDS)),
+                            refusal.get().message());
+                } else if (acks.isEmpty()) {
                     answers.take(at, Errors.INVALID_REQUIRED_ACKS, "acks is " + request.acks());
                 } else if (!(data.records() instanceof MemoryRecords records)
                         || !records.buffer().hasRemaining()) {
@@ -84,6 +93,13 @@ final class ProduceHandler implements RequestHandler {
         return batch.remaining() >= frameBytes / 2
                 ? batch.slice()
                 : ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
+    }
+
+    private static Optional<Refusal> refusal(Caller caller, TopicProduceData topic, PartitionProduceData data) {
+        return RequestRules.ofTopic(caller, Operation.WRITE, topic.name(), topic.topicId())
+                .or(() -> data.records() instanceof MemoryRecords records
+                        ? caller.refusalToWriteAs(records.buffer())
+                        : Optional.empty());
     }
 
     private static Optional<Acks> acks(short asked) {

@@ -1,5 +1,9 @@
 package io.lograft.broker.kafka;
 
+import io.lograft.access.Operation;
+import io.lograft.access.Quota;
+import io.lograft.access.Resource;
+import io.lograft.broker.access.Caller;
 import io.lograft.broker.service.TopicChanges;
 import io.lograft.metadata.control.TopicRules;
 import java.util.Map;
@@ -29,14 +33,20 @@ final class TopicCreation {
      * A client wants to use a topic that there is not. It is told that the topic has no leader yet and asks again; by then the
      * topic is there.
      */
-    Errors createUnasked(String name) {
+    Errors createUnasked(Caller caller, String name) {
         if (TopicRules.checkName(name).isPresent()) {
             return Errors.INVALID_TOPIC_EXCEPTION;
         }
         if (!isAutomatic || name.equals(TopicRules.OFFSETS_TOPIC)) {
             return Errors.UNKNOWN_TOPIC_OR_PARTITION;
         }
-        if (underWay.size() < UNDER_WAY_MAX && underWay.add(name)) {
+        if (caller.refusal(Operation.CREATE, Resource.topic(name)).isPresent()) {
+            return Errors.TOPIC_AUTHORIZATION_FAILED;
+        }
+        if (underWay.size() < UNDER_WAY_MAX
+                && caller.delayMs(Quota.Kind.CONTROLLER_MUTATION_RATE) == 0
+                && underWay.add(name)) {
+            caller.charge(Quota.Kind.CONTROLLER_MUTATION_RATE, 1);
             changes.create(name, 0, 0, Map.of(), false).whenComplete((reply, failure) -> {
                 underWay.remove(name);
                 if (failure != null || !reply.isOk()) {

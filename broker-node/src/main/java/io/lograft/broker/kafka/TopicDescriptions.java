@@ -1,8 +1,11 @@
 package io.lograft.broker.kafka;
 
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,10 +34,17 @@ final class TopicDescriptions implements RequestHandler {
         DescribeTopicPartitionsRequestData request = call.request();
         Map<String, Optional<TopicImage>> topics = new TreeMap<>();
         if (request.topics().isEmpty()) {
-            cluster.image().topics().forEach(topic -> topics.put(topic.name(), Optional.of(topic)));
+            cluster.image().topics().stream()
+                    .filter(topic -> call.caller().maySee(topic.name()))
+                    .forEach(topic -> topics.put(topic.name(), Optional.of(topic)));
         }
+        Set<String> denied = new HashSet<>();
         for (TopicRequest asked : request.topics()) {
-            topics.put(asked.name(), cluster.image().topic(asked.name()));
+            call.caller()
+                    .refusal(Operation.DESCRIBE, Resource.topic(asked.name()))
+                    .ifPresent(why -> denied.add(asked.name()));
+            topics.put(
+                    asked.name(), cluster.image().topic(asked.name()).filter(topic -> !denied.contains(topic.name())));
         }
         String first = request.cursor() == null ? "" : request.cursor().topicName();
         int partition = request.cursor() == null ? 0 : request.cursor().partitionIndex();
@@ -47,6 +57,9 @@ final class TopicDescriptions implements RequestHandler {
                 break;
             }
         }
+        page.response.topics().stream()
+                .filter(topic -> denied.contains(topic.name()))
+                .forEach(topic -> topic.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code()));
         call.answer(page.response);
     }
 

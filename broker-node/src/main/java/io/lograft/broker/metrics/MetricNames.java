@@ -58,6 +58,11 @@ public final class MetricNames {
     public static final String TOPIC_PRODUCED = "lograft_topic_produced_bytes";
     public static final String TOPIC_FETCHED = "lograft_topic_fetched_bytes";
     public static final String TOPIC_BYTES = "lograft_topic_size_bytes";
+    public static final String FAILED_LOGINS = "lograft_failed_logins";
+    public static final String DENIALS = "lograft_denials";
+    public static final String THROTTLED_TIME = "lograft_throttled_seconds";
+    public static final String RELOAD_FAILURES = "lograft_certificate_reload_failures";
+    public static final String CERTIFICATE_LIFE = "lograft_certificate_expiry_seconds";
 
     private MetricNames() {}
 }

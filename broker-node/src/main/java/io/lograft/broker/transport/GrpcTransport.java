@@ -1,8 +1,13 @@
 package io.lograft.broker.transport;
 
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.MetadataUtils;
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.model.BrokerId;
+import io.lograft.wire.CallHeaders;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -18,7 +23,9 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /**
  * The network threads of one broker and the settings that all its servers and channels share: one event-loop group for
@@ -43,12 +50,36 @@ public final class GrpcTransport implements AutoCloseable {
 
     private static final int UNANSWERED_SECONDS_MAX = 3;
 
+    /** Tokens that name many groups are long. */
+    private static final int HEADER_BYTES_MAX = 64 << 10;
+
+    private final Optional<BrokerTls> tls;
+    private final UnaryOperator<NettyChannelBuilder> dialling;
+    private final Origins origins = new Origins();
     private final EventLoopGroup eventLoops;
     private final Class<? extends ServerChannel> serverChannelType;
     private final Class<? extends Channel> channelType;
 
     /** Starts {@code threads} network threads: epoll where the platform has it. */
     public GrpcTransport(int threads) {
+        this(threads, Optional.empty(), NettyChannelBuilder::usePlaintext);
+    }
+
+    /** The same for a broker that says who it is: by TLS where it demands that of others, else by a header. */
+    public static GrpcTransport of(int threads, BrokerId self, SecurityMode mode, Optional<BrokerTls> tls) {
+        Metadata word = new Metadata();
+        word.put(CallHeaders.PLAINTEXT_BROKER, self.toString());
+        return new GrpcTransport(
+                threads,
+                tls,
+                channel -> mode == SecurityMode.REQUIRED
+                        ? channel.sslContext(tls.orElseThrow().dialling())
+                        : channel.usePlaintext().intercept(MetadataUtils.newAttachHeadersInterceptor(word)));
+    }
+
+    private GrpcTransport(int threads, Optional<BrokerTls> tls, UnaryOperator<NettyChannelBuilder> dialling) {
+        this.tls = tls;
+        this.dialling = dialling;
         if (Epoll.isAvailable()) {
             eventLoops = new MultiThreadIoEventLoopGroup(threads, EpollIoHandler.newFactory());
             serverChannelType = EpollServerSocketChannel.class;
@@ -62,14 +93,15 @@ public final class GrpcTransport implements AutoCloseable {
 
     /** A builder for a server that listens at the address. */
     public NettyServerBuilder server(InetSocketAddress address) {
-        return NettyServerBuilder.forAddress(address)
-                .bossEventLoopGroup(eventLoops)
+        NettyServerBuilder builder = NettyServerBuilder.forAddress(address);
+        tls.ifPresent(present -> builder.protocolNegotiator(present.forGrpc()));
+        return builder.bossEventLoopGroup(eventLoops)
                 .workerEventLoopGroup(eventLoops)
                 .channelType(serverChannelType)
                 .directExecutor()
                 .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
-                .maxInboundMetadataSize(16 << 10)
+                .maxInboundMetadataSize(HEADER_BYTES_MAX)
                 .permitKeepAliveTime(1, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true);
     }
@@ -83,7 +115,11 @@ public final class GrpcTransport implements AutoCloseable {
      * For the head of a new connection to such a server: carries it to this port where it is a gRPC client's.
      */
     public ChannelHandler detour(InetSocketAddress grpc) {
-        return new GrpcDetour(channelType, grpc);
+        return new GrpcDetour(new Carrier(origins, grpc));
+    }
+
+    public Origins origins() {
+        return origins;
     }
 
     /**
@@ -92,8 +128,7 @@ public final class GrpcTransport implements AutoCloseable {
      * idle one): one that was cut would else be waited for as long as it was cut before.
      */
     public ManagedChannel channel(String host, int port) {
-        return NettyChannelBuilder.forAddress(host, port)
-                .usePlaintext()
+        return dialling.apply(NettyChannelBuilder.forAddress(host, port))
                 .eventLoopGroup(eventLoops)
                 .channelType(channelType)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)

@@ -36,7 +36,9 @@ import java.util.stream.Stream;
  * a call is for: interceptors keep something for each descriptor that they meet.
  */
 public final class RelayRegistry extends HandlerRegistry {
-    private static final String PREFIX = "relay.";
+    /** Of the names of relayed methods. */
+    public static final String PREFIX = "relay.";
+
     private static final Pattern NAME = Pattern.compile("relay\\.(\\d{1,9})\\.(lograft\\..+)");
     private static final MethodDescriptor.Marshaller<byte[]> BYTES = new BytesMarshaller();
 

@@ -36,7 +36,7 @@ final class RelayedCall {
         ClientCall<byte[], byte[]> target = channel.newCall(method, options);
         RelayedCall relayed = new RelayedCall(client, target);
         client.sendHeaders(new Metadata());
-        target.start(relayed.new TargetListener(), new Metadata());
+        target.start(relayed.new TargetListener(), Callers.onBehalf());
         target.request(1);
         client.request(1);
         return relayed.new ClientListener();

@@ -24,7 +24,7 @@ class ConsoleAccessTest {
             String listener, String client, String server, String host, boolean reads, boolean changes) {
         ConsoleAccess access = new ConsoleAccess(true, listener);
         ConsoleAccess.Visit visit = new ConsoleAccess.Visit(
-                InetAddress.ofLiteral(client), InetAddress.ofLiteral(server), Headers.of("Host", host));
+                InetAddress.ofLiteral(client), InetAddress.ofLiteral(server), Headers.of("Host", host), false);
 
         assertThat(access.mayRead(visit)).isEqualTo(reads);
         assertThat(access.mayChange(visit)).isEqualTo(changes);

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.lograft.broker.access.Identity;
 import io.lograft.client.LograftException;
 import io.lograft.client.ProducerRecord;
 import io.lograft.model.ErrorCode;
@@ -28,6 +29,7 @@ import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.RemoteError;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
@@ -300,7 +302,7 @@ class LogServiceApiTest {
         }
 
         @Override
-        public RecordReader reader(SubscribeRequest.Start start) {
+        public RecordReader reader(SubscribeRequest.Start start, Optional<Identity> user) {
             throw new LograftException(ErrorCode.UNAVAILABLE, "nothing to read here");
         }
 

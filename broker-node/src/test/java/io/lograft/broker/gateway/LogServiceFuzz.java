@@ -1,7 +1,9 @@
 package io.lograft.broker.gateway;
 
+import io.lograft.broker.access.Identity;
 import io.lograft.broker.fuzz.FuzzChecks;
 import io.lograft.broker.fuzz.FuzzedService;
+import io.lograft.client.Credentials;
 import io.lograft.client.ProducerRecord;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.Failure;
@@ -10,6 +12,7 @@ import io.lograft.proto.v1.SubscribeRequest;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -41,9 +44,10 @@ public final class LogServiceFuzz {
 
     /** Nothing listens on this port. Made before the first input, whose time it would take; closed with the process. */
     private static SdkGateway connected() {
-        SdkGateway sdk = new SdkGateway(() -> "127.0.0.1:1");
+        SdkGateway sdk = new SdkGateway(new OwnClients(() -> "127.0.0.1:1", Credentials.none()));
         sdk.writer("").close();
-        sdk.reader(SubscribeRequest.Start.getDefaultInstance()).close();
+        sdk.reader(SubscribeRequest.Start.getDefaultInstance(), Optional.empty())
+                .close();
         return sdk;
     }
 
@@ -73,8 +77,8 @@ public final class LogServiceFuzz {
         }
 
         @Override
-        public RecordReader reader(SubscribeRequest.Start start) {
-            SDK.reader(start).close();
+        public RecordReader reader(SubscribeRequest.Start start, Optional<Identity> user) {
+            SDK.reader(start, user).close();
             if (!start.getTopicPattern().isEmpty()) {
                 SdkReader.checkPattern(start);
             }

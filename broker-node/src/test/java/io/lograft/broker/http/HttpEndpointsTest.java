@@ -31,6 +31,7 @@ class HttpEndpointsTest {
                 () -> new State(true, "ok"),
                 () -> readiness,
                 detail -> metrics.scrape(),
+                exchange -> {},
                 HttpHandlers.of(404, new Headers(), ""));
     }
 

@@ -2,6 +2,9 @@ package io.lograft.broker.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.access.TestAccess;
+import io.lograft.metadata.image.ClusterImage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -37,8 +40,8 @@ final class KafkaConnectionTest {
     private final FrameMemory memory = new FrameMemory(8 * SMALL_SHARE_BYTES);
 
     private EmbeddedChannel connect() {
-        FrameDecoder decoder = new FrameDecoder(memory, FRAME_BYTES_MAX);
-        return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, memory, decoder, 0));
+        FrameDecoder decoder = new FrameDecoder(memory, () -> FRAME_BYTES_MAX);
+        return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, memory, decoder, 0, anybody()));
     }
 
     private static ByteBuf request(ApiKeys api, int version, int correlationId, ApiMessage request) {
@@ -234,8 +237,9 @@ final class KafkaConnectionTest {
     @Test
     void aProducerIsNotReadWhileManyOfItsBytesWait() {
         FrameMemory plenty = new FrameMemory(1 << 30);
-        FrameDecoder decoder = new FrameDecoder(plenty, 1 << 20);
-        EmbeddedChannel channel = new EmbeddedChannel(decoder, new KafkaConnection(begun::add, plenty, decoder, 0));
+        FrameDecoder decoder = new FrameDecoder(plenty, () -> 1 << 20);
+        EmbeddedChannel channel =
+                new EmbeddedChannel(decoder, new KafkaConnection(begun::add, plenty, decoder, 0, anybody()));
         while (channel.config().isAutoRead()) {
             ByteBuf padded = Unpooled.buffer(4 + (1 << 20)).writeBytes(produce(begun.size()));
             channel.writeInbound(padded.setInt(0, 1 << 20).writerIndex(padded.capacity()));
@@ -244,5 +248,9 @@ final class KafkaConnectionTest {
         begun.getFirst().answer(new ProduceResponseData());
         assertThat(answered(channel)).containsExactly(0);
         assertThat(channel.config().isAutoRead()).isTrue();
+    }
+
+    private static SignIn anybody() {
+        return new SignIn(TestAccess.logins(SecurityMode.OPEN, ClusterImage::empty), new EmbeddedChannel());
     }
 }

@@ -1,5 +1,7 @@
 package io.lograft.broker.kafka;
 
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.access.TestAccess;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.fuzz.FuzzedDirectories;
 import io.lograft.broker.fuzz.FuzzedMetadata;
@@ -12,6 +14,7 @@ import io.lograft.broker.group.consumer.ConsumerGroup;
 import io.lograft.broker.group.runtime.CoordinatorRuntime;
 import io.lograft.broker.group.runtime.OffsetsTopic;
 import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.service.AccessChanges;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.GroupCoordination;
 import io.lograft.broker.service.LeadershipBarrier;
@@ -67,7 +70,12 @@ final class ServedBroker implements AutoCloseable {
         LeadershipBarrier barrier = () -> CompletableFuture.completedFuture(null);
         ClusterState state = new FuzzedState(metadata);
         CoordinatorRuntime coordinators = new CoordinatorRuntime(
-                broker.loops(), () -> true, metadata::image, GroupSettings.DEFAULT, ServedBroker::group);
+                broker.loops(),
+                () -> true,
+                metadata::image,
+                GroupSettings.DEFAULT,
+                ServedBroker::group,
+                (reader, topic) -> true);
         broker.registry().find(FuzzedBroker.OFFSETS).ifPresent(coordinators::added);
         OffsetsTopic offsetsTopic = new OffsetsTopic(
                 metadata::image, metadata::submit, new OffsetsTopic.Settings(1, 1, 1 << 20, TopicDefaults.STANDARD));
@@ -95,6 +103,10 @@ final class ServedBroker implements AutoCloseable {
                         new KafkaService.Settings(
                                 new RuntimeChanges(metadata::submit),
                                 new KafkaService.Defaults(settings, settings, settings)),
+                        new KafkaService.Security(
+                                TestAccess.logins(SecurityMode.OPEN, metadata::image),
+                                Optional.empty(),
+                                new AccessChanges(metadata::submit)),
                         BrokerMetrics.NONE),
                 broker.loops(),
                 memoryBytes);

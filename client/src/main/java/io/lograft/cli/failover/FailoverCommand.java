@@ -7,6 +7,7 @@ import io.lograft.cli.Table;
 import io.lograft.cli.local.LocalCluster;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
+import io.lograft.client.LograftOptions;
 import io.lograft.client.NewTopic;
 import io.lograft.client.Producer;
 import java.io.IOException;
@@ -89,8 +90,8 @@ public final class FailoverCommand implements Callable<Integer> {
         String bootstrap = isLocal ? local.bootstrap() : context.bootstrap();
         String topic =
                 "failover-" + Integer.toHexString(ThreadLocalRandom.current().nextInt());
-        try (Lograft writing = Lograft.connect(bootstrap);
-                Lograft looking = Lograft.connect(bootstrap)) {
+        try (Lograft writing = Lograft.connect(LograftOptions.of(bootstrap), context.credentials());
+                Lograft looking = Lograft.connect(LograftOptions.of(bootstrap), context.credentials())) {
             looking.admin().createTopic(loadOptions.topic(topic));
             try (Producer producer = writing.producer();
                     SteadyLoad load = loadOptions.start(producer, topic)) {

@@ -24,7 +24,7 @@ final class RecordTools {
             .passedOver(BY_ITSELF, "sync", "timeout", "batch-size", "max-block-ms", "max-memory-bytes")
             .passedOver(BY_ITSELF, "max-partition-memory-bytes", "message-send-max-retries", "metadata-expiry-ms")
             .passedOver(BY_ITSELF, "request-timeout-ms", "retry-backoff-ms", "socket-buffer-size")
-            .refused("name its settings by --producer-property", "producer.config")
+            .values("producer.config")
             .refused(
                     "lines are text here, or records in JSON for \"lograft produce TOPIC --input json\"", "line-reader")
             .refused(
@@ -40,8 +40,8 @@ final class RecordTools {
             .alias("command-property", "consumer-property")
             .passedOver("there are no transactions, so both levels are the same", "isolation-level")
             .passedOver("nothing here counts on it", "enable-systest-events", "new-consumer")
-            .refused("name its settings by --consumer-property", "consumer.config")
-            .refused("name its settings by --property", "formatter-config")
+            .values("consumer.config")
+            .values("formatter-config")
             .refused("a record that cannot be read ends the command", "skip-message-on-error");
 
     private static final ToolSyntax PRODUCER_PERFORMANCE = new ToolSyntax("kafka-producer-perf-test.sh")
@@ -49,7 +49,7 @@ final class RecordTools {
             .values("producer-props")
             .alias("command-property", "producer-props")
             .passedOver("the figures are printed at the end", "print-metrics", "reporting-interval")
-            .refused("name its settings by --producer-props", "producer.config")
+            .values("producer.config")
             .refused("each line of a file is a record", "payload-delimiter", "payload-monotonic")
             .refused("there are no transactions", "transactional-id", "transaction-duration-ms", "transaction-id")
             .refused("records are sent as they are due", "warmup-records");
@@ -63,7 +63,8 @@ final class RecordTools {
             .passedOver("it reads without a group, from the beginning", "group", "from-latest")
             .passedOver("the figures are printed at the end", "print-metrics", "show-detailed-stats")
             .passedOver("the figures are printed at the end", "reporting-interval", "date-format")
-            .refused("the client's own settings are measured", "consumer.config", "command-property", "include");
+            .values("consumer.config")
+            .refused("the client's own settings are measured", "command-property", "include");
 
     /** Settings of Kafka's producer that have an option of ours with the same values. */
     private static final Map<String, String> PRODUCER_OPTIONS =

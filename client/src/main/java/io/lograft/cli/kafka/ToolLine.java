@@ -1,5 +1,6 @@
 package io.lograft.cli.kafka;
 
+import io.lograft.cli.security.HolderFiles;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,8 +50,20 @@ record ToolLine(String tool, Map<String, List<String>> options, List<String> pla
     Command command(String... words) {
         List<String> all = new ArrayList<>();
         last("bootstrap-server").ifPresent(brokers -> all.addAll(List.of("--bootstrap", brokers)));
+        last("command-config", "producer.config", "consumer.config")
+                .ifPresent(file -> all.addAll(List.of("--security", directoryOf(file))));
         all.addAll(List.of(words));
         return new Command(all);
+    }
+
+    /** These tools speak gRPC, with the files that the settings for Kafka's clients were made from. */
+    private static String directoryOf(String file) {
+        if (!("/" + file).endsWith("/" + HolderFiles.KAFKA_SETTINGS)) {
+            throw new WrongToolUsageException(
+                    file + " is not read: of files with settings only the " + HolderFiles.KAFKA_SETTINGS
+                            + " of \"lograft security\" is taken; name other settings by options, such as --producer-property or --consumer-property");
+        }
+        return file.substring(0, file.length() - HolderFiles.KAFKA_SETTINGS.length()) + ".";
     }
 
     /** A command line that grows. */

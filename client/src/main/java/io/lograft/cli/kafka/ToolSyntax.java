@@ -36,8 +36,7 @@ final class ToolSyntax {
     ToolSyntax(String tool) {
         this.tool = tool;
         flags("help");
-        values("bootstrap-server", "zookeeper");
-        refused("there is no access control and no encryption yet", "command-config");
+        values("bootstrap-server", "zookeeper", "command-config");
     }
 
     ToolSyntax flags(String... names) {

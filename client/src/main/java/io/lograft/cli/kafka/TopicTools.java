@@ -38,8 +38,18 @@ final class TopicTools {
             .values("entity-type", "entity-name", "topic", "add-config", "add-config-file", "delete-config")
             .passedOver("nothing asks before it changes", "force")
             .refused("the settings of a broker stand in its file", "broker", "broker-defaults", "broker-logger")
-            .refused("there are no quotas and no users", "client", "client-defaults", "user", "user-defaults", "ip")
-            .refused("there are no quotas and no users", "ip-defaults", "entity-default", "client-metrics")
+            .refused(
+                    "use lograft security, or Kafka's own kafka-configs",
+                    "client",
+                    "client-defaults",
+                    "user",
+                    "user-defaults",
+                    "ip")
+            .refused(
+                    "use lograft security, or Kafka's own kafka-configs",
+                    "ip-defaults",
+                    "entity-default",
+                    "client-metrics")
             .refused("groups have no settings here", "group");
 
     private static final ToolSyntax OFFSETS = new ToolSyntax("kafka-get-offsets.sh")
@@ -51,7 +61,7 @@ final class TopicTools {
     private static final ToolSyntax ELECTION = new ToolSyntax("kafka-leader-election.sh")
             .values("election-type", "topic", "partition", "path-to-json-file")
             .flags("all-topic-partitions")
-            .refused("there is no access control and no encryption yet", "admin.config");
+            .refused("use --command-config", "admin.config");
 
     private static final ToolSyntax DELETION = new ToolSyntax("kafka-delete-records.sh").values("offset-json-file");
 
@@ -122,8 +132,9 @@ final class TopicTools {
         ToolLine line = CONFIGS.parse(arguments);
         String type = line.last("entity-type").orElse("topics");
         if (!type.equals("topics")) {
-            throw new WrongToolUsageException("--entity-type " + type + ": only topics have settings that change while"
-                    + " brokers run; those of a broker stand in its file, and there are no quotas and no users");
+            throw new WrongToolUsageException(
+                    "--entity-type " + type + ": only topics have settings that change while"
+                            + " brokers run; those of a broker stand in its file, and users and quotas are for lograft security");
         }
         Optional<String> topic = line.last("topic", "entity-name");
         if (line.action("alter", "describe").equals("describe")) {

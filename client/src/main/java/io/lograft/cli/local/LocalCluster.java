@@ -1,6 +1,8 @@
 package io.lograft.cli.local;
 
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.security.SecurityDirectory;
+import io.lograft.client.Credentials;
 import io.lograft.model.Amount;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +16,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * An N-broker cluster on this machine, a process for each broker. What was started is found again by later commands
@@ -231,6 +234,32 @@ public final class LocalCluster {
                     id, state, pid, layout.address(id), pid < 0 ? -1 : ProcessMemory.residentBytes(pid)));
         }
         return all;
+    }
+
+    /** Makes the certificates that brokers start with from now on, unless there are some. */
+    void secure() throws IOException {
+        if (security().isPresent()) {
+            return;
+        }
+        if (status().stream().anyMatch(broker -> broker.state() != BrokerState.STOPPED)) {
+            throw new CliFailure(
+                    "INVALID_CONFIG",
+                    "the cluster in " + layout.directory() + " runs open; \"lograft local stop\" comes first");
+        }
+        layout.security()
+                .create(
+                        layout.brokerIds().stream().collect(Collectors.toMap(id -> id, id -> List.of())),
+                        SecurityDirectory.LIFE);
+    }
+
+    /** The administrator's files; empty for an open cluster. */
+    Optional<Path> security() {
+        return Optional.of(layout.security()).filter(SecurityDirectory::exists).map(SecurityDirectory::root);
+    }
+
+    /** With which a client may do everything here. */
+    public Credentials credentials() {
+        return security().map(Credentials::of).orElseGet(Credentials::none);
     }
 
     private int checked(int brokerId) {

@@ -5,6 +5,8 @@ import io.lograft.cli.CliFailure;
 import io.lograft.cli.Json;
 import io.lograft.cli.Table;
 import io.lograft.cli.local.LocalCluster.BrokerStatus;
+import io.lograft.cli.security.HolderFiles;
+import io.lograft.client.Credentials;
 import io.lograft.model.Amount;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -71,7 +73,12 @@ public final class LocalCommand implements Callable<Integer> {
                             description =
                                     "Port of broker 1 for clients that speak Kafka's protocol, the others take those"
                                             + " after it; 0 for none. Default: 9092, with --port the gRPC port + 3 of each broker.")
-                    Integer kafkaPort)
+                    Integer kafkaPort,
+            @Option(
+                            names = "--secure",
+                            description =
+                                    "With TLS, users and rights; the cluster stays so. Its certificates are made in DIR/security.")
+                    boolean isSecure)
             throws IOException, InterruptedException {
         long start = System.nanoTime();
         if (brokers != null && brokers == 0) {
@@ -82,6 +89,9 @@ public final class LocalCommand implements Callable<Integer> {
                 brokers == null ? 0 : brokers,
                 place.port(),
                 kafkaPort == null ? OptionalInt.empty() : OptionalInt.of(kafkaPort));
+        if (isSecure) {
+            cluster.secure();
+        }
         List<Integer> started = cluster.start(TIMEOUT);
         double seconds = (System.nanoTime() - start) / 1e9;
         CliContext context = CliContext.of(spec);
@@ -96,7 +106,9 @@ public final class LocalCommand implements Callable<Integer> {
                     "bootstrap",
                     cluster.bootstrap(),
                     "kafkaBootstrap",
-                    cluster.kafkaBootstrap().orElse(null)));
+                    cluster.kafkaBootstrap().orElse(null),
+                    "security",
+                    cluster.security().map(Path::toString).orElse(null)));
             return 0;
         }
         context.out()
@@ -117,6 +129,11 @@ public final class LocalCommand implements Callable<Integer> {
         if (!cluster.address(1).endsWith(":7400")) {
             context.out().println("For the next commands: export LOGRAFT_BOOTSTRAP=" + cluster.address(1));
         }
+        cluster.security().ifPresent(files -> {
+            context.out().println("Settings of Kafka clients: " + files.resolve(HolderFiles.KAFKA_SETTINGS));
+            context.out().println("For the next commands: export " + Credentials.VARIABLE + "=" + files);
+            context.out().println("Then: lograft security user add alice");
+        });
         return 0;
     }
 

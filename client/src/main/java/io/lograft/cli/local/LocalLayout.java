@@ -1,5 +1,6 @@
 package io.lograft.cli.local;
 
+import io.lograft.cli.security.SecurityDirectory;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * How a cluster on this machine is laid out: pure, from three numbers. Brokers are numbered from 1. At most five of
+ * How a cluster on this machine is laid out: from three numbers. Brokers are numbered from 1. At most five of
  * them, the first ones, carry the metadata.
  *
  * @param directory where everything of the cluster lies; absolute
@@ -42,6 +43,10 @@ record LocalLayout(Path directory, PortLayout ports, int brokerCount) {
     /** Directory of one broker: its configuration, its output and its data. */
     Path home(int brokerId) {
         return directory.resolve("broker-" + brokerId);
+    }
+
+    SecurityDirectory security() {
+        return new SecurityDirectory(directory.resolve("security"));
     }
 
     Path configFile(int brokerId) {
@@ -94,6 +99,11 @@ record LocalLayout(Path directory, PortLayout ports, int brokerCount) {
         config.put("metadata.voters", voters());
         config.put("metadata.dir", home(brokerId).resolve("metadata").toString());
         config.put("log.dirs", home(brokerId).resolve("log").toString());
+        if (security().exists()) {
+            config.put("security.dir", security().broker(brokerId).toString());
+            config.put(
+                    "security.audit.file", home(brokerId).resolve("audit.jsonl").toString());
+        }
         return config;
     }
 

@@ -50,7 +50,7 @@ final class PerfJoinCommand implements Callable<Integer> {
             cluster.admin().createTopic(NewTopic.of(topic).withPartitions(PARTITIONS));
             try {
                 write(cluster, topic);
-                print(context, measure(context.bootstrap(), topic));
+                print(context, measure(context, topic));
             } finally {
                 cluster.admin().deleteTopic(topic);
             }
@@ -68,11 +68,11 @@ final class PerfJoinCommand implements Callable<Integer> {
     }
 
     /** The times of all runs in milliseconds, the first run first. */
-    private double[] measure(String bootstrap, String topic) {
+    private double[] measure(CliContext context, String topic) {
         double[] timesMs = new double[runs];
         for (int run = 0; run < runs; run++) {
             long startNs = System.nanoTime();
-            try (Lograft cluster = Lograft.connect(bootstrap);
+            try (Lograft cluster = context.connectAsApplicationsDo();
                     Consumer consumer = cluster.consumer(topic + "-" + run)) {
                 consumer.subscribe(topic);
                 if (consumer.poll(FIRST_RECORD_MAX).isEmpty()) {

@@ -3,6 +3,7 @@ package io.lograft.cli.quickstart;
 import io.lograft.cli.local.LocalCluster;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
+import io.lograft.client.LograftOptions;
 import io.lograft.client.NewTopic;
 import io.lograft.client.TopicDescription;
 import io.lograft.model.ErrorCode;
@@ -45,7 +46,7 @@ final class Quickstart {
     Outcome run() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);
         LineAudit audit = new LineAudit(lines);
-        try (Lograft client = Lograft.connect(cluster.bootstrap());
+        try (Lograft client = Lograft.connect(LograftOptions.of(cluster.bootstrap()), cluster.credentials());
                 Progress read = Progress.of("read", lines.size(), progress)) {
             String topic = createTopic(client);
             int victim = describe(client, topic).partitions().get(0).leader();
@@ -80,7 +81,7 @@ final class Quickstart {
                 .filter(id -> id != victim)
                 .mapToObj(cluster::address)
                 .collect(Collectors.joining(","));
-        try (Lograft observer = Lograft.connect(survivors);
+        try (Lograft observer = Lograft.connect(LograftOptions.of(survivors), cluster.credentials());
                 Progress written = Progress.of("written", lines.size(), progress)) {
             BrokerKill kill = new BrokerKill(cluster, victim, id -> leadsSomething(observer, topic, id));
             List<Future<Long>> killed = new ArrayList<>();

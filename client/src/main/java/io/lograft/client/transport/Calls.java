@@ -121,7 +121,7 @@ public final class Calls {
     static Failure failure(Throwable thrown) {
         RemoteError error = GrpcErrors.of(thrown);
         Throwable cause = thrown.getCause();
-        String why = cause == null || cause.getMessage() == null ? "" : " (" + cause.getMessage() + ")";
+        String why = cause == null || cause.getMessage() == null ? "" : " (" + ChannelSecurity.reason(cause) + ")";
         return new Failure(error.code(), error.message() + why);
     }
 

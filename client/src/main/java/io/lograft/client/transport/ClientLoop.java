@@ -65,9 +65,8 @@ public final class ClientLoop implements AutoCloseable {
         return loop.inEventLoop();
     }
 
-    ManagedChannel channel(BrokerAddress address, int connectTimeoutMs) {
-        return NettyChannelBuilder.forAddress(address.host(), address.port())
-                .usePlaintext()
+    ManagedChannel channel(BrokerAddress address, int connectTimeoutMs, ChannelSecurity security) {
+        return security.applyTo(NettyChannelBuilder.forAddress(address.host(), address.port()))
                 .eventLoopGroup(group)
                 .channelType(channelType)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMs)

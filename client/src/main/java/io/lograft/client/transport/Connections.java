@@ -26,6 +26,7 @@ public final class Connections {
 
     private final ClientLoop loop;
     private final List<BrokerAddress> bootstrap;
+    private final ChannelSecurity security;
     private final Map<BrokerAddress, Link> links = new LinkedHashMap<>();
     private final Map<String, MethodDescriptor<?, ?>> relayed = new HashMap<>();
     private ClusterView view = ClusterView.EMPTY;
@@ -58,7 +59,8 @@ public final class Connections {
         }
     }
 
-    Connections(ClientLoop loop, List<BrokerAddress> bootstrap) {
+    Connections(ClientLoop loop, List<BrokerAddress> bootstrap, ChannelSecurity security) {
+        this.security = security;
         this.loop = loop;
         this.bootstrap = List.copyOf(bootstrap);
     }
@@ -139,7 +141,7 @@ public final class Connections {
     }
 
     private Link link(BrokerAddress address) {
-        Link link = links.computeIfAbsent(address, a -> new Link(loop.channel(a, CONNECT_TIMEOUT_MS)));
+        Link link = links.computeIfAbsent(address, a -> new Link(loop.channel(a, CONNECT_TIMEOUT_MS, security)));
         if (isClosed) {
             link.channel.shutdownNow();
         }

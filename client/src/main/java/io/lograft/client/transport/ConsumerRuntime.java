@@ -262,10 +262,13 @@ public final class ConsumerRuntime {
         return byId.get(new PartitionId(WireBytes.topicId(message.getTopicId()), message.getPartition()));
     }
 
-    void streamClosed(FetchStream stream) {
+    void streamClosed(FetchStream stream, Failure failure) {
         loop.execute(() -> {
             streams.remove(stream.broker(), stream);
             for (Lane lane : List.copyOf(lanes.values())) {
+                if (failure.code() == ErrorCode.UNAUTHENTICATED) {
+                    step(lane, new ReaderEvent.Refused(lane.reader.number(), failure));
+                }
                 step(lane, new ReaderEvent.StreamBroken(stream.broker()));
             }
             flushStreams();
@@ -299,7 +302,10 @@ public final class ConsumerRuntime {
                 lane.reader.on(ReaderEvent.Pause.INSTANCE, nowMs, effects);
                 report(
                         lane,
-                        new Failure(ErrorCode.UNKNOWN_TOPIC, "topic '" + lane.partition.topic() + "' was deleted"));
+                        new Failure(
+                                ErrorCode.UNKNOWN_TOPIC,
+                                "topic '" + lane.partition.topic()
+                                        + "' was deleted, or this user may no longer see it"));
             }
             return;
         }

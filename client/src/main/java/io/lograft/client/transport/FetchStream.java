@@ -78,6 +78,6 @@ final class FetchStream extends ClientCall.Listener<FetchResponse> {
     @Override
     public void onClose(Status status, io.grpc.Metadata trailers) {
         isClosed = true;
-        runtime.streamClosed(this);
+        runtime.streamClosed(this, Calls.failure(status.asRuntimeException(trailers)));
     }
 }

@@ -1,6 +1,7 @@
 package io.lograft.client.transport;
 
 import io.lograft.client.core.Failure;
+import io.lograft.client.core.RetryPolicy;
 import io.lograft.client.core.produce.ProducerIdentity;
 import io.lograft.proto.v1.AllocateProducerIdRequest;
 import io.lograft.proto.v1.AllocateProducerIdResponse;
@@ -16,6 +17,7 @@ import java.util.function.BiConsumer;
 final class IdentityPool {
     private static final long ATTEMPTS_MS = 30_000;
 
+    private final ClientLoop loop;
     private final Calls calls;
     private final BiConsumer<PartitionLane, ProducerIdentity> granted;
     private final List<PartitionLane> waiting = new ArrayList<>();
@@ -24,7 +26,8 @@ final class IdentityPool {
     private boolean isClosed;
     private Failure lastFailure;
 
-    IdentityPool(Calls calls, BiConsumer<PartitionLane, ProducerIdentity> granted) {
+    IdentityPool(ClientLoop loop, Calls calls, BiConsumer<PartitionLane, ProducerIdentity> granted) {
+        this.loop = loop;
         this.calls = calls;
         this.granted = granted;
     }
@@ -65,7 +68,7 @@ final class IdentityPool {
         isAsked = false;
         lastFailure = reply.failure();
         if (reply.failure() != null) {
-            allocate();
+            loop.schedule(this::allocate, reply.failure().code().isRetriable() ? 0 : RetryPolicy.REQUESTS.maxMs());
             return;
         }
         AllocateProducerIdResponse answer = reply.answer();

@@ -197,6 +197,13 @@ public final class Metadata {
         if (watch != null) {
             return;
         }
+        if (failure.code() == ErrorCode.UNAUTHENTICATED
+                && failures >= connections.candidates().size()) {
+            // Every broker was asked, and waiting does not make a password right.
+            List<Waiter> refused = List.copyOf(waiters);
+            waiters.clear();
+            refused.forEach(waiter -> waiter.done().complete(new Calls.Reply<>(view, failure)));
+        }
         failures++;
         int candidateCount = connections.candidates().size();
         outage = failures < candidateCount

@@ -14,7 +14,9 @@ import io.lograft.proto.v1.ProduceServiceGrpc;
 import io.lograft.wire.WireBytes;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The stream of batches to one broker. What is added goes out at {@link #flush}, several batches to a message, as far
@@ -128,7 +130,8 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
     public void onClose(Status status, io.grpc.Metadata trailers) {
         isClosed = true;
         outbox.clear();
+        List<Sent> unanswered = List.copyOf(new TreeMap<>(sent).values());
         sent.clear();
-        runtime.streamClosed(this, Calls.failure(status.asRuntimeException(trailers)));
+        runtime.streamClosed(this, Calls.failure(status.asRuntimeException(trailers)), unanswered);
     }
 }

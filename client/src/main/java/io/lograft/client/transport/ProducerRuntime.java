@@ -66,7 +66,7 @@ public final class ProducerRuntime {
         this.settings = settings;
         this.observers = observers;
         this.memory = new BufferMemory(settings.bufferBytes());
-        this.identities = new IdentityPool(calls, this::onIdentity);
+        this.identities = new IdentityPool(loop, calls, this::onIdentity);
         loop.execute(() -> metadata.onChange(onView));
         metadata.start();
     }
@@ -277,8 +277,15 @@ public final class ProducerRuntime {
     }
 
     /** Handled as a task of its own, because a stream may end while a step is being carried out. */
-    void streamClosed(ProduceStream stream, Failure failure) {
-        loop.execute(() -> onStreamClosed(stream, failure));
+    void streamClosed(ProduceStream stream, Failure failure, List<ProduceStream.Sent> unanswered) {
+        loop.execute(() -> {
+            if (failure.code() == ErrorCode.UNAUTHENTICATED) {
+                // A broker says so before it reads any batch, and would say it to the next stream too.
+                unanswered.forEach(sent ->
+                        step(sent.lane(), new SenderEvent.Refused(sent.batch(), sent.senderCorrelationId(), failure)));
+            }
+            onStreamClosed(stream, failure);
+        });
     }
 
     private void onStreamClosed(ProduceStream stream, Failure failure) {
@@ -322,7 +329,8 @@ public final class ProducerRuntime {
         ClusterView.Topic topic = view.topics().get(lane.partition().topic());
         if (topic == null || !topic.id().equals(lane.topicId())) {
             Failure gone = new Failure(
-                    ErrorCode.UNKNOWN_TOPIC, "topic " + lane.partition().topic() + " was deleted");
+                    ErrorCode.UNKNOWN_TOPIC,
+                    "topic " + lane.partition().topic() + " was deleted, or this user may no longer see it");
             lane.close(gone);
             lanes.remove(lane);
             return new SenderEvent.TopicGone(gone);

@@ -2,9 +2,16 @@ package io.lograft.client.transport;
 
 import io.grpc.ManagedChannel;
 import io.lograft.client.core.BrokerAddress;
+import io.lograft.client.core.Failure;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.DescribeTopicsRequest;
+import io.lograft.proto.v1.MetadataServiceGrpc;
+import io.lograft.wire.ErrorCodes;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * All that belongs to one connected client: its loop, connections and metadata, and the runtimes that share them. For
@@ -23,8 +30,8 @@ public final class Session implements AutoCloseable {
     private final LogTransfers transfers;
 
     /** A session with the cluster that these brokers belong to; one live one is enough, which has to be found in time. */
-    public Session(List<BrokerAddress> bootstrap, long connectTimeoutMs) {
-        connections = new Connections(loop, bootstrap);
+    public Session(List<BrokerAddress> bootstrap, long connectTimeoutMs, ChannelSecurity security) {
+        connections = new Connections(loop, bootstrap, security);
         metadata = new Metadata(loop, connections);
         calls = new Calls(loop, connections, connectTimeoutMs);
         offsets = new OffsetLookup(loop, metadata, connections);
@@ -58,6 +65,25 @@ public final class Session implements AutoCloseable {
 
     public LogTransfers transfers() {
         return transfers;
+    }
+
+    /** Metadata leave out the topics that a user may not see. Completes with the denial if that is why one is unknown. */
+    public CompletableFuture<Optional<Failure>> denialOf(String topic, long timeoutMs) {
+        CompletableFuture<Optional<Failure>> found = new CompletableFuture<>();
+        calls.anyBroker(
+                new Calls.Question<>(
+                        MetadataServiceGrpc.getDescribeTopicsMethod(),
+                        DescribeTopicsRequest.newBuilder().addNames(topic).build(),
+                        answer -> null),
+                timeoutMs,
+                reply -> found.complete(Stream.ofNullable(reply.answer())
+                        .flatMap(answer -> answer.getTopicsList().stream())
+                        .map(told -> new Failure(
+                                ErrorCodes.fromProto(told.getFailure().getCode()),
+                                told.getFailure().getMessage()))
+                        .filter(failure -> failure.code() == ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+                        .findFirst()));
+        return found.completeOnTimeout(Optional.empty(), timeoutMs, TimeUnit.MILLISECONDS);
     }
 
     /** True on the thread that runs callbacks, which must not block. */

@@ -16,6 +16,7 @@ import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.StoredCommand;
+import io.lograft.wire.AccessItems;
 import java.util.Optional;
 import java.util.TreeSet;
 
@@ -83,6 +84,8 @@ public final class CommandCodec {
                         .addAllSet(ProtoFields.configs(alter.set()))
                         .addAllRemove(alter.remove())
                         .setValidateOnly(alter.validateOnly());
+            case MetadataCommand.AlterAccess alter ->
+                stored.setAlterAccess(AccessItems.change(alter.put(), alter.remove()));
             case MetadataCommand.AlterSettings alter -> stored.setAlterSettings(SettingsCodec.toProto(alter));
             case MetadataCommand.AlterIsr alter ->
                 stored.getAlterIsrBuilder()
@@ -162,6 +165,10 @@ public final class CommandCodec {
                         ProtoFields.configs(stored.getAlterTopic().getSetList()),
                         new TreeSet<>(stored.getAlterTopic().getRemoveList()),
                         stored.getAlterTopic().getValidateOnly());
+            case ALTER_ACCESS ->
+                new MetadataCommand.AlterAccess(
+                        AccessItems.entries(stored.getAlterAccess().getPutList()),
+                        AccessItems.entries(stored.getAlterAccess().getRemoveList()));
             case ALTER_SETTINGS -> SettingsCodec.fromProto(stored.getAlterSettings());
             case ALTER_ISR ->
                 new MetadataCommand.AlterIsr(stored.getAlterIsr().getProposalsList().stream()

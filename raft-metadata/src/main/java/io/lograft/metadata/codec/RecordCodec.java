@@ -12,6 +12,7 @@ import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.StoredRecord;
+import io.lograft.wire.AccessItems;
 import java.util.Optional;
 
 /** {@link MetadataRecord} in the form of the store and of the controller's stream of changes. Any thread. */
@@ -47,6 +48,8 @@ public final class RecordCodec {
             case MetadataRecord.SettingsRecord settings -> stored.setSettings(SettingsCodec.toProto(settings));
             case MetadataRecord.RemoveSettingsRecord removed ->
                 stored.setRemoveSettings(SettingsCodec.toProto(removed));
+            case MetadataRecord.AccessRecord access -> stored.setAccess(AccessItems.item(access.entry()));
+            case MetadataRecord.RemoveAccessRecord removed -> stored.setRemoveAccess(AccessItems.item(removed.entry()));
             case MetadataRecord.TopicRecord topic -> stored.setTopic(topic(topic));
             case MetadataRecord.PartitionRecord partition -> stored.setPartition(partition(partition));
             case MetadataRecord.RemoveTopicRecord removed ->
@@ -90,6 +93,8 @@ public final class RecordCodec {
                         new BrokerId(stored.getRemoveBroker().getBrokerId()));
             case SETTINGS -> SettingsCodec.fromProto(stored.getSettings());
             case REMOVE_SETTINGS -> SettingsCodec.fromProto(stored.getRemoveSettings());
+            case ACCESS -> new MetadataRecord.AccessRecord(AccessItems.entry(stored.getAccess()));
+            case REMOVE_ACCESS -> new MetadataRecord.RemoveAccessRecord(AccessItems.entry(stored.getRemoveAccess()));
             case RECORD_NOT_SET -> throw new UnknownMetadataException("a record that names nothing");
         };
     }

@@ -1,5 +1,6 @@
 package io.lograft.metadata.command;
 
+import io.lograft.access.AccessEntry;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -253,6 +254,19 @@ public sealed interface MetadataCommand {
             return set.keySet().stream().anyMatch(MetadataVersion.OPERATIONS_KEYS::contains)
                     ? MetadataVersion.OPERATIONS
                     : MetadataVersion.SETTINGS;
+        }
+    }
+
+    /** Removes entries about access by their keys, then puts others; all or nothing. */
+    record AlterAccess(List<AccessEntry> put, List<AccessEntry> remove) implements MetadataCommand {
+        public AlterAccess {
+            put = List.copyOf(put);
+            remove = List.copyOf(remove);
+        }
+
+        @Override
+        public int neededVersion() {
+            return MetadataVersion.ACCESS;
         }
     }
 

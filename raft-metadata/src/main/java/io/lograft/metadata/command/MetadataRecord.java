@@ -1,5 +1,6 @@
 package io.lograft.metadata.command;
 
+import io.lograft.access.AccessEntry;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
@@ -217,6 +218,27 @@ public sealed interface MetadataRecord {
                 keys.add(partitionKey(new PartitionId(id, partition)));
             }
             return keys;
+        }
+    }
+
+    /** A rule, a password, a member of a role, a block or a quota. */
+    record AccessRecord(AccessEntry entry) implements MetadataRecord {
+        @Override
+        public String key() {
+            return entry.key();
+        }
+    }
+
+    /** Such an entry is no more. */
+    record RemoveAccessRecord(AccessEntry entry) implements Removal {
+        @Override
+        public String key() {
+            return entry.key();
+        }
+
+        @Override
+        public List<String> removedKeys() {
+            return List.of(key());
         }
     }
 

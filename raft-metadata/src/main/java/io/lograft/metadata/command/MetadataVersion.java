@@ -15,6 +15,7 @@ import java.util.Set;
  *       MetadataCommand.PlacePartitions}, {@link MetadataCommand.AlterSettings}, gaps within the batches of producers with names,
  *       batches of other logs</td></tr>
  *   <tr><td>3</td><td>{@link TopicGrowth}, {@link MetadataCommand.AddMissingReplicas}, racks, settings of logging</td></tr>
+ *   <tr><td>4</td><td>{@link MetadataCommand.AlterAccess}, readers of patterns in the groups' log</td></tr>
  * </table>
  */
 public final class MetadataVersion {
@@ -42,11 +43,14 @@ public final class MetadataVersion {
     /** From this one on the metadata have racks, and how brokers log. */
     public static final int OPERATIONS = 3;
 
+    /** From this one on the metadata have users, rights and quotas. */
+    public static final int ACCESS = 4;
+
     static final Set<String> OPERATIONS_KEYS =
             Set.of(BrokerKeys.RACK, BrokerKeys.LOGGING_LEVEL, BrokerKeys.LOGGING_FORMAT);
 
     /** The last one that this build knows. */
-    public static final int LATEST = 3;
+    public static final int LATEST = 4;
 
     private MetadataVersion() {}
 }

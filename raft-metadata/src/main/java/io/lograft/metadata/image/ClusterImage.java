@@ -1,5 +1,6 @@
 package io.lograft.metadata.image;
 
+import io.lograft.access.AccessEntry;
 import io.lograft.metadata.command.BrokerKeys;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.ClusterRecord;
@@ -22,8 +23,8 @@ import org.pcollections.TreePMap;
  * and all their entities are.
  */
 public final class ClusterImage {
-    private static final ClusterImage EMPTY =
-            new ClusterImage(0, "", 0, 0, TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty());
+    private static final ClusterImage EMPTY = new ClusterImage(
+            0, "", 0, 0, TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty());
 
     private final long index;
     private final String clusterId;
@@ -33,6 +34,7 @@ public final class ClusterImage {
     private final TreePMap<TopicId, TopicImage> topicsById;
     private final TreePMap<String, TopicId> topicIdsByName;
     private final TreePMap<SettingsOwner, SortedMap<String, String>> settings;
+    private final TreePMap<String, AccessEntry> access;
 
     ClusterImage(
             long index,
@@ -42,7 +44,8 @@ public final class ClusterImage {
             TreePMap<BrokerId, BrokerImage> brokers,
             TreePMap<TopicId, TopicImage> topicsById,
             TreePMap<String, TopicId> topicIdsByName,
-            TreePMap<SettingsOwner, SortedMap<String, String>> settings) {
+            TreePMap<SettingsOwner, SortedMap<String, String>> settings,
+            TreePMap<String, AccessEntry> access) {
         this.index = index;
         this.clusterId = clusterId;
         this.metadataVersion = metadataVersion;
@@ -51,6 +54,7 @@ public final class ClusterImage {
         this.topicsById = topicsById;
         this.topicIdsByName = topicIdsByName;
         this.settings = settings;
+        this.access = access;
     }
 
     /** The image before the first entry of the log. */
@@ -68,7 +72,7 @@ public final class ClusterImage {
         if (newIndex <= index) {
             throw new IllegalStateException("metadata index " + newIndex + " does not follow " + index);
         }
-        ImageBatch batch = new ImageBatch(brokers, topicsById, topicIdsByName, settings);
+        ImageBatch batch = new ImageBatch(brokers, topicsById, topicIdsByName, settings, access);
         ClusterRecord cluster = new ClusterRecord(clusterId, metadataVersion);
         ProducerIdsRecord producerIds = new ProducerIdsRecord(nextProducerId);
         for (MetadataRecord record : records) {
@@ -82,6 +86,8 @@ public final class ClusterImage {
                 case MetadataRecord.RemoveTopicRecord removed -> batch.remove(removed);
                 case MetadataRecord.SettingsRecord changed -> batch.put(changed);
                 case MetadataRecord.RemoveSettingsRecord removed -> batch.remove(removed);
+                case MetadataRecord.AccessRecord changed -> batch.put(changed);
+                case MetadataRecord.RemoveAccessRecord removed -> batch.remove(removed);
             }
         }
         return batch.finish(newIndex, cluster, producerIds);
@@ -128,6 +134,17 @@ public final class ClusterImage {
     /** For whom something is set. */
     public Collection<SettingsOwner> settingsOwners() {
         return settings.keySet();
+    }
+
+    /** Users, rights and quotas, by key. */
+    public SortedMap<String, AccessEntry> access() {
+        return access;
+    }
+
+    /** True where no entry about access was touched between the two images. Takes no time, whatever their number. */
+    @SuppressWarnings("ReferenceEquality")
+    public boolean sharesAccessWith(ClusterImage other) {
+        return access == other.access || (access.isEmpty() && other.access.isEmpty());
     }
 
     /** All topics, ordered by id. */
@@ -219,6 +236,7 @@ public final class ClusterImage {
     /** The records that make this image from an empty one, in the order of their keys. */
     public List<MetadataRecord> toRecords() {
         List<MetadataRecord> records = new ArrayList<>();
+        access.values().forEach(entry -> records.add(new MetadataRecord.AccessRecord(entry)));
         for (BrokerImage broker : brokers.values()) {
             records.add(broker.toRecord());
         }
@@ -247,7 +265,8 @@ public final class ClusterImage {
                 && nextProducerId == that.nextProducerId
                 && brokers.equals(that.brokers)
                 && topicsById.equals(that.topicsById)
-                && settings.equals(that.settings);
+                && settings.equals(that.settings)
+                && access.equals(that.access);
     }
 
     @Override

@@ -1,9 +1,12 @@
 package io.lograft.metadata.image;
 
+import io.lograft.access.AccessEntry;
+import io.lograft.metadata.command.MetadataRecord.AccessRecord;
 import io.lograft.metadata.command.MetadataRecord.BrokerRecord;
 import io.lograft.metadata.command.MetadataRecord.ClusterRecord;
 import io.lograft.metadata.command.MetadataRecord.PartitionRecord;
 import io.lograft.metadata.command.MetadataRecord.ProducerIdsRecord;
+import io.lograft.metadata.command.MetadataRecord.RemoveAccessRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoveBrokerRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoveSettingsRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoveTopicRecord;
@@ -30,17 +33,20 @@ final class ImageBatch {
     private TreePMap<TopicId, TopicImage> topicsById;
     private TreePMap<String, TopicId> topicIdsByName;
     private TreePMap<SettingsOwner, SortedMap<String, String>> settings;
+    private TreePMap<String, AccessEntry> access;
     private final Map<TopicId, List<PartitionImage>> changedPartitions = new TreeMap<>();
 
     ImageBatch(
             TreePMap<BrokerId, BrokerImage> brokers,
             TreePMap<TopicId, TopicImage> topicsById,
             TreePMap<String, TopicId> topicIdsByName,
-            TreePMap<SettingsOwner, SortedMap<String, String>> settings) {
+            TreePMap<SettingsOwner, SortedMap<String, String>> settings,
+            TreePMap<String, AccessEntry> access) {
         this.brokers = brokers;
         this.topicsById = topicsById;
         this.topicIdsByName = topicIdsByName;
         this.settings = settings;
+        this.access = access;
     }
 
     void put(BrokerRecord record) {
@@ -59,6 +65,15 @@ final class ImageBatch {
     void remove(RemoveSettingsRecord record) {
         check(settings.containsKey(record.owner()), () -> "no settings for " + record);
         settings = settings.minus(record.owner());
+    }
+
+    void put(AccessRecord record) {
+        access = access.plus(record.key(), record.entry());
+    }
+
+    void remove(RemoveAccessRecord record) {
+        check(access.containsKey(record.key()), () -> "no entry for " + record);
+        access = access.minus(record.key());
     }
 
     void put(TopicRecord record) {
@@ -107,7 +122,8 @@ final class ImageBatch {
                 brokers,
                 topicsById,
                 topicIdsByName,
-                settings);
+                settings,
+                access);
     }
 
     /** The text is made only for a violation: an entry of the log may change thousands of partitions. */

@@ -102,6 +102,7 @@ public final class MetadataQuorum implements AutoCloseable {
         RaftProperties properties = QuorumProperties.of(config, directory.raftDir());
         Parameters parameters = new Parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, requests);
+        config.tls().ifPresent(tls -> new VoterGate(tls).install(parameters, requests));
         this.server = RaftServer.newBuilder()
                 .setServerId(QuorumGroup.peerId(self))
                 .setGroup(group)

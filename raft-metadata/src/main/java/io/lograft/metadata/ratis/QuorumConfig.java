@@ -4,6 +4,7 @@ import io.lograft.model.BrokerId;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a broker is told of the metadata quorum.
@@ -14,7 +15,13 @@ import java.util.List;
  * @param bindHost where the Raft server listens, {@code 0.0.0.0} for all interfaces
  */
 public record QuorumConfig(
-        VoterAddress self, List<VoterAddress> voters, Path dir, String bindHost, QuorumTimings timings, Limits limits) {
+        VoterAddress self,
+        List<VoterAddress> voters,
+        Path dir,
+        String bindHost,
+        QuorumTimings timings,
+        Limits limits,
+        Optional<VoterTls> tls) {
 
     /**
      * Sizes.
@@ -34,6 +41,22 @@ public record QuorumConfig(
                 .toList();
     }
 
+    /** For a port that is open to all. */
+    public QuorumConfig(
+            VoterAddress self,
+            List<VoterAddress> voters,
+            Path dir,
+            String bindHost,
+            QuorumTimings timings,
+            Limits limits) {
+        this(self, voters, dir, bindHost, timings, limits, Optional.empty());
+    }
+
+    /** The same with a guarded port. */
+    public QuorumConfig securedBy(VoterTls guard) {
+        return new QuorumConfig(self, voters, dir, bindHost, timings, limits, Optional.of(guard));
+    }
+
     /** The usual values, for a broker that the configuration names as a voter. */
     public static QuorumConfig of(BrokerId self, List<VoterAddress> voters, Path dir, String bindHost) {
         VoterAddress own = voters.stream()
@@ -51,7 +74,7 @@ public record QuorumConfig(
 
     /** The same in another directory. */
     public QuorumConfig in(Path otherDir) {
-        return new QuorumConfig(self, voters, otherDir, bindHost, timings, limits);
+        return new QuorumConfig(self, voters, otherDir, bindHost, timings, limits, tls);
     }
 
     /** True where the configuration names this broker as a voter. */

@@ -5,6 +5,7 @@ import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.Subscription;
 import io.lograft.broker.group.Timeouts;
+import io.lograft.broker.transport.Callers;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.CommitOffsetsRequest;
@@ -40,7 +41,13 @@ final class GroupRequests {
                 identity(message.getMemberId(), message.getGroupInstanceId(), message.getClientId(), clientHost),
                 message.getMemberEpoch(),
                 new Timeouts(message.getSessionTimeoutMs(), message.getRebalanceTimeoutMs()),
-                new Subscription(message.getAssignor(), message.getTopicsList(), message.getTopicPattern()),
+                new Subscription(
+                        message.getAssignor(),
+                        message.getTopicsList(),
+                        message.getTopicPattern(),
+                        Callers.current()
+                                .map(caller -> caller.readerOf(message.getTopicPattern()))
+                                .orElse("")),
                 partitions(message.getOwnedList()),
                 Math.max(0, message.getMaxWaitMs()));
     }

@@ -1,7 +1,5 @@
 package io.lograft.broker.api.group;
 
-import io.grpc.BindableService;
-import io.grpc.ServerInterceptors;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.api.ClusterFacts;
@@ -11,6 +9,7 @@ import io.lograft.broker.group.runtime.CoordinatorRuntime;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.GroupCoordination;
 import io.lograft.broker.service.GroupCoordination.Coordinator;
+import io.lograft.broker.transport.Callers;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.BrokerEndpoint;
@@ -65,9 +64,8 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
         this.facts = facts;
     }
 
-    /** The service, with what it has to know about its callers. */
-    public BindableService service() {
-        return () -> ServerInterceptors.intercept(bindService(), new ClientHost());
+    private static String clientHost() {
+        return Callers.current().map(caller -> caller.identity().host()).orElse("");
     }
 
     @Override
@@ -96,13 +94,13 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
 
     @Override
     public void consumerHeartbeat(ConsumerHeartbeatRequest request, StreamObserver<ConsumerHeartbeatResponse> client) {
-        String host = ClientHost.current();
+        String host = clientHost();
         serve(client, () -> GroupRequests.of(request, host), (asked, reply) -> GroupResponses.heartbeat(reply));
     }
 
     @Override
     public void joinGroup(JoinGroupRequest request, StreamObserver<JoinGroupResponse> client) {
-        String host = ClientHost.current();
+        String host = clientHost();
         serve(client, () -> GroupRequests.of(request, host), (asked, reply) -> GroupResponses.joined(reply));
     }
 

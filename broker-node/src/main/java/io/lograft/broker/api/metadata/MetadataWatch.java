@@ -42,7 +42,8 @@ final class MetadataWatch {
             return;
         }
         int controller = state.controller().map(id -> id.value()).orElse(-1);
-        if (sent == null) {
+        // A change of rights may show or hide any topic.
+        if (sent == null || !sent.sharesAccessWith(now)) {
             client.onNext(full(now, controller));
         } else if (sent.index() != now.index() || controller != sentController) {
             WatchMetadataResponse.Builder change = change(now, controller);

@@ -16,6 +16,7 @@ import io.lograft.model.BrokerId;
  * @param liveness timeouts between brokers
  * @param groups consumer groups
  * @param operations rack, logging and console
+ * @param security who is let in
  */
 public record BrokerConfig(
         BrokerId brokerId,
@@ -25,7 +26,8 @@ public record BrokerConfig(
         StorageConfig storage,
         LivenessConfig liveness,
         GroupConfig groups,
-        OperationsConfig operations) {
+        OperationsConfig operations,
+        SecurityConfig security) {
 
     /** True where this broker is to carry the metadata from the start. */
     public boolean isVoter() {

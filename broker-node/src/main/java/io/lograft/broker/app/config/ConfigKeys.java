@@ -192,7 +192,15 @@ final class ConfigKeys {
             RACK,
             LOGGING_LEVEL,
             LOGGING_FORMAT,
-            HAS_CONSOLE);
+            HAS_CONSOLE,
+            SecurityKeys.DIRECTORY,
+            SecurityKeys.MODE,
+            SecurityKeys.SUPER_USERS,
+            SecurityKeys.AUDIT_FILE,
+            SecurityKeys.TOKEN_KEYS,
+            SecurityKeys.TOKEN_ISSUER,
+            SecurityKeys.TOKEN_AUDIENCES,
+            SecurityKeys.TOKEN_USER);
 
     private ConfigKeys() {}
 

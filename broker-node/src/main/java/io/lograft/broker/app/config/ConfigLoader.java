@@ -63,7 +63,8 @@ public final class ConfigLoader {
     private static final Map<String, ConfigKey<?>> KEYS =
             ConfigKeys.ALL.stream().collect(Collectors.toUnmodifiableMap(ConfigKey::name, key -> key));
 
-    private static final Set<ConfigKey<?>> PATHS = Set.of(ConfigKeys.LOG_DIRS, ConfigKeys.METADATA_DIR);
+    private static final Set<ConfigKey<?>> PATHS =
+            Set.of(ConfigKeys.LOG_DIRS, ConfigKeys.METADATA_DIR, SecurityKeys.DIRECTORY, SecurityKeys.AUDIT_FILE);
 
     private final Map<String, String> environment;
     private final Map<String, Setting> settings = new HashMap<>();
@@ -72,6 +73,8 @@ public final class ConfigLoader {
     private final Set<String> passedOver = new TreeSet<>();
     /** Settings of Kafka that cannot be used. */
     private int kafkas;
+
+    private boolean isKafkaFile;
 
     private ConfigLoader(Map<String, String> environment) {
         this.environment = environment;
@@ -112,6 +115,7 @@ public final class ConfigLoader {
             }
         });
         loader.notes.addAll(file.notes());
+        loader.isKafkaFile = true;
         return loader.finish();
     }
 
@@ -254,7 +258,8 @@ public final class ConfigLoader {
                 storage(),
                 liveness(),
                 groups(),
-                operations());
+                operations(),
+                SecurityKeys.read(this, isKafkaFile));
     }
 
     private OperationsConfig operations() throws ConfigException {
@@ -430,12 +435,12 @@ public final class ConfigLoader {
         return given.orElse(whole < 0 ? -1 : Duration.ofHours(whole).toMillis());
     }
 
-    private <T> T value(ConfigKey<T> key) throws ConfigException {
+    <T> T value(ConfigKey<T> key) throws ConfigException {
         Optional<T> given = optional(key);
         return given.isPresent() ? given.get() : key.parse(key.defaultText(), "the default");
     }
 
-    private <T> Optional<T> optional(ConfigKey<T> key) throws ConfigException {
+    <T> Optional<T> optional(ConfigKey<T> key) throws ConfigException {
         Setting setting = settings.get(key.name());
         return setting == null ? Optional.empty() : Optional.of(key.parse(setting.text(), setting.origin()));
     }
@@ -446,7 +451,7 @@ public final class ConfigLoader {
         return setting != null && !setting.text().equals(key.defaultText());
     }
 
-    private void require(boolean holds, ConfigKey<?> key, String allowed) throws ConfigException {
+    void require(boolean holds, ConfigKey<?> key, String allowed) throws ConfigException {
         if (!holds) {
             Setting setting = settings.getOrDefault(
                     key.name(), new Setting(key.defaultText() == null ? "(none)" : key.defaultText(), "the default"));

@@ -181,8 +181,8 @@ final class KafkaPlaces {
                 .orElse(isController || name.equals("kafka") ? "PLAINTEXT" : name);
         if (!protocol.equalsIgnoreCase("PLAINTEXT")) {
             throw new IllegalArgumentException("listeners: " + name + " asks for " + protocol
-                    + ", and there is no access control and no encryption yet; make it PLAINTEXT where only trusted"
-                    + " machines reach it, or leave it out");
+                    + ", which is not set by listener here: write PLAINTEXT, and set security.dir,"
+                    + " with which every listener takes SSL and SASL_SSL alone (docs/security.md)");
         }
     }
 

@@ -22,7 +22,7 @@ final class KafkaSettings {
                     + " means all interfaces, and without this line only this machine can connect";
 
     private static final String NO_SECURITY =
-            "there is no access control and no encryption yet, so let only trusted machines reach the ports";
+            "security.dir turns on TLS, SASL and rules at all listeners; see docs/security.md";
 
     /** Stands in an advice for the number that the setting has. */
     private static final String NUMBER = "<N>";
@@ -121,11 +121,10 @@ final class KafkaSettings {
                     "principal.builder.class",
                     "sasl.*",
                     "security.*",
-                    "ssl.*",
-                    "super.users"),
+                    "ssl.*"),
             missing("consumers read from leaders", Set.of(), "replica.selector.class"),
             missing(
-                    "there are no quotas, and no limits for connections",
+                    "quotas are set by \"lograft security quota\", and connections have no limits",
                     Set.of(),
                     "client.quota.callback.class",
                     "max.connection.creation.rate",

@@ -29,7 +29,8 @@ final class HeartbeatCompletion {
                 new Subscription(
                         source.apply(Part.ASSIGNOR).subscription().assignor(),
                         source.apply(Part.TOPICS).subscription().topics(),
-                        source.apply(Part.PATTERN).subscription().pattern()),
+                        source.apply(Part.PATTERN).subscription().pattern(),
+                        source.apply(Part.PATTERN).subscription().reader()),
                 source.apply(Part.OWNED).owned(),
                 request.maxWaitMs());
     }

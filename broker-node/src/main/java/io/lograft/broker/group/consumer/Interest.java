@@ -30,7 +30,8 @@ record Interest(SortedMap<String, SortedSet<TopicId>> topics, SortedMap<TopicId,
             member.subscription().topics().forEach(name -> interest.add(name, catalog, topics));
             String pattern = member.subscription().pattern();
             if (!pattern.isEmpty()) {
-                matches.computeIfAbsent(pattern, any -> TopicPattern.matches(pattern, catalog))
+                matches.computeIfAbsent(pattern, any -> TopicPattern.matches(pattern, catalog)).stream()
+                        .filter(name -> catalog.isReadable(member.subscription().reader(), name))
                         .forEach(name -> interest.add(name, catalog, topics));
             }
             interest.topics.put(member.identity().memberId(), topics);

@@ -30,6 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -51,19 +52,23 @@ public final class CoordinatorRuntime implements PartitionRegistry.Watcher {
     private final Supplier<ClusterImage> image;
     private final GroupSettings settings;
     private final GroupShard.GroupFactory factory;
+    private final BiPredicate<String, String> mayRead;
     private final Map<PartitionId, Hosted> shards = new ConcurrentHashMap<>();
 
     /**
      * Coordinates on these loops; {@code image} tells the newest metadata here.
      *
      * @param isClockSound false while nothing may be forgotten for its age
+     * @param mayRead true for the reader of a pattern and a topic that it may match
      */
     public CoordinatorRuntime(
             EventLoopGroup loops,
             BooleanSupplier isClockSound,
             Supplier<ClusterImage> image,
             GroupSettings settings,
-            GroupShard.GroupFactory factory) {
+            GroupShard.GroupFactory factory,
+            BiPredicate<String, String> mayRead) {
+        this.mayRead = mayRead;
         this.loops = loops;
         this.isClockSound = isClockSound;
         this.image = image;
@@ -92,7 +97,7 @@ public final class CoordinatorRuntime implements PartitionRegistry.Watcher {
         return new GroupShard(
                 settings,
                 factory,
-                new ImageCatalog(image.get()),
+                new ImageCatalog(image.get(), mayRead),
                 clientId -> (clientId.isEmpty() ? "member" : clientId) + "-" + UUID.randomUUID());
     }
 
@@ -110,7 +115,7 @@ public final class CoordinatorRuntime implements PartitionRegistry.Watcher {
         if (shards.isEmpty() || (records.isPresent() && !concernsTopics(before, now, records.get()))) {
             return;
         }
-        TopicCatalog catalog = new ImageCatalog(now);
+        TopicCatalog catalog = new ImageCatalog(now, mayRead);
         shards.values()
                 .forEach(hosted -> hosted.loop().execute(() -> hosted.shard().topicsChanged(catalog)));
     }
@@ -119,6 +124,8 @@ public final class CoordinatorRuntime implements PartitionRegistry.Watcher {
         for (MetadataRecord record : records) {
             boolean concerns = switch (record) {
                 case MetadataRecord.TopicRecord topic -> true;
+                case MetadataRecord.AccessRecord access -> true;
+                case MetadataRecord.RemoveAccessRecord removed -> true;
                 case MetadataRecord.RemoveTopicRecord removed -> true;
                 case MetadataRecord.PartitionRecord partition ->
                     partitionCount(before, partition) != partitionCount(now, partition);

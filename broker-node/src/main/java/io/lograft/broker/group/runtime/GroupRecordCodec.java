@@ -106,6 +106,7 @@ public final class GroupRecordCodec {
                 .setAssignor(state.subscription().assignor())
                 .addAllTopics(state.subscription().topics())
                 .setTopicPattern(state.subscription().pattern())
+                .setPatternReader(state.subscription().reader())
                 .setMemberEpoch(state.memberEpoch())
                 .setJoinedAtMs(state.joinedAtMs())
                 .addAllAssigned(held(state.holdings().assigned()))
@@ -210,7 +211,8 @@ public final class GroupRecordCodec {
         return new GroupRecord.ConsumerMemberState(
                 new MemberIdentity(id, value.getGroupInstanceId(), value.getClientId(), value.getClientHost()),
                 new Timeouts(value.getSessionTimeoutMs(), value.getRebalanceTimeoutMs()),
-                new Subscription(value.getAssignor(), value.getTopicsList(), value.getTopicPattern()),
+                new Subscription(
+                        value.getAssignor(), value.getTopicsList(), value.getTopicPattern(), value.getPatternReader()),
                 value.getMemberEpoch(),
                 value.getJoinedAtMs(),
                 new GroupRecord.Holdings(partitions(value.getAssignedList()), partitions(value.getRevokingList())),

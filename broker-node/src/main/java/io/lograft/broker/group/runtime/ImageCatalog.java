@@ -7,13 +7,16 @@ import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 
 /** The topics of an image, as groups see them. Immutable, but for the list of names, which is made when it is needed. */
 final class ImageCatalog implements TopicCatalog {
     private final ClusterImage image;
+    private final BiPredicate<String, String> mayRead;
     private volatile List<String> names;
 
-    ImageCatalog(ClusterImage image) {
+    ImageCatalog(ClusterImage image, BiPredicate<String, String> mayRead) {
+        this.mayRead = mayRead;
         this.image = image;
     }
 
@@ -49,5 +52,10 @@ final class ImageCatalog implements TopicCatalog {
         return image.topic(partition.topic())
                 .filter(topic -> partition.partition() < topic.partitions().size())
                 .isPresent();
+    }
+
+    @Override
+    public boolean isReadable(String reader, String topic) {
+        return reader.isEmpty() || mayRead.test(reader, topic);
     }
 }

@@ -28,8 +28,7 @@ public final class GroupRequestFuzz {
     public static void fuzzerTestOneInput(byte[] input) {
         FuzzChecks.withinMemory(input.length, EXPANDED_BYTES_MAX, () -> {
             try (FuzzedBroker broker = new FuzzedBroker()) {
-                FuzzedService service =
-                        new FuzzedService(service(broker).service().bindService(), broker::settle);
+                FuzzedService service = new FuzzedService(service(broker).bindService(), broker::settle);
                 broker.settle();
                 for (byte[] call : FuzzedService.split(input)) {
                     service.callThatMayWait(call);
@@ -44,7 +43,12 @@ public final class GroupRequestFuzz {
         metadata.topic(FuzzedBroker.OFFSETS.topic(), CoordinatorRuntime.OFFSETS_TOPIC, 1);
         metadata.topic(FuzzedBroker.TOPIC, "orders", 3);
         CoordinatorRuntime coordinators = new CoordinatorRuntime(
-                broker.loops(), () -> true, metadata::image, GroupSettings.DEFAULT, GroupRequestFuzz::create);
+                broker.loops(),
+                () -> true,
+                metadata::image,
+                GroupSettings.DEFAULT,
+                GroupRequestFuzz::create,
+                (reader, name) -> true);
         broker.registry().find(FuzzedBroker.OFFSETS).ifPresent(coordinators::added);
         OffsetsTopic topic = new OffsetsTopic(
                 metadata::image, metadata::submit, new OffsetsTopic.Settings(1, 1, 1 << 20, TopicDefaults.STANDARD));

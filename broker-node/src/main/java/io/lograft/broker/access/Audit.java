@@ -1,0 +1,91 @@
+package io.lograft.broker.access;
+
+import com.google.gson.JsonObject;
+import io.lograft.broker.concurrent.Clock;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+
+/**
+ * Writes who did what, a JSON document a line, and counts it. Changes are written each time. A line that would say the same
+ * again is left out for a while, so that a busy or stubborn client does not bury the others. Safe for use by several threads.
+ */
+public final class Audit {
+    /** What is written, and for how long not again. */
+    public enum Event {
+        LOGIN(60_000),
+        LOGIN_FAILED(1_000),
+        USED(60_000),
+        DENIED(1_000),
+        WOULD_DENY(60_000),
+        CHANGE(0),
+        ACCESS_CHANGED(0);
+
+        private final long quietMs;
+
+        Event(long quietMs) {
+            this.quietMs = quietMs;
+        }
+
+        long quietMs() {
+            return quietMs;
+        }
+    }
+
+    private static final int REMEMBERED_MAX = 10_000;
+    private static final int TEXT_LENGTH_MAX = 600;
+
+    private final Consumer<String> lines;
+    private final Clock clock;
+    private final Map<JsonObject, Long> quietUntilMs = new ConcurrentHashMap<>();
+    private final Map<Event, LongAdder> counts = new ConcurrentHashMap<>();
+
+    public Audit(Consumer<String> lines, Clock clock) {
+        this.lines = lines;
+        this.clock = clock;
+    }
+
+    /** Details are names and values in turn, and never secrets. */
+    public void write(Event event, Identity who, String... details) {
+        counts.computeIfAbsent(event, first -> new LongAdder()).increment();
+        JsonObject said = new JsonObject();
+        said.addProperty("audit", event.name().toLowerCase(Locale.ROOT));
+        said.addProperty("user", shortened(who.name()));
+        said.addProperty("proof", who.proof().name().toLowerCase(Locale.ROOT));
+        said.addProperty("host", who.host());
+        for (int at = 0; at < details.length; at += 2) {
+            said.addProperty(details[at], shortened(details[at + 1]));
+        }
+        if (event.quietMs == 0 || isNews(said, event)) {
+            JsonObject line = new JsonObject();
+            line.addProperty("time", Instant.ofEpochMilli(clock.wallMs()).toString());
+            said.asMap().forEach(line::add);
+            lines.accept(line.toString());
+        }
+    }
+
+    private boolean isNews(JsonObject said, Event event) {
+        long nowMs = clock.nowMs();
+        if (nowMs < quietUntilMs.getOrDefault(said, nowMs)) {
+            return false;
+        }
+        if (quietUntilMs.size() >= REMEMBERED_MAX) {
+            quietUntilMs.clear();
+        }
+        quietUntilMs.put(said, nowMs + event.quietMs);
+        return true;
+    }
+
+    /** Including those that were left out. */
+    public double count(Event event) {
+        return counts.computeIfAbsent(event, first -> new LongAdder()).doubleValue();
+    }
+
+    /** Clients choose the length of their texts. */
+    static String shortened(String text) {
+        return text.length() <= TEXT_LENGTH_MAX ? text : text.substring(0, TEXT_LENGTH_MAX) + "…";
+    }
+}

@@ -1,0 +1,48 @@
+package io.lograft.broker.access;
+
+import io.lograft.access.Quota;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * What clients have used of their quotas. Work is never refused: it is paid afterwards, and the next waits until it is.
+ * Safe for use by several threads.
+ */
+final class Buckets {
+    /** Of unused quota so much is saved up. */
+    private static final long SAVED_MS = 1_000;
+
+    private static final int BUCKETS_MAX = 100_000;
+
+    /** Clients share a bucket unless their quota tells them apart. A changed quota has new buckets, free of old debt. */
+    record Key(Quota quota, String user, String clientId) {
+        static Key of(Quota quota, String user, String clientId) {
+            return new Key(
+                    quota,
+                    quota.owner().user().isEmpty() ? "" : user,
+                    quota.owner().clientId().isEmpty() ? "" : Audit.shortened(clientId));
+        }
+    }
+
+    private final Map<Key, Double> paidAtMs = new ConcurrentHashMap<>();
+
+    void charge(Key key, double amount, long nowMs) {
+        if (paidAtMs.size() >= BUCKETS_MAX) {
+            // Only made-up client ids get here; the broker's memory counts more than their debts.
+            paidAtMs.keySet().removeIf(each -> !each.clientId().isEmpty());
+        }
+        double costMs = 1_000 * amount / key.quota().value();
+        double fullSinceMs = (double) (nowMs - SAVED_MS);
+        paidAtMs.compute(
+                key, (same, before) -> (before == null ? fullSinceMs : Math.max(before, fullSinceMs)) + costMs);
+    }
+
+    long delayMs(Key key, long nowMs) {
+        Double paidMs = paidAtMs.get(key);
+        return paidMs == null ? 0 : Math.max(0, (long) (paidMs - nowMs));
+    }
+
+    void forgetFull(long nowMs) {
+        paidAtMs.values().removeIf(paidMs -> paidMs < nowMs - SAVED_MS);
+    }
+}

@@ -1,0 +1,233 @@
+package io.lograft.broker.access;
+
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.ErrorCode;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Applies the newest {@link Rights} as the broker's mode demands, and has the audit told. Safe for use by several threads. */
+public final class Gatekeeper {
+    /** How often open streams and connections are judged again. */
+    public static final long LOOK_MS = 250;
+
+    private static final Refusal NO_METADATA = new Refusal(
+            ErrorCode.UNAVAILABLE, "this broker has reached no controller yet, and knows no users and rights");
+    private static final int REMEMBERED_MAX = 20_000;
+    private static final int NAME_LENGTH_MAX = 255;
+    private static final int ANONYMOUS_HOSTS_MAX = 100;
+    private static final long ANONYMOUS_MS = 10_000;
+
+    private record Use(Identity who, Operation operation, Resource resource) {}
+
+    /** What has passed is kept, so that a batch costs one look-up: until rights change, or the audit is to hear of it again. */
+    private record Known(ClusterImage image, Rights rights, Map<Use, Long> passesUntilMs) {}
+
+    private final SecurityMode mode;
+    private final Set<String> superUsers;
+    private final Supplier<ClusterImage> image;
+    private final Audit audit;
+    private final Clock clock;
+    private final Buckets buckets = new Buckets();
+    private final Map<String, Long> anonymousMs = new ConcurrentHashMap<>();
+    private final LongAdder throttledMs = new LongAdder();
+    private volatile Known known;
+
+    public Gatekeeper(
+            SecurityMode mode,
+            Set<String> superUsers,
+            Supplier<ClusterImage> image,
+            Consumer<String> auditLines,
+            Clock clock) {
+        this.mode = mode;
+        this.superUsers = superUsers;
+        this.image = image;
+        this.audit = new Audit(auditLines, clock);
+        this.clock = clock;
+        this.known = knownOf(ClusterImage.empty());
+    }
+
+    public SecurityMode mode() {
+        return mode;
+    }
+
+    public boolean isEnforcing() {
+        return mode == SecurityMode.REQUIRED;
+    }
+
+    public ClusterImage image() {
+        return image.get();
+    }
+
+    public Audit audit() {
+        return audit;
+    }
+
+    public Clock clock() {
+        return clock;
+    }
+
+    /** The same object until an entry changes. */
+    public Rights rights() {
+        return known().rights();
+    }
+
+    private Known known() {
+        Known last = known;
+        return last.image().sharesAccessWith(image.get()) ? last : learn();
+    }
+
+    private synchronized Known learn() {
+        ClusterImage now = image.get();
+        if (!known.image().sharesAccessWith(now)) {
+            known = knownOf(now);
+        }
+        return known;
+    }
+
+    private Known knownOf(ClusterImage now) {
+        return new Known(now, new Rights(now.access().values(), superUsers), new ConcurrentHashMap<>());
+    }
+
+    /** Present until the first metadata have come; clients try again then, which they would not after a denial. */
+    public Optional<Refusal> lackOfMetadata() {
+        return image.get().index() == 0 ? Optional.of(NO_METADATA) : Optional.empty();
+    }
+
+    /** Why somebody is not served at all, or not any longer. Asked at each request, and again for all that stays open. */
+    public Optional<Refusal> refusalOf(Identity who) {
+        if (mode == SecurityMode.OPEN || who.isBroker()) {
+            return Optional.empty();
+        }
+        if (who.isAnonymous()) {
+            return refusalOfAnonymous(who.host());
+        }
+        Rights rights = rights();
+        if (rights.isBlocked(who)) {
+            return Optional.of(Refusal.unauthenticated(who.principal() + " is blocked"));
+        }
+        if (who.expiresMs() <= clock.wallMs()) {
+            return Optional.of(Refusal.unauthenticated(
+                    "the token of " + who.principal() + " expired at " + Instant.ofEpochMilli(who.expiresMs())));
+        }
+        if (who.password()
+                .filter(used -> !rights.passwords(who.name()).contains(used))
+                .isPresent()) {
+            return Optional.of(
+                    Refusal.unauthenticated("the password of " + who.principal() + " was changed or removed"));
+        }
+        return isEnforcing() && !rights.isSuperUser(who) ? lackOfMetadata() : Optional.empty();
+    }
+
+    private Optional<Refusal> refusalOfAnonymous(String host) {
+        if (isEnforcing()) {
+            return Optional.of(Refusal.unauthenticated("this cluster needs TLS and a certificate, password or token;"
+                    + " commands and the SDK take their files by --security DIR or LOGRAFT_SECURITY"));
+        }
+        if (anonymousMs.size() < ANONYMOUS_HOSTS_MAX) {
+            anonymousMs.put(host, clock.nowMs());
+        }
+        return Optional.empty();
+    }
+
+    /** For what a list shows or a pattern matches; the audit hears nothing. */
+    public boolean may(Identity who, Operation operation, Resource resource) {
+        return !isEnforcing() || rights().decide(who, operation, resource).isAllowed();
+    }
+
+    Optional<Refusal> judge(Identity who, Operation operation, Resource resource, String request) {
+        boolean isLook = operation == Operation.DESCRIBE || operation == Operation.DESCRIBE_CONFIGS;
+        if (isEnforcing() && !isLook && lackOfMetadata().isPresent()) {
+            // A super user may look why there are none, but may have been blocked.
+            return Optional.of(NO_METADATA);
+        }
+        Known now = known();
+        Use use = new Use(who, operation, resource);
+        long nowMs = clock.nowMs();
+        if (nowMs < now.passesUntilMs().getOrDefault(use, nowMs)) {
+            return Optional.empty();
+        }
+        Rights.Verdict verdict = now.rights().decide(who, operation, resource);
+        boolean isChange = !isLook && operation != Operation.READ && operation != Operation.WRITE;
+        Audit.Event event = event(verdict, isChange);
+        if (!isLook || !verdict.isAllowed()) {
+            audit.write(
+                    event,
+                    who,
+                    "request",
+                    request,
+                    "operation",
+                    operation.word(),
+                    "resource",
+                    resource.toString(),
+                    "reason",
+                    verdict.reason());
+        }
+        if (event == Audit.Event.DENIED) {
+            return Optional.of(denial(use, verdict));
+        }
+        if (!isChange
+                && now.passesUntilMs().size() < REMEMBERED_MAX
+                && resource.name().length() <= NAME_LENGTH_MAX) {
+            now.passesUntilMs().put(use, clock.nowMs() + event.quietMs());
+        }
+        return Optional.empty();
+    }
+
+    private Audit.Event event(Rights.Verdict verdict, boolean isChange) {
+        if (verdict.isAllowed()) {
+            return isChange ? Audit.Event.CHANGE : Audit.Event.USED;
+        }
+        return isEnforcing() ? Audit.Event.DENIED : Audit.Event.WOULD_DENY;
+    }
+
+    private static Refusal denial(Use use, Rights.Verdict verdict) {
+        ErrorCode code = switch (use.resource().type()) {
+            case TOPIC -> ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+            case GROUP -> ErrorCode.GROUP_AUTHORIZATION_FAILED;
+            case CLUSTER -> ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
+            case TRANSACTIONAL_ID -> ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+        };
+        return new Refusal(
+                code,
+                use.who().principal() + " from " + use.who().host() + " may not "
+                        + use.operation().word() + " "
+                        + Audit.shortened(use.resource().toString()) + ": "
+                        + (verdict.rule().isPresent() ? "a rule denies it" : verdict.reason()));
+    }
+
+    Buckets buckets() {
+        return buckets;
+    }
+
+    /** A client is kept waiting so long for its quota. */
+    public void throttled(long ms) {
+        throttledMs.add(ms);
+    }
+
+    public double throttledSeconds() {
+        return throttledMs.sum() / 1_000.0;
+    }
+
+    /** Who was served without an identity of late, and would be shut out by {@link SecurityMode#REQUIRED}. */
+    public List<String> anonymousHosts() {
+        return anonymousMs.keySet().stream().sorted().toList();
+    }
+
+    /** Drops what counts no longer; to be called every second. */
+    public void tidy() {
+        long nowMs = clock.nowMs();
+        buckets.forgetFull(nowMs);
+        known.passesUntilMs().values().removeIf(untilMs -> untilMs <= nowMs);
+        anonymousMs.values().removeIf(seenMs -> seenMs < nowMs - ANONYMOUS_MS);
+    }
+}

@@ -1,0 +1,24 @@
+package io.lograft.broker.access;
+
+import io.lograft.metadata.image.TopicImage;
+import java.util.Optional;
+
+/** What a change of a topic costs of the quota for changes: its partitions, as in Kafka, and at least 1. Pure. */
+public final class Mutations {
+    /** More are refused, and a refusal must not cost hours. */
+    private static final int PARTITIONS_MAX = 10_000;
+
+    private Mutations() {}
+
+    public static int toCreate(int partitions) {
+        return partitions < 1 || partitions > PARTITIONS_MAX ? 1 : partitions;
+    }
+
+    public static int toGrow(Optional<TopicImage> topic, int partitions) {
+        return toCreate(partitions - toDelete(topic));
+    }
+
+    public static int toDelete(Optional<TopicImage> topic) {
+        return topic.map(known -> known.partitions().size()).orElse(1);
+    }
+}

@@ -1,0 +1,73 @@
+package io.lograft.broker.access;
+
+import io.lograft.access.AccessRule;
+import io.lograft.access.Names;
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the rules that somebody may have expected to allow what is denied. Pure. */
+public record NearMisses(Rights rights, Identity who, Operation operation, Resource resource) {
+    private static final int SHOWN_MAX = 10;
+
+    /** Each with its one difference; none where it is allowed. */
+    public List<String> find() {
+        if (rights.decide(who, operation, resource).isAllowed()) {
+            return List.of();
+        }
+        return rights.allRules()
+                .filter(rule -> !rule.isDeny() && (rights.isFor(rule, who) || !BuiltInRoles.RULES.contains(rule)))
+                .flatMap(rule -> difference(rule).map(how -> "\"" + rule + "\" " + how).stream())
+                .sorted()
+                .limit(SHOWN_MAX)
+                .toList();
+    }
+
+    private Optional<String> difference(AccessRule rule) {
+        List<Optional<String>> differences = new ArrayList<>();
+        if (!rights.isFor(rule, who)) {
+            differences.add(ofPrincipal(rule.principal()));
+        }
+        if (!Rights.isFrom(rule, who)) {
+            differences.add(Optional.of("is for another host than " + who.host()));
+        }
+        if (!Rights.covers(rule, operation)) {
+            differences.add(Optional.of("does not include " + operation.word()));
+        }
+        if (!rule.isAbout(resource)) {
+            differences.add(ofResource(rule));
+        }
+        return switch (differences.size()) {
+            case 0 -> Optional.of("applies, but a denial wins");
+            case 1 -> differences.getFirst();
+            default -> Optional.empty();
+        };
+    }
+
+    private Optional<String> ofPrincipal(String principal) {
+        if (principal.equalsIgnoreCase(who.principal())) {
+            return Optional.of("differs from " + who.principal() + " in upper and lower case");
+        }
+        if (principal.equals("User:CN=" + who.name())) {
+            return Optional.of("has CN= before the name; the cluster's own certificates count without it");
+        }
+        return principal.startsWith(Names.ROLE)
+                ? Optional.of("is for a role that " + who.name() + " does not have")
+                : Optional.empty();
+    }
+
+    private Optional<String> ofResource(AccessRule rule) {
+        String name = rule.resource().name();
+        if (rule.resource().type() != resource.type()) {
+            return name.equals(resource.name()) ? Optional.of("is about another type of resource") : Optional.empty();
+        }
+        if (name.equalsIgnoreCase(resource.name())) {
+            return Optional.of("differs from " + resource.name() + " in upper and lower case");
+        }
+        return resource.name().startsWith(name.replace(Names.ANY, ""))
+                ? Optional.of("is for exactly that name, and is no prefix")
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,210 @@
+package io.lograft.broker.access;
+
+import io.lograft.access.AccessEntry;
+import io.lograft.access.AccessRule;
+import io.lograft.access.BlockedUser;
+import io.lograft.access.Names;
+import io.lograft.access.Operation;
+import io.lograft.access.Quota;
+import io.lograft.access.Resource;
+import io.lograft.access.RoleMember;
+import io.lograft.access.StoredPassword;
+import io.lograft.record.NamedProducerId;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Decides by the entries of one image, in Kafka's order: super user, any rule that denies, any rule that allows, else
+ * denied. Immutable and pure.
+ */
+public final class Rights {
+    /** What has decided; {@code rule} is empty where no rule did. */
+    public record Verdict(Ground ground, Optional<AccessRule> rule) {
+        public boolean isAllowed() {
+            return ground == Ground.BROKER
+                    || ground == Ground.SUPER_USER
+                    || rule.filter(found -> !found.isDeny()).isPresent();
+        }
+
+        /** For operators. */
+        public String reason() {
+            return switch (ground) {
+                case BROKER -> "brokers may do everything";
+                case BLOCKED -> "the user is blocked";
+                case SUPER_USER -> "the user is among super.users";
+                case RULES -> rule.map(found -> "by the rule \"" + found + "\"").orElse("no rule allows it");
+            };
+        }
+    }
+
+    /** In the order in which they count. */
+    public enum Ground {
+        BROKER,
+        BLOCKED,
+        SUPER_USER,
+        RULES
+    }
+
+    private static final String EVERY_USER = Names.USER + Names.ANY;
+
+    private final Set<String> superUsers;
+    private final Map<Resource, List<AccessRule>> rules = new HashMap<>();
+    private final Set<Integer> prefixLengths = new TreeSet<>();
+    private final Map<String, Set<String>> roles = new HashMap<>();
+    private final Map<String, List<StoredPassword>> passwords = new HashMap<>();
+    private final Set<String> blocked = new HashSet<>();
+    private final Map<Long, Resource> reservedProducers = new HashMap<>();
+    private final Map<Quota.Kind, Map<Quota.Owner, Quota>> quotas = new EnumMap<>(Quota.Kind.class);
+
+    /** Sorts the entries for quick answers; super users are names. */
+    public Rights(Collection<AccessEntry> entries, Set<String> superUsers) {
+        this.superUsers = Set.copyOf(superUsers);
+        BuiltInRoles.RULES.forEach(this::add);
+        for (AccessEntry entry : entries) {
+            switch (entry) {
+                case AccessRule rule -> add(rule);
+                case RoleMember member ->
+                    roles.computeIfAbsent(member.user(), none -> new HashSet<>())
+                            .add(Names.ROLE + member.role());
+                case StoredPassword password ->
+                    passwords
+                            .computeIfAbsent(password.user(), none -> new ArrayList<>())
+                            .add(password);
+                case BlockedUser block -> blocked.add(block.user());
+                case Quota quota ->
+                    quotas.computeIfAbsent(quota.kind(), none -> new HashMap<>())
+                            .put(quota.owner(), quota);
+            }
+        }
+    }
+
+    private void add(AccessRule rule) {
+        Resource resource = rule.resource();
+        rules.computeIfAbsent(resource, none -> new ArrayList<>())
+                .add(address(rule.host()).map(rule::from).orElse(rule));
+        if (rule.isPrefix()) {
+            prefixLengths.add(resource.name().length());
+        } else if (resource.type() == Resource.Type.TRANSACTIONAL_ID
+                && !resource.name().equals(Names.ANY)) {
+            reservedProducers.put(NamedProducerId.of(resource.name()), resource);
+        }
+    }
+
+    /** An IP address as connections tell it, however it was written; empty for anything else. */
+    public static Optional<String> address(String written) {
+        try {
+            return written.equals(Names.ANY)
+                    ? Optional.empty()
+                    : Optional.of(InetAddress.ofLiteral(written).getHostAddress());
+        } catch (IllegalArgumentException name) {
+            return Optional.empty();
+        }
+    }
+
+    public Verdict decide(Identity who, Operation operation, Resource resource) {
+        if (who.isBroker()) {
+            return new Verdict(Ground.BROKER, Optional.empty());
+        }
+        if (isBlocked(who)) {
+            return new Verdict(Ground.BLOCKED, Optional.empty());
+        }
+        if (isSuperUser(who)) {
+            return new Verdict(Ground.SUPER_USER, Optional.empty());
+        }
+        if (operation == Operation.CREATE && resource.type() == Resource.Type.TOPIC) {
+            // As in Kafka, create on the cluster is good for every topic.
+            Verdict ofCluster = decide(who, operation, Resource.CLUSTER);
+            if (ofCluster.isAllowed()) {
+                return ofCluster;
+            }
+        }
+        return new Verdict(
+                Ground.RULES,
+                rulesAbout(resource)
+                        .filter(rule -> isFor(rule, who) && isFrom(rule, who) && covers(rule, operation))
+                        .max(Comparator.comparing(AccessRule::isDeny)));
+    }
+
+    private Stream<AccessRule> rulesAbout(Resource resource) {
+        String name = resource.name();
+        Stream<String> beginnings = prefixLengths.stream()
+                .filter(length -> length < name.length())
+                .map(length -> name.substring(0, length));
+        return Stream.concat(Stream.of(name, Names.ANY), beginnings)
+                .flatMap(each -> rules.getOrDefault(new Resource(resource.type(), each), List.of()).stream())
+                .filter(rule -> rule.isAbout(resource));
+    }
+
+    boolean isFor(AccessRule rule, Identity who) {
+        String principal = rule.principal();
+        return principal.equals(EVERY_USER)
+                || principal.equals(who.principal())
+                || roles.getOrDefault(who.name(), Set.of()).contains(principal);
+    }
+
+    static boolean isFrom(AccessRule rule, Identity who) {
+        return rule.host().equals(Names.ANY) || rule.host().equals(who.host());
+    }
+
+    static boolean covers(AccessRule rule, Operation operation) {
+        if (rule.isDeny()) {
+            return rule.operation().includes(operation);
+        }
+        // Operators could grant themselves the records otherwise.
+        boolean isWithheld =
+                operation == Operation.ALTER_ACCESS && rule.principal().equals(BuiltInRoles.OPERATOR);
+        return rule.operation().implies(operation) && !isWithheld;
+    }
+
+    Stream<AccessRule> allRules() {
+        return rules.values().stream().flatMap(List::stream);
+    }
+
+    /** No token makes one: its issuer, who chooses the names, may have an "admin" of its own. */
+    boolean isSuperUser(Identity who) {
+        return superUsers.contains(who.name()) && who.proof() != Identity.Proof.TOKEN && !who.isAnonymous();
+    }
+
+    boolean isBlocked(Identity who) {
+        return blocked.contains(who.name());
+    }
+
+    /** One for each kind of SCRAM that the user has. */
+    public List<StoredPassword> passwords(String user) {
+        return Collections.unmodifiableList(passwords.getOrDefault(user, List.of()));
+    }
+
+    /** Batches carry only the hash of a producer's name, so a name is guarded once a rule spells it out. */
+    Optional<Resource> reservedProducer(long producerId) {
+        return Optional.ofNullable(reservedProducers.get(producerId));
+    }
+
+    /** The most particular of Kafka's eight levels. */
+    Optional<Quota> quota(Quota.Kind kind, String user, String clientId) {
+        Map<Quota.Owner, Quota> byOwner = quotas.get(kind);
+        if (byOwner == null) {
+            return Optional.empty();
+        }
+        for (String userPart : List.of(user, Quota.Owner.EACH, "")) {
+            for (String clientPart : List.of(clientId.isEmpty() ? Quota.Owner.EACH : clientId, Quota.Owner.EACH, "")) {
+                Quota found = byOwner.get(new Quota.Owner(userPart, clientPart));
+                if (found != null) {
+                    return Optional.of(found);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+}

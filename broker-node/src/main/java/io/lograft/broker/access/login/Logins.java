@@ -1,0 +1,204 @@
+package io.lograft.broker.access.login;
+
+import io.lograft.access.Scram;
+import io.lograft.access.StoredPassword;
+import io.lograft.broker.access.Audit;
+import io.lograft.broker.access.Gatekeeper;
+import io.lograft.broker.access.Identity;
+import io.lograft.broker.access.Refusal;
+import io.lograft.broker.access.RefusedException;
+import io.lograft.metadata.control.TopicRules;
+import io.lograft.model.ErrorCode;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+
+/**
+ * Signs users in, for all protocols. Passwords and tokens are checked on workers, and what has passed is remembered, as
+ * gRPC and HTTP show it with every call. Refusals are {@link RefusedException}s. Safe for use by several threads.
+ */
+public final class Logins {
+    static final String WRONG = "the user's name or the password is wrong";
+
+    private static final int WAITING_MAX = 256;
+    private static final int REMEMBERED_MAX = 10_000;
+    private static final long REMEMBERED_MS = 300_000;
+    private static final int SECRET_BYTES = 32;
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private record Passed(Identity who, long untilMs) {}
+
+    private record Desk(Executor worker, Semaphore places) {}
+
+    private final Gatekeeper gatekeeper;
+    private final Optional<Tokens> tokens;
+    private final Desk forPasswords;
+    private final Desk forTokens;
+    private final byte[] secret = randomText().getBytes(StandardCharsets.UTF_8);
+    /** By a keyed hash, so that the heap keeps no password. */
+    private final Map<String, Passed> passed = new ConcurrentHashMap<>();
+
+    /** Tokens have a worker of their own, since their issuer may not answer. */
+    public Logins(Gatekeeper gatekeeper, Optional<Tokens> tokens, Executor passwordWorker, Executor tokenWorker) {
+        this.gatekeeper = gatekeeper;
+        this.tokens = tokens;
+        this.forPasswords = new Desk(passwordWorker, new Semaphore(WAITING_MAX));
+        this.forTokens = new Desk(tokenWorker, new Semaphore(WAITING_MAX));
+    }
+
+    /** That nobody can guess. */
+    public static String randomText() {
+        byte[] bytes = new byte[SECRET_BYTES];
+        RANDOM.nextBytes(bytes);
+        return HexFormat.of().formatHex(bytes);
+    }
+
+    public Gatekeeper gatekeeper() {
+        return gatekeeper;
+    }
+
+    boolean takesTokens() {
+        return tokens.isPresent();
+    }
+
+    /** The end of every sign-in: lets in whom the steps have found unless they are blocked, and tells the audit. */
+    public CompletableFuture<Identity> admit(
+            String protocol, String host, Supplier<CompletableFuture<Identity>> steps) {
+        return CompletableFuture.completedFuture(steps)
+                .thenCompose(Supplier::get)
+                .thenApply(who -> {
+                    gatekeeper.refusalOf(who).ifPresent(Refusal::raise);
+                    return who;
+                })
+                .whenComplete((who, failure) -> {
+                    if (failure != null) {
+                        failed(protocol, host, RefusedException.in(failure));
+                    } else if (!who.isAnonymous() && !who.isBroker()) {
+                        gatekeeper.audit().write(Audit.Event.LOGIN, who, "protocol", protocol);
+                    }
+                });
+    }
+
+    /** Tells the audit. */
+    public void failed(String protocol, String host, Refusal why) {
+        if (!gatekeeper.lackOfMetadata().equals(Optional.of(why))) {
+            gatekeeper
+                    .audit()
+                    .write(
+                            Audit.Event.LOGIN_FAILED,
+                            Identity.anonymous(host),
+                            "protocol",
+                            protocol,
+                            "reason",
+                            why.message());
+        }
+    }
+
+    /** False for no header {@code authorization}, and where plaintext is served: it may be meant for a proxy in front then. */
+    public boolean isMeant(String header, boolean isEncrypted) {
+        return header != null && (isEncrypted || gatekeeper.isEnforcing());
+    }
+
+    /** By that header. */
+    public CompletableFuture<Identity> byHeader(String header, boolean isEncrypted, String host) {
+        if (!isEncrypted) {
+            throw RefusedException.unauthenticated("passwords and tokens are taken over TLS only");
+        }
+        String[] words = header.strip().split(" +", 2);
+        if (words.length == 2 && words[0].equalsIgnoreCase("Bearer")) {
+            return byToken(words[1], host);
+        }
+        String[] basic = words.length == 2 && words[0].equalsIgnoreCase("Basic")
+                ? new String(base64(words[1]), StandardCharsets.UTF_8).split(":", 2)
+                : new String[0];
+        if (basic.length != 2) {
+            throw RefusedException.unauthenticated(
+                    "authorization is \"Basic\" with USER:PASSWORD in Base64, or \"Bearer\" with a token");
+        }
+        return byPassword(basic[0], basic[1], host);
+    }
+
+    static byte[] base64(String text) {
+        try {
+            return Base64.getDecoder().decode(text);
+        } catch (IllegalArgumentException malformed) {
+            throw RefusedException.unauthenticated("a part of the sign-in is not Base64");
+        }
+    }
+
+    CompletableFuture<Identity> byPassword(String user, String password, String host) {
+        return check(forPasswords, "password " + user.length() + " " + user + password, host, () -> {
+            // Each kind is tried for every name, so that the time does not tell who exists.
+            for (Scram scram : Scram.values()) {
+                StoredPassword stored = passwordOrDecoy(user, scram);
+                if (stored.isOf(password)) {
+                    return Identity.of(stored, host);
+                }
+            }
+            throw wrong(user);
+        });
+    }
+
+    static RefusedException wrong(String user) {
+        return RefusedException.unauthenticated("sign-in as '" + TopicRules.abbreviate(user) + "' failed: " + WRONG);
+    }
+
+    CompletableFuture<Identity> byToken(String token, String host) {
+        Tokens issuer = tokens.orElseThrow(() -> RefusedException.unauthenticated(
+                "this broker takes no tokens: sasl.oauthbearer.jwks.endpoint.url is not set"));
+        return check(forTokens, "token " + token, host, () -> issuer.identify(token, host));
+    }
+
+    /** For an unknown user one that no password fits, with the same salt each time. */
+    StoredPassword passwordOrDecoy(String user, Scram scram) {
+        gatekeeper.lackOfMetadata().ifPresent(Refusal::raise);
+        StoredPassword decoy = StoredPassword.of(
+                "nobody",
+                scram,
+                StoredPassword.ITERATIONS_MIN,
+                Arrays.copyOf(scram.hmac(secret, "salt " + user), StoredPassword.SALT_BYTES),
+                scram.hmac(secret, "decoy"));
+        return gatekeeper.rights().passwords(user).stream()
+                .filter(stored -> stored.scram() == scram)
+                .findFirst()
+                .orElse(decoy);
+    }
+
+    private CompletableFuture<Identity> check(Desk desk, String shown, String host, Supplier<Identity> slowly) {
+        String key = HexFormat.of().formatHex(Scram.SHA_256.hmac(secret, shown));
+        Optional<Identity> known = remembered(key, host);
+        if (known.isPresent()) {
+            return CompletableFuture.completedFuture(known.get());
+        }
+        if (!desk.places().tryAcquire()) {
+            throw new RefusedException(new Refusal(ErrorCode.BUSY, WAITING_MAX + " sign-ins wait at this broker"));
+        }
+        return CompletableFuture.supplyAsync(
+                        () -> remembered(key, host).orElseGet(() -> remember(key, slowly.get())), desk.worker())
+                .whenComplete((who, failure) -> desk.places().release());
+    }
+
+    private Optional<Identity> remembered(String key, String host) {
+        return Optional.ofNullable(passed.get(key))
+                .filter(last -> gatekeeper.clock().nowMs() < last.untilMs()
+                        && gatekeeper.refusalOf(last.who()).isEmpty())
+                .map(last -> last.who().at(host));
+    }
+
+    private Identity remember(String key, Identity who) {
+        if (passed.size() >= REMEMBERED_MAX) {
+            passed.clear();
+        }
+        passed.put(key, new Passed(who, gatekeeper.clock().nowMs() + REMEMBERED_MS));
+        return who;
+    }
+}

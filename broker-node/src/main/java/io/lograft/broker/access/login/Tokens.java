@@ -1,0 +1,92 @@
+package io.lograft.broker.access.login;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.KeySourceException;
+import com.nimbusds.jose.jwk.source.JWKSourceBuilder;
+import com.nimbusds.jose.jwk.source.RateLimitReachedException;
+import com.nimbusds.jose.proc.BadJOSEException;
+import com.nimbusds.jose.proc.DefaultJOSEObjectTypeVerifier;
+import com.nimbusds.jose.proc.JWSVerificationKeySelector;
+import com.nimbusds.jose.proc.SecurityContext;
+import com.nimbusds.jose.util.DefaultResourceRetriever;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
+import com.nimbusds.jwt.proc.DefaultJWTProcessor;
+import io.lograft.access.Names;
+import io.lograft.broker.access.Identity;
+import io.lograft.broker.access.Refusal;
+import io.lograft.broker.access.RefusedException;
+import io.lograft.model.ErrorCode;
+import java.net.URL;
+import java.text.ParseException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Checks JSON Web Tokens by the keys that their issuer publishes. Blocks to fetch those; safe for use by several threads. */
+public final class Tokens {
+    /** Issuer and audience are demanded: a token for another service must not open this one. */
+    public record Settings(URL keys, String issuer, Set<String> audiences, String userClaim) {}
+
+    private static final int FETCH_MS_MAX = 3_000;
+    private static final int KEYS_BYTES_MAX = 1 << 20;
+    private static final long OUTAGE_MS_MAX = 3_600_000;
+
+    private final DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
+    private final String userClaim;
+
+    public Tokens(Settings settings) {
+        userClaim = settings.userClaim();
+        // Public keys only: with HS256 anybody could sign by the published key.
+        Set<JWSAlgorithm> algorithms = new HashSet<>(JWSAlgorithm.Family.RSA);
+        algorithms.addAll(JWSAlgorithm.Family.EC);
+        processor.setJWSKeySelector(new JWSVerificationKeySelector<>(
+                algorithms,
+                JWKSourceBuilder.create(
+                                settings.keys(),
+                                new DefaultResourceRetriever(FETCH_MS_MAX, FETCH_MS_MAX, KEYS_BYTES_MAX))
+                        .refreshAheadCache(false)
+                        .outageTolerant(OUTAGE_MS_MAX)
+                        .build()));
+        processor.setJWSTypeVerifier(
+                new DefaultJOSEObjectTypeVerifier<>(JOSEObjectType.JWT, new JOSEObjectType("at+jwt"), null));
+        processor.setJWTClaimsSetVerifier(new DefaultJWTClaimsVerifier<>(
+                new HashSet<>(settings.audiences()),
+                new JWTClaimsSet.Builder().issuer(settings.issuer()).build(),
+                new HashSet<>(List.of("exp", userClaim)),
+                null));
+    }
+
+    /** Throws {@link RefusedException} with the cause. */
+    Identity identify(String token, String host) {
+        try {
+            JWTClaimsSet claims = processor.process(token, null);
+            String user = claims.getStringClaim(userClaim);
+            if (user == null || claims.getExpirationTime() == null) {
+                throw RefusedException.unauthenticated("the token is refused: it lacks exp or " + userClaim);
+            }
+            return new Identity(
+                    Names.checkUser(user),
+                    Identity.Proof.TOKEN,
+                    host,
+                    claims.getExpirationTime().toInstant().toEpochMilli(),
+                    Optional.empty());
+        } catch (RateLimitReachedException askedJustNow) {
+            throw new RefusedException(
+                    new Refusal(
+                            ErrorCode.UNAVAILABLE,
+                            "the token's key is not among those that its issuer has named; the issuer is asked again within 30 s"));
+        } catch (KeySourceException outOfReach) {
+            throw new RefusedException(new Refusal(
+                    ErrorCode.UNAVAILABLE,
+                    "the keys of the token's issuer cannot be fetched: " + outOfReach.getMessage()));
+        } catch (ParseException malformed) {
+            throw RefusedException.unauthenticated("the token is no JSON Web Token with a text in " + userClaim);
+        } catch (BadJOSEException | JOSEException | IllegalArgumentException refused) {
+            throw RefusedException.unauthenticated("the token is refused: " + refused.getMessage());
+        }
+    }
+}

@@ -1,0 +1,175 @@
+package io.lograft.broker.api.access;
+
+import static io.lograft.access.Operation.DELETE;
+import static io.lograft.access.Operation.DESCRIBE;
+import static io.lograft.access.Operation.READ;
+
+import com.google.protobuf.ByteString;
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.broker.access.Refusal;
+import io.lograft.broker.api.Failures;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.CommitOffsetsRequest;
+import io.lograft.proto.v1.CommitOffsetsResponse;
+import io.lograft.proto.v1.CommittedOffset;
+import io.lograft.proto.v1.CreateTopicsRequest;
+import io.lograft.proto.v1.CreateTopicsResponse;
+import io.lograft.proto.v1.DeleteGroupsRequest;
+import io.lograft.proto.v1.DeleteGroupsResponse;
+import io.lograft.proto.v1.DeleteRecordsRequest;
+import io.lograft.proto.v1.DeleteRecordsResponse;
+import io.lograft.proto.v1.DeleteTopicsRequest;
+import io.lograft.proto.v1.DeleteTopicsResponse;
+import io.lograft.proto.v1.DescribeGroupsRequest;
+import io.lograft.proto.v1.DescribeGroupsResponse;
+import io.lograft.proto.v1.DescribeTopicsRequest;
+import io.lograft.proto.v1.DescribeTopicsResponse;
+import io.lograft.proto.v1.GroupDescription;
+import io.lograft.proto.v1.ListOffsetsRequest;
+import io.lograft.proto.v1.ListOffsetsResponse;
+import io.lograft.proto.v1.NewTopic;
+import io.lograft.proto.v1.OffsetAnswer;
+import io.lograft.proto.v1.OffsetQuery;
+import io.lograft.proto.v1.RecordDeletion;
+import io.lograft.proto.v1.RecordDeletionResult;
+import io.lograft.proto.v1.TopicDescription;
+import io.lograft.proto.v1.TopicResult;
+import io.lograft.wire.WireBytes;
+import java.util.List;
+import java.util.Optional;
+
+/** Requests about several things, of which each is allowed or refused by itself. */
+final class BatchChecks {
+    private BatchChecks() {}
+
+    static CreateTopicsRequest createTopics(Judging<CreateTopicsResponse> call, CreateTopicsRequest request) {
+        List<NewTopic> allowed = call.each(
+                request.getTopicsList(),
+                topic -> call.caller()
+                        .refusal(Operation.CREATE, Resource.topic(topic.getName()))
+                        .map(why -> TopicResult.newBuilder()
+                                .setName(topic.getName())
+                                .setFailure(Failures.of(why))
+                                .build()),
+                CreateTopicsResponse::getResultsList,
+                results ->
+                        CreateTopicsResponse.newBuilder().addAllResults(results).build());
+        return request.toBuilder().clearTopics().addAllTopics(allowed).build();
+    }
+
+    static DeleteTopicsRequest deleteTopics(Judging<DeleteTopicsResponse> call, DeleteTopicsRequest request) {
+        List<String> allowed = call.each(
+                request.getNamesList(),
+                name -> call.caller()
+                        .refusal(DELETE, Resource.topic(name))
+                        .map(why -> TopicResult.newBuilder()
+                                .setName(name)
+                                .setFailure(Failures.of(why))
+                                .build()),
+                DeleteTopicsResponse::getResultsList,
+                results ->
+                        DeleteTopicsResponse.newBuilder().addAllResults(results).build());
+        return request.toBuilder().clearNames().addAllNames(allowed).build();
+    }
+
+    static DescribeTopicsRequest describeTopics(Judging<DescribeTopicsResponse> call, DescribeTopicsRequest request) {
+        List<String> allowed = call.each(
+                request.getNamesList(),
+                name -> call.caller()
+                        .refusal(DESCRIBE, Resource.topic(name))
+                        .map(why -> TopicDescription.newBuilder()
+                                .setName(name)
+                                .setFailure(Failures.of(why))
+                                .build()),
+                DescribeTopicsResponse::getTopicsList,
+                results -> DescribeTopicsResponse.newBuilder()
+                        .addAllTopics(results)
+                        .build());
+        return request.toBuilder().clearNames().addAllNames(allowed).build();
+    }
+
+    static DeleteRecordsRequest deleteRecords(Judging<DeleteRecordsResponse> call, DeleteRecordsRequest request) {
+        List<RecordDeletion> allowed = call.each(
+                request.getDeletionsList(),
+                asked -> call.caller()
+                        .refusal(DELETE, Resource.topic(asked.getTopic()))
+                        .map(why -> RecordDeletionResult.newBuilder()
+                                .setTopic(asked.getTopic())
+                                .setPartition(asked.getPartition())
+                                .setFailure(Failures.of(why))
+                                .build()),
+                DeleteRecordsResponse::getResultsList,
+                results -> DeleteRecordsResponse.newBuilder()
+                        .addAllResults(results)
+                        .build());
+        return request.toBuilder().clearDeletions().addAllDeletions(allowed).build();
+    }
+
+    static ListOffsetsRequest listOffsets(Judging<ListOffsetsResponse> call, ListOffsetsRequest request) {
+        List<OffsetQuery> allowed = call.each(
+                request.getQueriesList(),
+                asked -> refusal(call, DESCRIBE, asked.getTopicId())
+                        .map(why -> OffsetAnswer.newBuilder()
+                                .setTopicId(asked.getTopicId())
+                                .setPartition(asked.getPartition())
+                                .setFailure(Failures.of(why))
+                                .build()),
+                ListOffsetsResponse::getAnswersList,
+                results ->
+                        ListOffsetsResponse.newBuilder().addAllAnswers(results).build());
+        return request.toBuilder().clearQueries().addAllQueries(allowed).build();
+    }
+
+    static CommitOffsetsRequest commitOffsets(Judging<CommitOffsetsResponse> call, CommitOffsetsRequest request) {
+        List<CommittedOffset> allowed = call.each(
+                request.getOffsetsList(),
+                offset -> refusal(call, READ, offset.getTopicId())
+                        .map(why ->
+                                offset.toBuilder().setFailure(Failures.of(why)).build()),
+                CommitOffsetsResponse::getResultsList,
+                results -> CommitOffsetsResponse.newBuilder()
+                        .addAllResults(results)
+                        .build());
+        return request.toBuilder().clearOffsets().addAllOffsets(allowed).build();
+    }
+
+    static DescribeGroupsRequest describeGroups(Judging<DescribeGroupsResponse> call, DescribeGroupsRequest request) {
+        List<String> allowed = call.each(
+                request.getGroupIdsList(),
+                group -> call.caller()
+                        .refusal(DESCRIBE, Resource.group(group))
+                        .map(why -> GroupDescription.newBuilder()
+                                .setGroupId(group)
+                                .setFailure(Failures.of(why))
+                                .build()),
+                DescribeGroupsResponse::getGroupsList,
+                results -> DescribeGroupsResponse.newBuilder()
+                        .addAllGroups(results)
+                        .build());
+        return request.toBuilder().clearGroupIds().addAllGroupIds(allowed).build();
+    }
+
+    static DeleteGroupsRequest deleteGroups(Judging<DeleteGroupsResponse> call, DeleteGroupsRequest request) {
+        List<String> allowed = call.each(
+                request.getGroupIdsList(),
+                group -> call.caller()
+                        .refusal(DELETE, Resource.group(group))
+                        .map(why -> GroupDescription.newBuilder()
+                                .setGroupId(group)
+                                .setFailure(Failures.of(why))
+                                .build()),
+                DeleteGroupsResponse::getResultsList,
+                results ->
+                        DeleteGroupsResponse.newBuilder().addAllResults(results).build());
+        return request.toBuilder().clearGroupIds().addAllGroupIds(allowed).build();
+    }
+
+    static Optional<Refusal> refusal(Judging<?> call, Operation operation, ByteString topicId) {
+        try {
+            return call.caller().refusal(operation, WireBytes.topicId(topicId));
+        } catch (IllegalArgumentException malformed) {
+            return Optional.of(new Refusal(ErrorCode.INVALID_REQUEST, malformed.getMessage()));
+        }
+    }
+}

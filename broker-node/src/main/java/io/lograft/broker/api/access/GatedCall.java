@@ -1,0 +1,245 @@
+package io.lograft.broker.api.access;
+
+import io.grpc.Context;
+import io.grpc.ForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.SynchronizationContext;
+import io.lograft.access.Quota;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.Gatekeeper;
+import io.lograft.broker.access.Refusal;
+import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.transport.Callers;
+import io.lograft.model.ErrorCode;
+import io.lograft.wire.GrpcErrors;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One call as its service sees it. What the client sends waits here for the sign-in and for the quota, and is judged before
+ * it is passed on. A service asks for the next message only after that, which holds the client back.
+ *
+ * <p>Events of the network, of sign-ins and of timers run one at a time. Sending and ending exclude each other.
+ */
+final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerCall<Q, R> {
+    private static final Logger LOG = LoggerFactory.getLogger(GatedCall.class);
+
+    private final RpcRule<Q, R> rule;
+    private final EventLoop timers;
+    private final BooleanSupplier isWayOpen;
+    private final Consumer<GatedCall<?, ?>> over;
+    private final SynchronizationContext events = new SynchronizationContext((thread, failure) -> fail(failure));
+    private final Queue<Q> waiting = new ArrayDeque<>();
+    private final AtomicBoolean isWakeSet = new AtomicBoolean();
+    private Context context = Context.current();
+    private ServerCall.Listener<Q> service;
+    private boolean isHalfCloseWaiting;
+    private boolean isGone;
+    private boolean hasSentHeaders;
+    private volatile Judging<R> judging;
+    /** The gate has ended the call. */
+    private volatile boolean isEnded;
+    /** The service has ended the call. */
+    private volatile boolean isClosed;
+
+    GatedCall(
+            ServerCall<Q, R> call,
+            RpcRule<Q, R> rule,
+            EventLoop timers,
+            BooleanSupplier isWayOpen,
+            Consumer<GatedCall<?, ?>> over) {
+        super(call);
+        this.rule = rule;
+        this.timers = timers;
+        this.isWayOpen = isWayOpen;
+        this.over = over;
+    }
+
+    /** The caller is known: lets the service begin. */
+    void start(Caller caller, Supplier<ServerCall.Listener<Q>> beginning) {
+        events.execute(() -> {
+            if (!isGone && !isEnded) {
+                judging = new Judging<>(caller, this::answerItself);
+                rule.admit(caller);
+                context = Callers.with(context, caller);
+                context.run(() -> service = beginning.get());
+                resume();
+            }
+        });
+    }
+
+    ServerCall.Listener<Q> listener() {
+        return new ServerCall.Listener<>() {
+            @Override
+            public void onMessage(Q message) {
+                events.execute(() -> {
+                    waiting.add(message);
+                    passOn();
+                });
+            }
+
+            @Override
+            public void onHalfClose() {
+                events.execute(() -> {
+                    isHalfCloseWaiting = true;
+                    passOn();
+                });
+            }
+
+            @Override
+            public void onReady() {
+                events.execute(() -> tell(ServerCall.Listener::onReady));
+            }
+
+            @Override
+            public void onCancel() {
+                events.execute(() -> gone(ServerCall.Listener::onCancel));
+            }
+
+            @Override
+            public void onComplete() {
+                events.execute(() -> gone(isEnded ? ServerCall.Listener::onCancel : ServerCall.Listener::onComplete));
+            }
+        };
+    }
+
+    private boolean isServed() {
+        return service != null && !isEnded && !isGone;
+    }
+
+    private void passOn() {
+        while (isServed() && !waiting.isEmpty() && !isHeldBack(rule.quotaOfRequests(getMethodDescriptor()))) {
+            Q judged = rule.judge(judging, waiting.remove());
+            tell(listener -> listener.onMessage(judged));
+        }
+        if (isServed() && waiting.isEmpty() && isHalfCloseWaiting) {
+            isHalfCloseWaiting = false;
+            tell(ServerCall.Listener::onHalfClose);
+        }
+    }
+
+    private void tell(Consumer<ServerCall.Listener<Q>> event) {
+        if (isServed()) {
+            long startNs = System.nanoTime();
+            context.run(() -> event.accept(service));
+            judging.caller().chargeTime(System.nanoTime() - startNs);
+        }
+    }
+
+    private void gone(Consumer<ServerCall.Listener<Q>> last) {
+        isGone = true;
+        waiting.clear();
+        over.accept(this);
+        if (service != null) {
+            context.run(() -> last.accept(service));
+        }
+    }
+
+    private void resume() {
+        passOn();
+        if (isReady()) {
+            tell(ServerCall.Listener::onReady);
+        }
+    }
+
+    /** Waits in short steps, so that a raised quota counts at once. */
+    private boolean isHeldBack(Quota.Kind kind) {
+        Caller caller = judging.caller();
+        long waitMs = Math.min(caller.delayMs(kind), Gatekeeper.LOOK_MS);
+        if (waitMs > 0 && !super.isCancelled() && isWakeSet.compareAndSet(false, true)) {
+            caller.gatekeeper().throttled(waitMs);
+            timers.schedule(waitMs, () -> {
+                isWakeSet.set(false);
+                events.execute(this::resume);
+            });
+        }
+        return waitMs > 0;
+    }
+
+    /** Ends the call if its sign-in or a right that it uses is gone. Its client calls again, and learns then whether it may. */
+    void judgeAgain() {
+        events.execute(() -> {
+            if (isServed()) {
+                Optional<String> lapse = isWayOpen.getAsBoolean()
+                        ? judging.lapse().map(Refusal::message)
+                        : Optional.of("plaintext is served no longer");
+                lapse.ifPresent(why -> end(new Refusal(ErrorCode.UNAVAILABLE, "the call was ended: " + why)));
+            }
+        });
+    }
+
+    private void fail(Throwable failure) {
+        if (failure instanceof RefusedException refused) {
+            end(refused.refusal());
+        } else {
+            LOG.error("a call of {} failed", getMethodDescriptor().getFullMethodName(), failure);
+            end(new Refusal(ErrorCode.INTERNAL, "the call failed in the broker"));
+        }
+    }
+
+    void end(Refusal refusal) {
+        StatusRuntimeException failure = GrpcErrors.exception(refusal.code(), refusal.message());
+        end(failure.getStatus(), failure.getTrailers());
+    }
+
+    private synchronized void end(Status status, Metadata trailers) {
+        if (!isEnded && !isClosed) {
+            isEnded = true;
+            super.close(status, trailers);
+        }
+    }
+
+    private synchronized void answerItself(R answer) {
+        if (!isClosed) {
+            sendHeaders(new Metadata());
+            sendMessage(answer);
+            if (getMethodDescriptor().getType().serverSendsOneMessage()) {
+                end(Status.OK, new Metadata());
+            }
+        }
+    }
+
+    @Override
+    public synchronized void sendHeaders(Metadata headers) {
+        if (!isEnded && !hasSentHeaders) {
+            hasSentHeaders = true;
+            super.sendHeaders(headers);
+        }
+    }
+
+    @Override
+    public synchronized void sendMessage(R message) {
+        if (!isEnded) {
+            super.sendMessage(rule.shown(judging, message));
+        }
+    }
+
+    @Override
+    public synchronized void close(Status status, Metadata trailers) {
+        if (!isEnded) {
+            isClosed = true;
+            super.close(status, trailers);
+        }
+    }
+
+    @Override
+    public boolean isReady() {
+        return !isEnded && super.isReady() && !(rule.givesRecords() && isHeldBack(Quota.Kind.CONSUMER_BYTE_RATE));
+    }
+
+    @Override
+    public boolean isCancelled() {
+        return isEnded || super.isCancelled();
+    }
+}

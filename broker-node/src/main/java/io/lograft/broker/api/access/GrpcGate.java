@@ -1,0 +1,153 @@
+package io.lograft.broker.api.access;
+
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerTransportFilter;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.Gatekeeper;
+import io.lograft.broker.access.Identity;
+import io.lograft.broker.access.Refusal;
+import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.access.login.BrokerCertificates;
+import io.lograft.broker.access.login.Logins;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.transport.Origins;
+import io.lograft.model.ErrorCode;
+import io.lograft.wire.CallHeaders;
+import java.net.InetSocketAddress;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
+import javax.net.ssl.SSLSession;
+
+/** Finds out whose each call is, and puts its method's rule between it and the service. Safe for use by several threads. */
+public final class GrpcGate extends ServerTransportFilter implements ServerInterceptor {
+    private static final Attributes.Key<Peer> PEER = Attributes.Key.create("peer");
+
+    /** What a connection has shown; {@code certified} has failed for a certificate that is refused. */
+    private record Peer(String host, boolean isEncrypted, CompletableFuture<Identity> certified) {}
+
+    private final Gatekeeper gatekeeper;
+    private final Logins logins;
+    private final Optional<BrokerCertificates> certificates;
+    private final Origins origins;
+    private final IntPredicate mayUsePlaintext;
+    private final EventLoop timers;
+    private final Set<GatedCall<?, ?>> open = ConcurrentHashMap.newKeySet();
+
+    /**
+     * Judges open calls again from now on.
+     *
+     * @param mayUsePlaintext true for the id of a broker that is taken at its word
+     */
+    public GrpcGate(
+            Logins logins,
+            Optional<BrokerCertificates> certificates,
+            Origins origins,
+            IntPredicate mayUsePlaintext,
+            EventLoop timers) {
+        this.gatekeeper = logins.gatekeeper();
+        this.logins = logins;
+        this.certificates = certificates;
+        this.origins = origins;
+        this.mayUsePlaintext = mayUsePlaintext;
+        this.timers = timers;
+        if (gatekeeper.mode() != SecurityMode.OPEN) {
+            timers.scheduleEvery(Gatekeeper.LOOK_MS, () -> open.forEach(GatedCall::judgeAgain));
+        }
+    }
+
+    @Override
+    public Attributes transportReady(Attributes connection) {
+        String host = origins.of(
+                        (InetSocketAddress) connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
+                        (InetSocketAddress) connection.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR))
+                .host();
+        SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+        CompletableFuture<Identity> certified = CompletableFuture.supplyAsync(
+                () -> session == null
+                        ? Identity.anonymous(host)
+                        : certificates.orElseThrow().identify(session, host),
+                Runnable::run);
+        return connection.toBuilder()
+                .set(PEER, new Peer(host, session != null, certified))
+                .build();
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        MethodDescriptor<Q, R> method = call.getMethodDescriptor();
+        RpcRule<Q, R> rule = RpcRules.of(method);
+        if (rule.audience() == RpcRule.Audience.ANYBODY
+                || (rule.audience() == RpcRule.Audience.BROKERS && !gatekeeper.isEnforcing())) {
+            return next.startCall(call, headers);
+        }
+        Peer peer = call.getAttributes().get(PEER);
+        OptionalInt claimed = peer.isEncrypted() ? OptionalInt.empty() : claimedBroker(headers);
+        BooleanSupplier isWayOpen = () -> claimed.stream().allMatch(mayUsePlaintext);
+        GatedCall<Q, R> gated = new GatedCall<>(call, rule, timers, isWayOpen, open::remove);
+        open.add(gated);
+        if (!isWayOpen.getAsBoolean()) {
+            gated.end(new Refusal(
+                    ErrorCode.UNAVAILABLE,
+                    "this broker has security.mode=required, and takes no plaintext from broker "
+                            + claimed.getAsInt()));
+            return gated.listener();
+        }
+        logins.admit(
+                        "grpc",
+                        peer.host(),
+                        () -> identify(peer, claimed, headers).thenApply(who -> actedFor(who, headers)))
+                .whenComplete((who, failure) -> {
+                    if (failure != null) {
+                        gated.end(RefusedException.in(failure));
+                        return;
+                    }
+                    boolean isCharged =
+                            headers.containsKey(CallHeaders.ON_BEHALF_OF) && headers.containsKey(CallHeaders.CHARGED);
+                    String clientId = Objects.toString(headers.get(CallHeaders.CLIENT_ID), "");
+                    gated.start(
+                            new Caller(gatekeeper, who, clientId, method.getBareMethodName(), isCharged),
+                            () -> next.startCall(gated, headers));
+                });
+        return gated.listener();
+    }
+
+    private static OptionalInt claimedBroker(Metadata headers) {
+        String id = Objects.toString(headers.get(CallHeaders.PLAINTEXT_BROKER), "");
+        boolean isId = !id.isEmpty() && id.matches("[0-9]{1,10}") && Long.parseLong(id) <= Integer.MAX_VALUE;
+        return isId ? OptionalInt.of(Integer.parseInt(id)) : OptionalInt.empty();
+    }
+
+    private CompletableFuture<Identity> identify(Peer peer, OptionalInt claimed, Metadata headers) {
+        if (claimed.isPresent()) {
+            return CompletableFuture.completedFuture(Identity.broker(claimed.getAsInt(), peer.host()));
+        }
+        String authorization = headers.get(CallHeaders.AUTHORIZATION);
+        if (!logins.isMeant(authorization, peer.isEncrypted())) {
+            return peer.certified();
+        }
+        return peer.certified().thenCompose(any -> logins.byHeader(authorization, peer.isEncrypted(), peer.host()));
+    }
+
+    private static Identity actedFor(Identity who, Metadata headers) {
+        String other = headers.get(CallHeaders.ON_BEHALF_OF);
+        if (other != null && !who.isBroker()) {
+            throw RefusedException.unauthenticated(
+                    "only brokers call on behalf of others, and " + who.principal() + " is none");
+        }
+        return other == null ? who : Identity.parse(other);
+    }
+}

@@ -1,0 +1,98 @@
+package io.lograft.broker.api.access;
+
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.Refusal;
+import io.lograft.broker.access.Rights;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** What the rule of a method can do about one call. Owned by: the call's events. */
+final class Judging<R> {
+    private final Caller caller;
+    private final Consumer<R> client;
+    private final Set<Resource> read = new HashSet<>();
+    private Rights judgedBy;
+    private volatile UnaryOperator<R> completion = UnaryOperator.identity();
+
+    Judging(Caller caller, Consumer<R> client) {
+        this.caller = caller;
+        this.client = client;
+    }
+
+    Caller caller() {
+        return caller;
+    }
+
+    /** Ends the call without this right. */
+    void demand(Operation operation, Resource resource) {
+        caller.refusal(operation, resource).ifPresent(Refusal::raise);
+    }
+
+    /** The call goes on reading this without further requests, so it ends when the right does. */
+    void reads(Resource resource) {
+        if (caller.gatekeeper().isEnforcing()) {
+            read.add(resource);
+        }
+    }
+
+    /** Answers in the service's place; a call with one answer ends by it. */
+    void answer(R answer) {
+        client.accept(answer);
+    }
+
+    /**
+     * Judges a batch item by item, where the answer has one result for each item, in their order.
+     *
+     * @param refused the result of an item that the service is not to see
+     * @return the other items; where none is left, the call is answered
+     */
+    <I, O> List<I> each(
+            List<I> items,
+            Function<I, Optional<O>> refused,
+            Function<R, List<O>> results,
+            Function<List<O>, R> answer) {
+        List<Optional<O>> judged = items.stream().map(refused).toList();
+        List<I> allowed = IntStream.range(0, items.size())
+                .filter(at -> judged.get(at).isEmpty())
+                .mapToObj(items::get)
+                .toList();
+        if (allowed.size() < items.size()) {
+            completion = served -> {
+                Iterator<O> rest = results.apply(served).iterator();
+                return answer.apply(judged.stream()
+                        .map(result -> result.orElseGet(rest::next))
+                        .toList());
+            };
+            if (allowed.isEmpty()) {
+                answer(answer.apply(List.of()));
+            }
+        }
+        return allowed;
+    }
+
+    /** The service's answer with the results of the refused items. */
+    R completed(R served) {
+        return completion.apply(served);
+    }
+
+    /** Why the call may not go on. */
+    Optional<Refusal> lapse() {
+        Rights now = caller.gatekeeper().rights();
+        Stream<Resource> doubted = now.equals(judgedBy) ? Stream.empty() : read.stream();
+        judgedBy = now;
+        return caller.gatekeeper()
+                .refusalOf(caller.identity())
+                .or(() -> doubted.flatMap(resource -> caller.refusal(Operation.READ, resource).stream())
+                        .findFirst());
+    }
+}

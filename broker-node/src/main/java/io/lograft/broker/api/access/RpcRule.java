@@ -1,0 +1,170 @@
+package io.lograft.broker.api.access;
+
+import com.google.protobuf.Descriptors;
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.lograft.access.Operation;
+import io.lograft.access.Quota;
+import io.lograft.access.Resource;
+import io.lograft.broker.access.Audit;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.Refusal;
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.ErrorCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.ToIntBiFunction;
+
+/** What one method needs, shows and costs. Put together once in {@link RpcRules}, and only read from then on. */
+final class RpcRule<Q, R> {
+    /** Who may begin a call. */
+    enum Audience {
+        ANYBODY,
+        SIGNED_IN,
+        BROKERS,
+        NOBODY
+    }
+
+    /** No service takes more, and a refused item costs more than it took to send. */
+    private static final int ITEMS_MAX = 100_000;
+
+    private final Audience audience;
+    private final List<BiFunction<Judging<R>, Q, Q>> steps = new ArrayList<>();
+    private BiFunction<Caller, R, R> visible = (caller, answer) -> answer;
+    private Quota.Kind quota = Quota.Kind.REQUEST_PERCENTAGE;
+    private ToIntBiFunction<ClusterImage, Q> cost = (image, request) -> 0;
+
+    RpcRule(Audience audience) {
+        this.audience = audience;
+    }
+
+    /** A step that returns what the service gets of a request, or throws {@link RefusedException}. */
+    RpcRule<Q, R> passes(BiFunction<Judging<R>, Q, Q> step) {
+        steps.add(step);
+        return this;
+    }
+
+    RpcRule<Q, R> checks(BiConsumer<Judging<R>, Q> check) {
+        return passes((call, request) -> {
+            check.accept(call, request);
+            return request;
+        });
+    }
+
+    RpcRule<Q, R> onCluster(Operation operation) {
+        return checks((call, request) -> call.demand(operation, Resource.CLUSTER));
+    }
+
+    RpcRule<Q, R> onTopic(Operation operation, Function<Q, String> topic) {
+        return checks((call, request) -> call.demand(operation, Resource.topic(topic.apply(request))));
+    }
+
+    RpcRule<Q, R> onGroup(Operation operation, Function<Q, String> group) {
+        return checks((call, request) -> call.demand(operation, Resource.group(group.apply(request))));
+    }
+
+    /** Leaves out of each answer what the caller may not see. */
+    RpcRule<Q, R> shows(BiFunction<Caller, R, R> part) {
+        visible = part;
+        return this;
+    }
+
+    RpcRule<Q, R> writesRecords() {
+        quota = Quota.Kind.PRODUCER_BYTE_RATE;
+        cost = (image, request) -> ((Message) request).getSerializedSize();
+        return this;
+    }
+
+    RpcRule<Q, R> readsRecords() {
+        quota = Quota.Kind.CONSUMER_BYTE_RATE;
+        return this;
+    }
+
+    RpcRule<Q, R> changesMetadata() {
+        return changesMetadata((image, request) -> 1);
+    }
+
+    RpcRule<Q, R> changesMetadata(ToIntBiFunction<ClusterImage, Q> mutations) {
+        quota = Quota.Kind.CONTROLLER_MUTATION_RATE;
+        cost = mutations;
+        return this;
+    }
+
+    Audience audience() {
+        return audience;
+    }
+
+    boolean givesRecords() {
+        return quota == Quota.Kind.CONSUMER_BYTE_RATE;
+    }
+
+    /** A stream of records is slowed by its answers; its commits and releases must not wait. */
+    Quota.Kind quotaOfRequests(MethodDescriptor<Q, R> method) {
+        return givesRecords() && !method.getType().serverSendsOneMessage() ? Quota.Kind.REQUEST_PERCENTAGE : quota;
+    }
+
+    /** Throws {@link RefusedException} where the method is not for such callers. */
+    void admit(Caller caller) {
+        if (audience == Audience.NOBODY) {
+            refuse(caller, "has no rule that says who may call it");
+        }
+        if (audience == Audience.BROKERS && !caller.identity().isBroker()) {
+            refuse(
+                    caller,
+                    "is for brokers alone, and " + caller.identity().principal() + " has no broker's certificate");
+        }
+    }
+
+    static void refuse(Caller caller, String why) {
+        String reason = caller.request() + " " + why;
+        caller.gatekeeper()
+                .audit()
+                .write(Audit.Event.DENIED, caller.identity(), "request", caller.request(), "reason", reason);
+        new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, reason).raise();
+    }
+
+    /** What is no message is passed on: bytes are judged by the broker that they are relayed to, and a malformed request ends its call. */
+    Q judge(Judging<R> call, Q request) {
+        if (!(request instanceof Message message)) {
+            return request;
+        }
+        Caller caller = call.caller();
+        Q passed = request;
+        if (caller.gatekeeper().mode() != SecurityMode.OPEN) {
+            if (audience != Audience.BROKERS) {
+                checkCounts(message);
+            }
+            for (BiFunction<Judging<R>, Q, Q> step : steps) {
+                passed = step.apply(call, passed);
+            }
+        }
+        if (caller.quota(quota).isPresent()) {
+            caller.charge(quota, cost.applyAsInt(caller.gatekeeper().image(), passed));
+        }
+        return passed;
+    }
+
+    private static void checkCounts(Message request) {
+        for (Descriptors.FieldDescriptor field : request.getDescriptorForType().getFields()) {
+            if (field.isRepeated() && request.getRepeatedFieldCount(field) > ITEMS_MAX) {
+                new Refusal(ErrorCode.INVALID_REQUEST, field.getName() + " has more than " + ITEMS_MAX + " items")
+                        .raise();
+            }
+        }
+    }
+
+    R shown(Judging<R> call, R served) {
+        Caller caller = call.caller();
+        if (givesRecords()) {
+            caller.charge(quota, ((Message) served).getSerializedSize());
+        }
+        R answer = call.completed(served);
+        return caller.gatekeeper().isEnforcing() && !caller.identity().isBroker()
+                ? visible.apply(caller, answer)
+                : answer;
+    }
+}

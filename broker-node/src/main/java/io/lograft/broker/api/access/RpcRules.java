@@ -1,0 +1,229 @@
+package io.lograft.broker.api.access;
+
+import static io.lograft.access.Operation.ALTER;
+import static io.lograft.access.Operation.ALTER_ACCESS;
+import static io.lograft.access.Operation.ALTER_CONFIGS;
+import static io.lograft.access.Operation.DESCRIBE;
+import static io.lograft.access.Operation.DESCRIBE_CONFIGS;
+import static io.lograft.access.Operation.READ;
+import static io.lograft.access.Operation.WRITE;
+
+import io.grpc.MethodDescriptor;
+import io.lograft.access.Resource;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.Mutations;
+import io.lograft.broker.transport.RelayRegistry;
+import io.lograft.proto.v1.AddPartitionsRequest;
+import io.lograft.proto.v1.AdminServiceGrpc;
+import io.lograft.proto.v1.AlterTopicRequest;
+import io.lograft.proto.v1.CommitOffsetsRequest;
+import io.lograft.proto.v1.ConsumerHeartbeatRequest;
+import io.lograft.proto.v1.ControllerServiceGrpc;
+import io.lograft.proto.v1.FetchOffsetsRequest;
+import io.lograft.proto.v1.FetchServiceGrpc;
+import io.lograft.proto.v1.FindCoordinatorRequest;
+import io.lograft.proto.v1.GroupServiceGrpc;
+import io.lograft.proto.v1.HeartbeatRequest;
+import io.lograft.proto.v1.JoinGroupRequest;
+import io.lograft.proto.v1.LastSequencesRequest;
+import io.lograft.proto.v1.LeaveGroupRequest;
+import io.lograft.proto.v1.LogDirectoryServiceGrpc;
+import io.lograft.proto.v1.LogServiceGrpc;
+import io.lograft.proto.v1.MetadataServiceGrpc;
+import io.lograft.proto.v1.OperationsServiceGrpc;
+import io.lograft.proto.v1.ProduceServiceGrpc;
+import io.lograft.proto.v1.PublishOneRequest;
+import io.lograft.proto.v1.PublishRequest;
+import io.lograft.proto.v1.QuorumServiceGrpc;
+import io.lograft.proto.v1.ReplicationServiceGrpc;
+import io.lograft.proto.v1.SecurityServiceGrpc;
+import io.lograft.proto.v1.SyncGroupRequest;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The rule of every gRPC method; {@code docs/security.md} has the same for people. A method without one is refused. */
+final class RpcRules {
+    private static final Map<String, RpcRule<?, ?>> RULES = new HashMap<>();
+
+    static {
+        records();
+        metadata();
+        groups();
+        administration();
+        operations();
+        betweenBrokers();
+    }
+
+    private RpcRules() {}
+
+    @SuppressWarnings("unchecked") // The key names the method, and with it its types.
+    static <Q, R> RpcRule<Q, R> of(MethodDescriptor<Q, R> method) {
+        String name = method.getFullMethodName();
+        RpcRule<Q, R> rule = (RpcRule<Q, R>) RULES.get(name);
+        if (rule != null) {
+            return rule;
+        }
+        if (name.startsWith("grpc.health.v1.Health/")) {
+            return new RpcRule<>(RpcRule.Audience.ANYBODY);
+        }
+        boolean needsNoRight = name.startsWith("grpc.reflection.") || name.startsWith(RelayRegistry.PREFIX);
+        return new RpcRule<>(needsNoRight ? RpcRule.Audience.SIGNED_IN : RpcRule.Audience.NOBODY);
+    }
+
+    private static void records() {
+        // An id opens nothing, and the denial of a batch can name the topic.
+        users(ProduceServiceGrpc.getAllocateProducerIdMethod());
+        users(ProduceServiceGrpc.getProduceMethod())
+                .passes(StreamChecks::produce)
+                .writesRecords();
+        users(ProduceServiceGrpc.getAppendAtOffsetMethod())
+                .checks(StreamChecks::append)
+                .writesRecords();
+        users(FetchServiceGrpc.getFetchMethod()).passes(StreamChecks::fetch).readsRecords();
+        users(LogServiceGrpc.getPublishOneMethod())
+                .onTopic(WRITE, PublishOneRequest::getTopic)
+                .writesRecords();
+        users(LogServiceGrpc.getPublishMethod())
+                .onTopic(WRITE, PublishRequest::getTopic)
+                .checks(StreamChecks::producerName)
+                .writesRecords();
+        users(LogServiceGrpc.getLastSequencesMethod()).onTopic(DESCRIBE, LastSequencesRequest::getTopic);
+        users(LogServiceGrpc.getFetchOneMethod()).checks(StreamChecks::fetchOne).readsRecords();
+        users(LogServiceGrpc.getSubscribeMethod())
+                .checks(StreamChecks::subscribe)
+                .readsRecords();
+    }
+
+    private static void metadata() {
+        users(MetadataServiceGrpc.getDescribeClusterMethod()).shows(Visible::cluster);
+        users(MetadataServiceGrpc.getListTopicsMethod()).shows(Visible::topicList);
+        users(MetadataServiceGrpc.getDescribeTopicsMethod())
+                .passes(BatchChecks::describeTopics)
+                .shows(Visible::topics);
+        users(MetadataServiceGrpc.getWatchMetadataMethod()).shows(Visible::news);
+        users(MetadataServiceGrpc.getListOffsetsMethod()).passes(BatchChecks::listOffsets);
+    }
+
+    private static void groups() {
+        users(GroupServiceGrpc.getFindCoordinatorMethod()).onGroup(DESCRIBE, FindCoordinatorRequest::getGroupId);
+        users(GroupServiceGrpc.getConsumerHeartbeatMethod())
+                .onGroup(READ, ConsumerHeartbeatRequest::getGroupId)
+                .checks((call, request) ->
+                        request.getTopicsList().forEach(topic -> call.demand(DESCRIBE, Resource.topic(topic))));
+        users(GroupServiceGrpc.getJoinGroupMethod()).onGroup(READ, JoinGroupRequest::getGroupId);
+        users(GroupServiceGrpc.getSyncGroupMethod()).onGroup(READ, SyncGroupRequest::getGroupId);
+        users(GroupServiceGrpc.getHeartbeatMethod()).onGroup(READ, HeartbeatRequest::getGroupId);
+        users(GroupServiceGrpc.getLeaveGroupMethod()).onGroup(READ, LeaveGroupRequest::getGroupId);
+        users(GroupServiceGrpc.getCommitOffsetsMethod())
+                .onGroup(READ, CommitOffsetsRequest::getGroupId)
+                .passes(BatchChecks::commitOffsets);
+        users(GroupServiceGrpc.getFetchOffsetsMethod())
+                .onGroup(DESCRIBE, FetchOffsetsRequest::getGroupId)
+                .shows(Visible::offsets);
+        users(GroupServiceGrpc.getListGroupsMethod()).shows(Visible::groupList);
+        users(GroupServiceGrpc.getDescribeGroupsMethod())
+                .passes(BatchChecks::describeGroups)
+                .shows(Visible::groups);
+        users(GroupServiceGrpc.getDeleteGroupsMethod()).passes(BatchChecks::deleteGroups);
+    }
+
+    private static void administration() {
+        users(AdminServiceGrpc.getCreateTopicsMethod())
+                .passes(BatchChecks::createTopics)
+                .changesMetadata((image, request) -> request.getTopicsList().stream()
+                        .mapToInt(topic -> Mutations.toCreate(topic.getPartitionCount()))
+                        .sum());
+        users(AdminServiceGrpc.getDeleteTopicsMethod())
+                .passes(BatchChecks::deleteTopics)
+                .changesMetadata((image, request) -> request.getNamesList().stream()
+                        .mapToInt(name -> Mutations.toDelete(image.topic(name)))
+                        .sum());
+        users(AdminServiceGrpc.getAddPartitionsMethod())
+                .onTopic(ALTER, AddPartitionsRequest::getTopic)
+                .changesMetadata((image, request) ->
+                        Mutations.toGrow(image.topic(request.getTopic()), request.getPartitionCount()));
+        users(AdminServiceGrpc.getAlterTopicMethod())
+                .onTopic(ALTER_CONFIGS, AlterTopicRequest::getTopic)
+                .changesMetadata();
+        users(AdminServiceGrpc.getDeleteRecordsMethod()).passes(BatchChecks::deleteRecords);
+        users(AdminServiceGrpc.getDescribeQuorumMethod()).onCluster(DESCRIBE);
+        users(AdminServiceGrpc.getDescribeFencingMethod()).onCluster(DESCRIBE);
+        users(AdminServiceGrpc.getElectLeadersMethod()).onCluster(ALTER).changesMetadata();
+        users(AdminServiceGrpc.getReassignPartitionsMethod()).onCluster(ALTER).changesMetadata();
+        users(AdminServiceGrpc.getDrainBrokerMethod()).onCluster(ALTER);
+        users(AdminServiceGrpc.getForgetBrokerMethod()).onCluster(ALTER);
+        users(AdminServiceGrpc.getAddVoterMethod()).onCluster(ALTER);
+        users(AdminServiceGrpc.getRemoveVoterMethod()).onCluster(ALTER);
+        users(AdminServiceGrpc.getTransferMetadataLeadershipMethod()).onCluster(ALTER);
+        users(LogDirectoryServiceGrpc.getDescribeLogDirectoriesMethod()).onCluster(DESCRIBE);
+        users(LogDirectoryServiceGrpc.getMoveReplicaMethod()).onCluster(ALTER);
+    }
+
+    private static void operations() {
+        users(OperationsServiceGrpc.getListEventsMethod()).onCluster(DESCRIBE);
+        users(OperationsServiceGrpc.getListProblemsMethod()).onCluster(DESCRIBE);
+        users(OperationsServiceGrpc.getDescribeLoadMethod()).shows(Visible::load);
+        users(OperationsServiceGrpc.getDescribeSettingsMethod())
+                .checks((call, request) -> call.demand(
+                        DESCRIBE_CONFIGS,
+                        request.hasBrokerId() ? Resource.CLUSTER : Resource.topic(request.getTopic())));
+        users(OperationsServiceGrpc.getAlterBrokerSettingsMethod())
+                .onCluster(ALTER_CONFIGS)
+                .changesMetadata();
+        users(OperationsServiceGrpc.getUpgradeMetadataMethod()).onCluster(ALTER);
+        // A backup has the hashes of all passwords.
+        users(OperationsServiceGrpc.getSaveMetadataMethod()).onCluster(ALTER_ACCESS);
+        users(SecurityServiceGrpc.getAlterAccessMethod())
+                .checks((call, request) -> Stream.concat(
+                                request.getPutList().stream(), request.getRemoveList().stream())
+                        .map(item -> item.hasQuota() ? ALTER_CONFIGS : ALTER_ACCESS)
+                        .distinct()
+                        .forEach(operation -> call.demand(operation, Resource.CLUSTER)));
+        users(SecurityServiceGrpc.getDescribeAccessMethod()).onCluster(DESCRIBE).shows(Visible::access);
+        users(SecurityServiceGrpc.getExplainAccessMethod()).onCluster(DESCRIBE);
+        users(SecurityServiceGrpc.getDescribeSecurityMethod()).onCluster(DESCRIBE);
+    }
+
+    private static void betweenBrokers() {
+        brokers(ControllerServiceGrpc.getSessionMethod()).checks((call, request) -> {
+            if (request.hasRegister()) {
+                demandBroker(call.caller(), request.getRegister().getBrokerId());
+            }
+        });
+        brokers(ControllerServiceGrpc.getSubmitMethod());
+        brokers(ControllerServiceGrpc.getBarrierMethod());
+        brokers(ControllerServiceGrpc.getFindControllerMethod());
+        brokers(ControllerServiceGrpc.getProbeMethod());
+        brokers(ControllerServiceGrpc.getDescribeVoterMethod());
+        brokers(QuorumServiceGrpc.getChangeVotersMethod());
+        brokers(QuorumServiceGrpc.getPrepareVoterMethod());
+        brokers(ReplicationServiceGrpc.getReplicateMethod()).checks((call, request) -> {
+            if (request.hasHello()) {
+                demandBroker(call.caller(), request.getHello().getBrokerId());
+            }
+        });
+    }
+
+    private static void demandBroker(Caller caller, int id) {
+        if (!caller.identity().isBroker(id)) {
+            RpcRule.refuse(
+                    caller,
+                    "speaks for broker " + id + " with the certificate of "
+                            + caller.identity().name());
+        }
+    }
+
+    private static <Q, R> RpcRule<Q, R> users(MethodDescriptor<Q, R> method) {
+        return add(method, new RpcRule<>(RpcRule.Audience.SIGNED_IN));
+    }
+
+    private static <Q, R> RpcRule<Q, R> brokers(MethodDescriptor<Q, R> method) {
+        return add(method, new RpcRule<>(RpcRule.Audience.BROKERS));
+    }
+
+    private static <Q, R> RpcRule<Q, R> add(MethodDescriptor<Q, R> method, RpcRule<Q, R> rule) {
+        RULES.put(method.getFullMethodName(), rule);
+        return rule;
+    }
+}

@@ -1,0 +1,137 @@
+package io.lograft.broker.api.access;
+
+import io.grpc.stub.StreamObserver;
+import io.lograft.access.AccessEntry;
+import io.lograft.access.AccessRule;
+import io.lograft.access.Names;
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.access.StoredPassword;
+import io.lograft.broker.access.Gatekeeper;
+import io.lograft.broker.access.Identity;
+import io.lograft.broker.access.NearMisses;
+import io.lograft.broker.access.Refusal;
+import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.Rights;
+import io.lograft.broker.service.AccessChanges;
+import io.lograft.broker.transport.Callers;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.AlterAccessRequest;
+import io.lograft.proto.v1.AlterAccessResponse;
+import io.lograft.proto.v1.BrokerProtection;
+import io.lograft.proto.v1.DescribeAccessRequest;
+import io.lograft.proto.v1.DescribeAccessResponse;
+import io.lograft.proto.v1.DescribeSecurityRequest;
+import io.lograft.proto.v1.DescribeSecurityResponse;
+import io.lograft.proto.v1.ExplainAccessRequest;
+import io.lograft.proto.v1.ExplainAccessResponse;
+import io.lograft.proto.v1.SecurityServiceGrpc;
+import io.lograft.wire.AccessItems;
+import io.lograft.wire.GrpcErrors;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Serves {@code SecurityService}, behind the gate. Safe for use by several threads. */
+public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServiceImplBase {
+    private final Gatekeeper gatekeeper;
+    private final AccessChanges changes;
+    private final Supplier<CompletableFuture<List<BrokerProtection>>> survey;
+
+    /** The survey asks each live broker how it is secured. */
+    public SecurityServiceApi(
+            Gatekeeper gatekeeper, AccessChanges changes, Supplier<CompletableFuture<List<BrokerProtection>>> survey) {
+        this.gatekeeper = gatekeeper;
+        this.changes = changes;
+        this.survey = survey;
+    }
+
+    @Override
+    public void alterAccess(AlterAccessRequest request, StreamObserver<AlterAccessResponse> client) {
+        List<AccessEntry> put = valid(() -> AccessItems.entries(request.getPutList()));
+        List<AccessEntry> remove = valid(() -> AccessItems.entries(request.getRemoveList()));
+        if (put.isEmpty() && remove.isEmpty()) {
+            answer(client, AlterAccessResponse.getDefaultInstance());
+            return;
+        }
+        for (AccessEntry entry : put) {
+            if (entry instanceof AccessRule rule && !rule.host().equals(Names.ANY)) {
+                address(rule.host());
+            }
+        }
+        changes.alter(Callers.current().orElseThrow(), put, remove).thenAccept(reply -> {
+            if (reply.isOk()) {
+                answer(client, AlterAccessResponse.getDefaultInstance());
+            } else {
+                client.onError(GrpcErrors.exception(reply.error(), reply.message()));
+            }
+        });
+    }
+
+    @Override
+    public void describeAccess(DescribeAccessRequest request, StreamObserver<DescribeAccessResponse> client) {
+        gatekeeper.lackOfMetadata().ifPresent(Refusal::raise);
+        DescribeAccessResponse.Builder response = DescribeAccessResponse.newBuilder();
+        for (AccessEntry entry : gatekeeper.image().access().values()) {
+            response.addItems(
+                    AccessItems.item(entry instanceof StoredPassword password ? password.withoutSecrets() : entry));
+        }
+        answer(client, response.build());
+    }
+
+    @Override
+    public void explainAccess(ExplainAccessRequest request, StreamObserver<ExplainAccessResponse> client) {
+        gatekeeper.lackOfMetadata().ifPresent(Refusal::raise);
+        String host = request.getHost().isEmpty()
+                ? Callers.current().orElseThrow().identity().host()
+                : address(request.getHost());
+        Identity who = new Identity(valid(() -> Names.checkUser(request.getUser())), Identity.Proof.CERTIFICATE, host);
+        Operation operation = valid(() -> Operation.parse(request.getOperation()));
+        Resource resource = valid(() -> Resource.parse(request.getResource()));
+        Rights rights = gatekeeper.rights();
+        Rights.Verdict verdict = rights.decide(who, operation, resource);
+        answer(
+                client,
+                ExplainAccessResponse.newBuilder()
+                        .setAllowed(verdict.isAllowed())
+                        .setEnforced(gatekeeper.isEnforcing())
+                        .setReason(verdict.reason())
+                        .addAllNearMisses(new NearMisses(rights, who, operation, resource).find())
+                        .build());
+    }
+
+    @Override
+    public void describeSecurity(DescribeSecurityRequest request, StreamObserver<DescribeSecurityResponse> client) {
+        survey.get()
+                .thenAccept(brokers -> answer(
+                        client,
+                        DescribeSecurityResponse.newBuilder()
+                                .addAllBrokers(brokers)
+                                .build()));
+    }
+
+    /** A rule for a host's name would match nobody, and one that denies would do so in vain. */
+    private static String address(String host) {
+        return Rights.address(host)
+                .orElseThrow(
+                        () -> invalid("the host '" + host + "' is no IP address; names and ranges are not matched"));
+    }
+
+    private static <T> T valid(Supplier<T> reading) {
+        try {
+            return reading.get();
+        } catch (IllegalArgumentException wrong) {
+            throw invalid(wrong.getMessage());
+        }
+    }
+
+    /** The gate ends the call with it. */
+    private static RefusedException invalid(String why) {
+        return new RefusedException(new Refusal(ErrorCode.INVALID_REQUEST, why));
+    }
+
+    private static <R> void answer(StreamObserver<R> client, R response) {
+        client.onNext(response);
+        client.onCompleted();
+    }
+}

@@ -1,0 +1,118 @@
+package io.lograft.broker.api.access;
+
+import static io.lograft.access.Operation.ALTER;
+import static io.lograft.access.Operation.READ;
+import static io.lograft.access.Operation.WRITE;
+
+import com.google.protobuf.ByteString;
+import io.lograft.access.Resource;
+import io.lograft.broker.access.Refusal;
+import io.lograft.broker.api.Failures;
+import io.lograft.proto.v1.AppendAtOffsetRequest;
+import io.lograft.proto.v1.AppendAtOffsetResponse;
+import io.lograft.proto.v1.FetchOneRequest;
+import io.lograft.proto.v1.FetchOneResponse;
+import io.lograft.proto.v1.FetchPosition;
+import io.lograft.proto.v1.FetchRequest;
+import io.lograft.proto.v1.FetchResponse;
+import io.lograft.proto.v1.ProduceBatch;
+import io.lograft.proto.v1.ProduceRequest;
+import io.lograft.proto.v1.ProduceResponse;
+import io.lograft.proto.v1.PublishRequest;
+import io.lograft.proto.v1.PublishResponse;
+import io.lograft.proto.v1.SubscribeRequest;
+import io.lograft.proto.v1.SubscribeResponse;
+import io.lograft.record.BatchHeader;
+import io.lograft.record.NamedProducerId;
+import io.lograft.wire.WireBytes;
+import java.util.Optional;
+
+/** Calls that carry records. The streams of the SDK are shared by many topics, so a refusal is that of one batch or partition. */
+final class StreamChecks {
+    private static final int HEAD_BYTES = BatchHeader.PRODUCER_ID_POSITION + Long.BYTES;
+
+    private StreamChecks() {}
+
+    static ProduceRequest produce(Judging<ProduceResponse> call, ProduceRequest request) {
+        ProduceRequest.Builder allowed = request.toBuilder().clearBatches();
+        ProduceResponse.Builder refused = ProduceResponse.newBuilder();
+        for (ProduceBatch batch : request.getBatchesList()) {
+            ByteString records = batch.getRecords();
+            BatchChecks.refusal(call, WRITE, batch.getTopicId())
+                    .or(() -> call.caller()
+                            .refusalToWriteAs(records.substring(0, Math.min(HEAD_BYTES, records.size()))
+                                    .asReadOnlyByteBuffer()))
+                    .ifPresentOrElse(
+                            why -> refused.addResultsBuilder()
+                                    .setCorrelationId(batch.getCorrelationId())
+                                    .setFailure(Failures.of(why)),
+                            () -> allowed.addBatches(batch));
+        }
+        if (refused.getResultsCount() > 0) {
+            call.answer(refused.build());
+        }
+        return allowed.build();
+    }
+
+    /** Such batches choose their offsets and keep their producers, which is more than to write. */
+    static void append(Judging<AppendAtOffsetResponse> call, AppendAtOffsetRequest request) {
+        BatchChecks.refusal(call, WRITE, request.getTopicId())
+                .or(() -> BatchChecks.refusal(call, ALTER, request.getTopicId()))
+                .ifPresent(Refusal::raise);
+    }
+
+    static FetchRequest fetch(Judging<FetchResponse> call, FetchRequest request) {
+        FetchRequest.Builder allowed = request.toBuilder().clearAssign();
+        FetchResponse.Builder refused = FetchResponse.newBuilder();
+        for (FetchPosition position : request.getAssignList()) {
+            Optional<Refusal> refusal = BatchChecks.refusal(call, READ, position.getTopicId());
+            if (refusal.isPresent()) {
+                refused.addPartitionsBuilder()
+                        .setTopicId(position.getTopicId())
+                        .setPartition(position.getPartition())
+                        .setNumber(position.getNumber())
+                        .setFailure(Failures.of(refusal.get()));
+            } else {
+                allowed.addAssign(position);
+                call.caller()
+                        .gatekeeper()
+                        .image()
+                        .topic(WireBytes.topicId(position.getTopicId()))
+                        .ifPresent(topic -> call.reads(Resource.topic(topic.name())));
+            }
+        }
+        if (refused.getPartitionsCount() > 0) {
+            call.answer(refused.build());
+        }
+        return allowed.build();
+    }
+
+    static void producerName(Judging<PublishResponse> call, PublishRequest request) {
+        if (!request.getProducerName().isEmpty()) {
+            long producerId = NamedProducerId.of(request.getProducerName());
+            call.caller().refusalToWriteAs(producerId).ifPresent(Refusal::raise);
+        }
+    }
+
+    static void fetchOne(Judging<FetchOneResponse> call, FetchOneRequest request) {
+        read(call, Resource.topic(request.getTopic()));
+    }
+
+    /** A pattern is read on the caller's behalf, and so is judged where it is matched and fetched. */
+    static void subscribe(Judging<SubscribeResponse> call, SubscribeRequest request) {
+        SubscribeRequest.Start start = request.getStart();
+        if (!start.getGroup().isEmpty()) {
+            read(call, Resource.group(start.getGroup()));
+        }
+        start.getTopicsList().forEach(topic -> read(call, Resource.topic(topic)));
+        start.getPositionsList().forEach(position -> read(call, Resource.topic(position.getTopic())));
+        request.getCommit()
+                .getPositionsList()
+                .forEach(position -> call.demand(READ, Resource.topic(position.getTopic())));
+    }
+
+    private static void read(Judging<?> call, Resource resource) {
+        call.demand(READ, resource);
+        call.reads(resource);
+    }
+}

@@ -1,0 +1,118 @@
+package io.lograft.broker.api.access;
+
+import static io.lograft.access.Operation.DESCRIBE;
+import static io.lograft.access.Operation.DESCRIBE_CONFIGS;
+
+import io.lograft.access.Resource;
+import io.lograft.broker.access.Caller;
+import io.lograft.proto.v1.DescribeAccessResponse;
+import io.lograft.proto.v1.DescribeClusterResponse;
+import io.lograft.proto.v1.DescribeGroupsResponse;
+import io.lograft.proto.v1.DescribeLoadResponse;
+import io.lograft.proto.v1.DescribeTopicsResponse;
+import io.lograft.proto.v1.FetchOffsetsResponse;
+import io.lograft.proto.v1.GroupDescription;
+import io.lograft.proto.v1.ListGroupsResponse;
+import io.lograft.proto.v1.ListTopicsResponse;
+import io.lograft.proto.v1.MemberDescription;
+import io.lograft.proto.v1.OwnedPartition;
+import io.lograft.proto.v1.TopicDescription;
+import io.lograft.proto.v1.WatchMetadataResponse;
+import io.lograft.wire.WireBytes;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** The part of an answer that its caller may see. */
+final class Visible {
+    private Visible() {}
+
+    /** Every client needs the brokers, and health is no secret; the names of topics are. */
+    static DescribeClusterResponse cluster(Caller caller, DescribeClusterResponse all) {
+        return caller.may(DESCRIBE, Resource.CLUSTER)
+                ? all
+                : all.toBuilder()
+                        .clearUnderReplicatedExamples()
+                        .clearOfflineExamples()
+                        .clearBelowMinimumExamples()
+                        .build();
+    }
+
+    static ListTopicsResponse topicList(Caller caller, ListTopicsResponse all) {
+        return all.toBuilder()
+                .clearTopics()
+                .addAllTopics(only(all.getTopicsList(), topic -> caller.maySee(topic.getName())))
+                .build();
+    }
+
+    static DescribeTopicsResponse topics(Caller caller, DescribeTopicsResponse all) {
+        return all.toBuilder()
+                .clearTopics()
+                .addAllTopics(described(caller, all.getTopicsList()))
+                .build();
+    }
+
+    static WatchMetadataResponse news(Caller caller, WatchMetadataResponse all) {
+        return all.toBuilder()
+                .clearTopics()
+                .addAllTopics(described(caller, all.getTopicsList()))
+                .clearRemovedTopics()
+                .addAllRemovedTopics(only(all.getRemovedTopicsList(), caller::maySee))
+                .build();
+    }
+
+    /** A failure is about a name that the caller has said. */
+    private static List<TopicDescription> described(Caller caller, List<TopicDescription> topics) {
+        return topics.stream()
+                .filter(topic -> topic.hasFailure() || caller.maySee(topic.getName()))
+                .map(topic -> caller.may(DESCRIBE_CONFIGS, Resource.topic(topic.getName()))
+                        ? topic
+                        : topic.toBuilder().clearConfigs().build())
+                .toList();
+    }
+
+    static DescribeLoadResponse load(Caller caller, DescribeLoadResponse all) {
+        return all.toBuilder()
+                .clearPartitions()
+                .addAllPartitions(only(all.getPartitionsList(), load -> caller.maySee(load.getTopic())))
+                .build();
+    }
+
+    static FetchOffsetsResponse offsets(Caller caller, FetchOffsetsResponse all) {
+        return all.toBuilder()
+                .clearOffsets()
+                .addAllOffsets(
+                        only(all.getOffsetsList(), offset -> caller.maySee(WireBytes.topicId(offset.getTopicId()))))
+                .build();
+    }
+
+    static ListGroupsResponse groupList(Caller caller, ListGroupsResponse all) {
+        return all.toBuilder()
+                .clearGroups()
+                .addAllGroups(only(all.getGroupsList(), group -> caller.maySeeGroup(group.getGroupId())))
+                .build();
+    }
+
+    static DescribeGroupsResponse groups(Caller caller, DescribeGroupsResponse all) {
+        DescribeGroupsResponse.Builder shown = all.toBuilder();
+        for (GroupDescription.Builder group : shown.getGroupsBuilderList()) {
+            for (MemberDescription.Builder member : group.getMembersBuilderList()) {
+                List<OwnedPartition> seen =
+                        only(member.getOwnedList(), owned -> caller.maySee(WireBytes.topicId(owned.getTopicId())));
+                member.clearOwned().addAllOwned(seen);
+            }
+        }
+        return shown.build();
+    }
+
+    static DescribeAccessResponse access(Caller caller, DescribeAccessResponse all) {
+        return all.toBuilder()
+                .clearItems()
+                .addAllItems(only(
+                        all.getItemsList(), item -> !item.hasQuota() || caller.may(DESCRIBE_CONFIGS, Resource.CLUSTER)))
+                .build();
+    }
+
+    private static <T> List<T> only(List<T> all, Predicate<T> isSeen) {
+        return all.stream().filter(isSeen).toList();
+    }
+}

@@ -1,0 +1,254 @@
+package io.lograft.broker.app;
+
+import io.grpc.BindableService;
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.broker.access.Audit;
+import io.lograft.broker.access.Gatekeeper;
+import io.lograft.broker.access.Identity;
+import io.lograft.broker.access.PlaintextPeers;
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.access.login.BrokerCertificates;
+import io.lograft.broker.access.login.Logins;
+import io.lograft.broker.access.login.Tokens;
+import io.lograft.broker.api.access.GrpcGate;
+import io.lograft.broker.api.access.SecurityServiceApi;
+import io.lograft.broker.app.config.BrokerConfig;
+import io.lograft.broker.app.config.ConfigException;
+import io.lograft.broker.app.config.SecurityConfig;
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.Workers;
+import io.lograft.broker.http.Visitors;
+import io.lograft.broker.kafka.KafkaService;
+import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.metrics.MetricNames;
+import io.lograft.broker.service.AccessChanges;
+import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.transport.BrokerTls;
+import io.lograft.broker.transport.GrpcTransport;
+import io.lograft.client.Credentials;
+import io.lograft.client.tls.LiveKeys;
+import io.lograft.client.tls.LiveTrust;
+import io.lograft.client.tls.TlsFiles;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.ratis.QuorumConfig;
+import io.lograft.metadata.ratis.VoterTls;
+import io.lograft.model.BrokerId;
+import io.lograft.proto.v1.BrokerProtection;
+import io.lograft.wire.CallHeaders;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManager;
+
+/** Makes and joins the parts of a broker that say who is let in. An open broker has them too, for its quotas. */
+final class NodeSecurity implements AutoCloseable {
+    private static final long LOOK_MS = 1_000;
+    private static final int LOOP_TASKS_MAX = 20_000;
+
+    private final BrokerConfig config;
+    private final SecurityMode mode;
+    private final Optional<Path> directory;
+    private final Optional<BrokerCertificates> certificates;
+    private final Optional<AuditOutput> auditOutput;
+    private final Gatekeeper gatekeeper;
+    private final EventLoop loop;
+    private final Workers passwordWorker;
+    private final Workers tokenWorker;
+    private final Workers fileWorker;
+    private final Logins logins;
+    private final Optional<BrokerTls> tls;
+    private final GrpcTransport transport;
+    private final Visitors visitors;
+    private final ProtectionSurvey survey;
+    private final PlaintextPeers plaintextPeers = new PlaintextPeers(Clock.SYSTEM);
+
+    /** Reads the certificates; the image is not asked for before {@link #start}. */
+    NodeSecurity(BrokerConfig config, Supplier<ClusterImage> image, int networkThreads, Consumer<Throwable> fatal)
+            throws IOException, ConfigException {
+        this.config = config;
+        SecurityConfig security = config.security();
+        mode = security.mode();
+        // On one machine all brokers may be given the directory of "security init" itself.
+        directory = security.directory()
+                .map(named -> Optional.of(named.resolve("broker-" + config.brokerId()))
+                        .filter(Files::isDirectory)
+                        .orElse(named));
+        certificates = directory.isPresent() ? Optional.of(read(directory.get(), config.brokerId())) : Optional.empty();
+        auditOutput = directory.isPresent() ? Optional.of(new AuditOutput(security.auditFile())) : Optional.empty();
+        gatekeeper = new Gatekeeper(
+                mode,
+                security.superUsers(),
+                image,
+                line -> auditOutput.ifPresent(output -> output.accept(line)),
+                Clock.SYSTEM);
+        loop = new EventLoop("security", Clock.SYSTEM, LOOP_TASKS_MAX, fatal);
+        passwordWorker = new Workers("passwords", 1, fatal);
+        tokenWorker = new Workers("tokens", 1, fatal);
+        fileWorker = new Workers("certificates", 1, fatal);
+        logins = new Logins(
+                gatekeeper,
+                security.tokens().isPresent()
+                        ? Optional.of(new Tokens(security.tokens().get()))
+                        : Optional.empty(),
+                passwordWorker,
+                tokenWorker);
+        tls = certificates.isPresent() ? Optional.of(new BrokerTls(certificates.get(), logins)) : Optional.empty();
+        transport = GrpcTransport.of(networkThreads, config.brokerId(), mode, tls);
+        visitors = new Visitors(config.brokerId(), logins, certificates, transport.origins());
+        survey = new ProtectionSurvey(config, image, transport);
+    }
+
+    private static BrokerCertificates read(Path directory, BrokerId self) throws ConfigException {
+        try {
+            return new BrokerCertificates(new TlsFiles(directory, BrokerCertificates.demandOf(self)), Clock.SYSTEM);
+        } catch (IOException unusable) {
+            throw new ConfigException("security.dir cannot be used: " + unusable.getMessage());
+        }
+    }
+
+    void start(BrokerMetrics metrics) {
+        Audit audit = gatekeeper.audit();
+        metrics.counter(
+                MetricNames.FAILED_LOGINS, "Sign-ins that were refused", () -> audit.count(Audit.Event.LOGIN_FAILED));
+        metrics.counter(
+                MetricNames.DENIALS,
+                "Operations that were refused for a lacking right",
+                () -> audit.count(Audit.Event.DENIED));
+        metrics.counter(
+                MetricNames.THROTTLED_TIME,
+                "Time that clients were held, or told to wait, for their quotas",
+                gatekeeper::throttledSeconds);
+        metrics.counter(
+                MetricNames.RELOAD_FAILURES,
+                "Times that new certificates could not be used",
+                () -> certificates.map(BrokerCertificates::reloadFailures).orElse(0.0));
+        metrics.gauge(
+                MetricNames.CERTIFICATE_LIFE,
+                "Time until this broker's certificate expires",
+                () -> certificates
+                        .map(own -> (own.expiry().toEpochMilli() - Clock.SYSTEM.wallMs()) / 1_000.0)
+                        .orElse(Double.POSITIVE_INFINITY));
+        loop.execute(this::look);
+        loop.scheduleEvery(LOOK_MS, this::look);
+    }
+
+    private void look() {
+        gatekeeper.tidy();
+        certificates.ifPresent(own -> fileWorker.execute(own::look));
+        if (mode == SecurityMode.REQUIRED && plaintextPeers.shouldAsk()) {
+            survey.askEach()
+                    .forEach(coming -> coming.thenAccept(answer -> answer.ifPresent(peer -> plaintextPeers.heard(
+                            peer.getBrokerId(), peer.getMode().equals(SecurityMode.OPTIONAL.word())))));
+        }
+    }
+
+    /** The caller closes it. */
+    GrpcTransport transport() {
+        return transport;
+    }
+
+    Optional<BrokerTls> tls() {
+        return tls;
+    }
+
+    GrpcGate newGate() {
+        return new GrpcGate(
+                logins,
+                certificates,
+                transport.origins(),
+                broker -> mode != SecurityMode.REQUIRED || plaintextPeers.admits(broker),
+                loop);
+    }
+
+    Visitors visitors() {
+        return visitors;
+    }
+
+    BindableService service(CommandSubmitter controller) {
+        return new SecurityServiceApi(gatekeeper, new AccessChanges(controller), survey::askAll);
+    }
+
+    KafkaService.Security forKafka(CommandSubmitter controller) {
+        return new KafkaService.Security(logins, tls, new AccessChanges(controller));
+    }
+
+    /** With which the SDK calls as this broker. */
+    Credentials credentials() {
+        return mode == SecurityMode.REQUIRED
+                ? Credentials.of(directory.orElseThrow())
+                : Credentials.none()
+                        .withHeader(
+                                CallHeaders.PLAINTEXT_BROKER.name(),
+                                config.brokerId().toString());
+    }
+
+    /** For the patterns of groups. */
+    boolean mayRead(String reader, String topic) {
+        return gatekeeper.may(Identity.parse(reader), Operation.READ, Resource.topic(topic));
+    }
+
+    QuorumConfig guarding(QuorumConfig quorum) {
+        return certificates
+                .map(own -> quorum.securedBy(new Voters(own, mode == SecurityMode.REQUIRED, plaintextPeers)))
+                .orElse(quorum);
+    }
+
+    private record Voters(BrokerCertificates certificates, boolean dialsTls, PlaintextPeers peers) implements VoterTls {
+        @Override
+        public KeyManager keyManager() {
+            return new LiveKeys(certificates::content);
+        }
+
+        @Override
+        public TrustManager trustManager() {
+            return new LiveTrust(certificates::content);
+        }
+
+        @Override
+        public boolean isBroker(SSLSession session) {
+            return certificates.holder(session).filter(Identity::isBroker).isPresent();
+        }
+
+        @Override
+        public boolean admitsPlaintext() {
+            return !dialsTls || peers.admitsAny();
+        }
+    }
+
+    /** What an operator should see to; empty for nothing. */
+    String note() {
+        return Stream.of(
+                        certificates.map(BrokerCertificates::note).orElse(""),
+                        mode == SecurityMode.OPTIONAL ? "security.mode=optional keeps the whole cluster open" : "")
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining("; "));
+    }
+
+    BrokerProtection protection() {
+        return BrokerProtection.newBuilder()
+                .setBrokerId(config.brokerId().value())
+                .setMode(mode.word())
+                .setCertificateExpiresMs(
+                        certificates.map(own -> own.expiry().toEpochMilli()).orElse(0L))
+                .setNote(note())
+                .addAllAnonymousHosts(gatekeeper.anonymousHosts())
+                .build();
+    }
+
+    @Override
+    public void close() {
+        loop.close();
+        survey.close();
+        Stream.of(passwordWorker, tokenWorker, fileWorker).forEach(Workers::close);
+        auditOutput.ifPresent(AuditOutput::close);
+    }
+}

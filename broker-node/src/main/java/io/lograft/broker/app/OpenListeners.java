@@ -1,0 +1,88 @@
+package io.lograft.broker.app;
+
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.app.config.BrokerConfig;
+import io.lograft.broker.app.config.ConfigException;
+import io.lograft.broker.app.config.HostPort;
+import io.lograft.broker.app.config.KafkaConfig;
+import io.lograft.broker.app.config.NetworkConfig;
+import io.lograft.broker.app.config.SecurityConfig;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a broker from being open to a network by oversight. Data of a build that knew no security go on being served as they
+ * were; all others are marked, so that a lost {@code security.dir} stops a broker instead of opening it.
+ */
+record OpenListeners(BrokerConfig config) {
+    private static final Logger LOG = LoggerFactory.getLogger(OpenListeners.class);
+    private static final String OPEN = "there is no access control: all who reach {} may read, write and delete";
+    private static final String MARK = ".security";
+    private static final String WAYS =
+            "secure it by \"lograft security init\" and security.dir=DIR, or say security.mode=open"
+                    + " (LOGRAFT_SECURITY_MODE=open) if all who reach it are trusted";
+
+    /** Throws where the broker may not start. */
+    void check() throws ConfigException {
+        if (!config.security().isChosen() && !beyondLoopback().isEmpty() && !isFromBefore()) {
+            throw new ConfigException("all who reach " + beyondLoopback() + " could read, write and delete; " + WAYS);
+        }
+    }
+
+    /** For a broker that starts, before its logs are opened. */
+    void markAndTell() {
+        SecurityConfig security = config.security();
+        if (security.mode() == SecurityMode.REQUIRED || !isFromBefore()) {
+            config.storage().directories().forEach(OpenListeners::mark);
+        }
+        if (security.mode() == SecurityMode.REQUIRED) {
+            LOG.info("clients need TLS, an identity and rights");
+        } else if (beyondLoopback().isEmpty()) {
+            LOG.info(OPEN, config.network().grpc());
+        } else {
+            LOG.warn(
+                    OPEN + "{}",
+                    beyondLoopback(),
+                    security.isChosen()
+                            ? ""
+                            : ". THIS BROKER STAYS OPEN only because it ran so before its update; " + WAYS);
+        }
+    }
+
+    private static void mark(Path directory) {
+        try {
+            if (!Files.exists(directory.resolve(MARK))) {
+                Files.createFile(directory.resolve(MARK));
+            }
+        } catch (IOException unusable) {
+            // A broker starts with a broken directory among several.
+            LOG.warn("{} cannot be written: {}", directory.resolve(MARK), unusable.toString());
+        }
+    }
+
+    private boolean isFromBefore() {
+        return anyDirectoryHas("meta.properties") && !anyDirectoryHas(MARK);
+    }
+
+    private boolean anyDirectoryHas(String file) {
+        return config.storage().directories().stream().anyMatch(directory -> Files.exists(directory.resolve(file)));
+    }
+
+    /** Empty for none. A host that has no address is left to the opening of its port, which says so. */
+    private String beyondLoopback() {
+        NetworkConfig network = config.network();
+        return Stream.concat(
+                        Stream.of(network.grpc(), network.raft(), network.http()),
+                        network.kafka().listeners().stream().map(KafkaConfig.Listener::address))
+                .filter(listener -> Endpoints.address(listener).getAddress() instanceof InetAddress address
+                        && !address.isLoopbackAddress())
+                .map(HostPort::toString)
+                .collect(Collectors.joining(", "));
+    }
+}

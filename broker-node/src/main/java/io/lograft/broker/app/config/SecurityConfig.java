@@ -1,0 +1,23 @@
+package io.lograft.broker.app.config;
+
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.access.login.Tokens;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Who is let in.
+ *
+ * @param isChosen false where the broker is open because nobody has said anything
+ * @param directory with its certificates; empty for an open broker
+ * @param superUsers their names
+ * @param auditFile empty for standard output
+ */
+public record SecurityConfig(
+        SecurityMode mode,
+        boolean isChosen,
+        Optional<Path> directory,
+        Set<String> superUsers,
+        Optional<Path> auditFile,
+        Optional<Tokens.Settings> tokens) {}

@@ -1,0 +1,103 @@
+package io.lograft.broker.app.config;
+
+import io.lograft.access.Names;
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.access.login.Tokens;
+import java.net.MalformedURLException;
+import java.net.URI;
+import java.net.URL;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The keys about security. Those that Kafka has too have its names. */
+final class SecurityKeys {
+    static final ConfigKey<Path> DIRECTORY = new ConfigKey<>("security.dir", null, "a directory", Path::of);
+    static final ConfigKey<SecurityMode> MODE =
+            new ConfigKey<>("security.mode", null, "open, optional or required", SecurityKeys::mode);
+    static final ConfigKey<Set<String>> SUPER_USERS =
+            new ConfigKey<>("super.users", "User:admin", "User:NAME, several with semicolons", SecurityKeys::users);
+    static final ConfigKey<Path> AUDIT_FILE = new ConfigKey<>("security.audit.file", null, "a file", Path::of);
+    static final ConfigKey<URL> TOKEN_KEYS = new ConfigKey<>(
+            "sasl.oauthbearer.jwks.endpoint.url", null, "https://…, file:/…, or http://localhost…", SecurityKeys::url);
+    static final ConfigKey<String> TOKEN_ISSUER =
+            new ConfigKey<>("sasl.oauthbearer.expected.issuer", null, "the iss of the tokens", text -> text);
+    static final ConfigKey<Set<String>> TOKEN_AUDIENCES = new ConfigKey<>(
+            "sasl.oauthbearer.expected.audience",
+            null,
+            "the aud of the tokens, several with commas",
+            text -> Set.copyOf(List.of(text.split(" *, *"))));
+    static final ConfigKey<String> TOKEN_USER =
+            new ConfigKey<>("sasl.oauthbearer.sub.claim.name", "sub", "the name of a claim", text -> text);
+
+    private SecurityKeys() {}
+
+    /**
+     * What the keys say together.
+     *
+     * @param isPlaintextMeant the settings are from a file of Kafka, whose listeners say PLAINTEXT
+     */
+    static SecurityConfig read(ConfigLoader settings, boolean isPlaintextMeant) throws ConfigException {
+        Optional<Path> directory = settings.optional(DIRECTORY);
+        Optional<SecurityMode> said = settings.optional(MODE);
+        SecurityMode mode = said.orElse(directory.isPresent() ? SecurityMode.REQUIRED : SecurityMode.OPEN);
+        settings.require(
+                (mode == SecurityMode.OPEN) == directory.isEmpty(),
+                MODE,
+                "open without security.dir; optional or required with a security.dir from \"lograft security init\"");
+        return new SecurityConfig(
+                mode,
+                said.isPresent() || directory.isPresent() || isPlaintextMeant,
+                directory,
+                settings.value(SUPER_USERS),
+                settings.optional(AUDIT_FILE),
+                tokens(settings));
+    }
+
+    private static Optional<Tokens.Settings> tokens(ConfigLoader settings) throws ConfigException {
+        Optional<URL> keys = settings.optional(TOKEN_KEYS);
+        if (keys.isEmpty()) {
+            return Optional.empty();
+        }
+        for (ConfigKey<?> needed : List.of(TOKEN_ISSUER, TOKEN_AUDIENCES)) {
+            settings.require(
+                    settings.optional(needed).isPresent(),
+                    needed,
+                    needed.allowed() + ", or tokens for other services would count here");
+        }
+        return Optional.of(new Tokens.Settings(
+                keys.get(), settings.value(TOKEN_ISSUER), settings.value(TOKEN_AUDIENCES), settings.value(TOKEN_USER)));
+    }
+
+    private static SecurityMode mode(String text) {
+        return Stream.of(SecurityMode.values())
+                .filter(mode -> mode.word().equalsIgnoreCase(text))
+                .findFirst()
+                .orElseThrow(IllegalArgumentException::new);
+    }
+
+    private static Set<String> users(String text) {
+        if (text.matches(".*, *" + Names.USER + ".*")) {
+            throw new IllegalArgumentException("a comma would be part of a name");
+        }
+        return Stream.of(text.split(" *; *")).map(Names::user).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Whoever can change the keys on their way can sign in as anybody. */
+    private static URL url(String text) {
+        try {
+            URL url = URI.create(text).toURL();
+            boolean isLocal = Set.of("", "localhost", "127.0.0.1", "[::1]").contains(url.getHost());
+            if (!url.getProtocol().equals("https")
+                    && !(isLocal && url.getProtocol().matches("http|file"))) {
+                throw new IllegalArgumentException("keys from another machine need TLS");
+            }
+            return url;
+        } catch (MalformedURLException wrong) {
+            throw new IllegalArgumentException(wrong.getMessage(), wrong);
+        }
+    }
+}

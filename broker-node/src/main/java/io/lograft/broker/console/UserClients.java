@@ -1,0 +1,36 @@
+package io.lograft.broker.console;
+
+import io.lograft.broker.access.Identity;
+import io.lograft.broker.gateway.OwnClients;
+import io.lograft.client.Lograft;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+
+/** A client for each user of the console, so that every broker judges their calls as its own. Safe for use by several threads. */
+final class UserClients implements AutoCloseable {
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
+    /** Each has a thread and connections. Far more than requests run at a time, so the one that is closed is hardly in use. */
+    private static final int CLIENTS_MAX = 16;
+
+    private final OwnClients own;
+    private final SequencedMap<String, Lograft> lastUsedLast = new LinkedHashMap<>();
+
+    UserClients(OwnClients own) {
+        this.own = own;
+    }
+
+    synchronized Lograft of(Identity user) {
+        Lograft client = lastUsedLast.computeIfAbsent(user.text(), first -> own.onBehalfOf(user, REQUEST_TIMEOUT));
+        lastUsedLast.putLast(user.text(), client);
+        if (lastUsedLast.size() > CLIENTS_MAX) {
+            lastUsedLast.pollFirstEntry().getValue().close();
+        }
+        return client;
+    }
+
+    @Override
+    public synchronized void close() {
+        lastUsedLast.values().forEach(Lograft::close);
+    }
+}

@@ -1,0 +1,31 @@
+package io.lograft.broker.gateway;
+
+import io.lograft.broker.access.Identity;
+import io.lograft.client.Credentials;
+import io.lograft.client.Lograft;
+import io.lograft.client.LograftOptions;
+import io.lograft.wire.CallHeaders;
+import java.time.Duration;
+import java.util.function.Supplier;
+
+/** Connects the SDK to its own broker, for the simple API and the console. */
+public record OwnClients(Supplier<String> address, Credentials ofBroker) {
+    /** May do everything, so what it is used for must have been judged. */
+    Lograft asBroker(Duration requestTimeout) {
+        return connect(requestTimeout, ofBroker);
+    }
+
+    /** May do what the user may, within their quotas. */
+    public Lograft onBehalfOf(Identity user, Duration requestTimeout) {
+        return connect(requestTimeout, ofBroker.withHeader(CallHeaders.ON_BEHALF_OF.name(), user.text()));
+    }
+
+    /** For calls whose bytes the gate has counted already. */
+    OwnClients charged() {
+        return new OwnClients(address, ofBroker.withHeader(CallHeaders.CHARGED.name(), "true"));
+    }
+
+    private Lograft connect(Duration requestTimeout, Credentials credentials) {
+        return Lograft.connect(LograftOptions.of(address.get()).withRequestTimeout(requestTimeout), credentials);
+    }
+}

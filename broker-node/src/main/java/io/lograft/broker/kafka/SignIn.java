@@ -1,0 +1,200 @@
+package io.lograft.broker.kafka;
+
+import io.lograft.broker.access.Audit;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.Gatekeeper;
+import io.lograft.broker.access.Identity;
+import io.lograft.broker.access.Refusal;
+import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.login.Logins;
+import io.lograft.broker.access.login.SaslExchange;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateResponseData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.message.SaslHandshakeResponseData;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Who the client of one connection is: the owner of its certificate, or whom it signs in as by SASL. So one port serves what
+ * Kafka has PLAINTEXT, SSL and SASL_SSL for. Owned by: the connection's network loop.
+ */
+final class SignIn {
+    private static final String PROTOCOL = "kafka";
+
+    private final Logins logins;
+    private final Gatekeeper gatekeeper;
+    private final Channel connection;
+    private final String host;
+    private Identity identity;
+    private boolean isEncrypted;
+    private boolean hasUsedSasl;
+    private boolean hasFailed;
+    private boolean takesBareMessages;
+    /** Null while none is under way, and while a message of it is checked. */
+    private SaslExchange exchange;
+
+    SignIn(Logins logins, Channel connection) {
+        this.logins = logins;
+        this.gatekeeper = logins.gatekeeper();
+        this.connection = connection;
+        this.host = connection.remoteAddress() instanceof InetSocketAddress internet
+                ? internet.getAddress().getHostAddress()
+                : "";
+        this.identity = Identity.anonymous(host);
+    }
+
+    String host() {
+        return host;
+    }
+
+    Caller caller(String clientId, String request) {
+        return new Caller(gatekeeper, identity, clientId, request, false);
+    }
+
+    /** True while the client is nobody, and has to be somebody. */
+    boolean isAwaited() {
+        return gatekeeper.isEnforcing() && identity.isAnonymous();
+    }
+
+    /** The handshake of TLS is done. */
+    void encrypted(Function<String, Identity> certified) {
+        isEncrypted = true;
+        try {
+            identity = certified.apply(host);
+            if (!identity.isAnonymous() && gatekeeper.refusalOf(identity).isEmpty()) {
+                gatekeeper.audit().write(Audit.Event.LOGIN, identity, "protocol", PROTOCOL);
+            }
+        } catch (RefusedException refused) {
+            shutOut(refused.refusal());
+        }
+    }
+
+    /** False where the client is not served, which ends the connection: Kafka's protocol has no answer for that. */
+    boolean admits() {
+        Optional<Refusal> refusal = hasFailed
+                ? Optional.of(Refusal.unauthenticated("a request after a failed sign-in"))
+                : gatekeeper
+                        .refusalOf(identity)
+                        .or(() -> gatekeeper.lackOfMetadata().filter(any -> gatekeeper.isEnforcing()));
+        refusal.ifPresent(this::shutOut);
+        return refusal.isEmpty();
+    }
+
+    /** An idle client renews its token only before its next request (KIP-368), so an expired one ends only what is under way. */
+    void judgeAgain(boolean isServing) {
+        if (!identity.isAnonymous()
+                && (isServing || identity.expiresMs() > gatekeeper.clock().wallMs())) {
+            gatekeeper.refusalOf(identity).ifPresent(this::shutOut);
+        }
+    }
+
+    private void shutOut(Refusal why) {
+        hasFailed = true;
+        logins.failed(PROTOCOL, host, why);
+        connection.close();
+    }
+
+    void handshake(Call call) {
+        SaslHandshakeRequestData request = call.request();
+        Map<String, SaslExchange> offered = isEncrypted && !hasFailed ? SaslExchange.offered(logins, host) : Map.of();
+        exchange = offered.get(request.mechanism());
+        takesBareMessages = exchange != null && call.version() == 0;
+        if (exchange == null) {
+            logins.failed(
+                    PROTOCOL,
+                    host,
+                    Refusal.unauthenticated(
+                            isEncrypted
+                                    ? "the mechanism " + request.mechanism() + " is not served"
+                                    : "SASL is served over TLS only: SASL_SSL"));
+        }
+        call.answer(new SaslHandshakeResponseData()
+                .setMechanisms(List.copyOf(offered.keySet()))
+                .setErrorCode((exchange == null ? Errors.UNSUPPORTED_SASL_MECHANISM : Errors.NONE).code()));
+    }
+
+    void authenticate(Call call) {
+        SaslAuthenticateRequestData request = call.request();
+        step(request.authBytes()).whenComplete((answer, failure) -> {
+            SaslAuthenticateResponseData response = new SaslAuthenticateResponseData();
+            if (failure == null) {
+                long lifeMs = identity.expiresMs() == Identity.NEVER
+                        ? 0
+                        : Math.max(1, identity.expiresMs() - gatekeeper.clock().wallMs());
+                call.answer(response.setAuthBytes(answer).setSessionLifetimeMs(lifeMs));
+                return;
+            }
+            Refusal refusal = RefusedException.in(failure);
+            if (refusal.code().isRetriable()) {
+                // Clients give up at any answer, and try again after a broken connection.
+                connection.close();
+            } else {
+                call.over().thenRun(connection::close);
+                call.answer(response.setErrorCode(Errors.SASL_AUTHENTICATION_FAILED.code())
+                        .setErrorMessage(refusal.message()));
+            }
+        });
+    }
+
+    /** After version 0 of the handshake the messages of SASL are frames of their own, without a header. */
+    boolean takesBareMessages() {
+        return takesBareMessages;
+    }
+
+    void authenticate(ByteBuffer frame) {
+        byte[] message = new byte[frame.remaining()];
+        frame.get(message);
+        step(message).whenComplete((answer, failure) -> {
+            if (failure == null) {
+                connection.writeAndFlush(
+                        Unpooled.buffer().writeInt(answer.length).writeBytes(answer));
+            } else {
+                connection.close();
+            }
+        });
+    }
+
+    private CompletableFuture<byte[]> step(byte[] message) {
+        Optional<SaslExchange> current = Optional.ofNullable(exchange);
+        exchange = null;
+        return CompletableFuture.completedFuture(new String(message, StandardCharsets.UTF_8))
+                .thenCompose(text -> current.orElseThrow(
+                                () -> RefusedException.unauthenticated("a message of SASL came out of turn"))
+                        .next(text))
+                .thenApplyAsync(
+                        step -> {
+                            step.identity().ifPresentOrElse(this::become, () -> exchange = current.orElseThrow());
+                            return step.answer().getBytes(StandardCharsets.UTF_8);
+                        },
+                        connection.eventLoop())
+                .whenCompleteAsync(
+                        (answer, failure) -> {
+                            if (failure != null) {
+                                hasFailed = true;
+                                logins.failed(PROTOCOL, host, RefusedException.in(failure));
+                            }
+                        },
+                        connection.eventLoop());
+    }
+
+    private void become(Identity proven) {
+        if (hasUsedSasl && !proven.name().equals(identity.name())) {
+            throw RefusedException.unauthenticated("a connection cannot change its user");
+        }
+        gatekeeper.refusalOf(proven).ifPresent(Refusal::raise);
+        gatekeeper.audit().write(Audit.Event.LOGIN, proven, "protocol", PROTOCOL);
+        identity = proven;
+        hasUsedSasl = true;
+        takesBareMessages = false;
+    }
+}

@@ -1,0 +1,55 @@
+package io.lograft.broker.kafka;
+
+import io.lograft.broker.access.Gatekeeper;
+import io.lograft.broker.access.login.BrokerCertificates;
+import io.lograft.broker.transport.BrokerTls;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/** Tells a connection's {@link SignIn} of its certificate, and has it judged again and again. Owned by: its network loop. */
+final class SignInWatch extends ChannelInboundHandlerAdapter {
+    /** A stranger holds memory and a socket no longer than this. */
+    private static final long SIGN_IN_MS_MAX = 30_000;
+
+    private final KafkaConnection connection;
+    private final BrokerCertificates certificates;
+    private Future<?> looks;
+    private long ageMs;
+
+    SignInWatch(KafkaConnection connection, BrokerCertificates certificates) {
+        this.connection = connection;
+        this.certificates = certificates;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        looks = context.executor()
+                .scheduleWithFixedDelay(
+                        () -> look(context), Gatekeeper.LOOK_MS, Gatekeeper.LOOK_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private void look(ChannelHandlerContext context) {
+        ageMs += Gatekeeper.LOOK_MS;
+        connection.signIn().judgeAgain(connection.isServing());
+        if (ageMs >= SIGN_IN_MS_MAX && connection.signIn().isAwaited()) {
+            context.close();
+        }
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        looks.cancel(false);
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof SslHandshakeCompletionEvent) {
+            BrokerTls.sessionOf(context.channel())
+                    .ifPresent(session -> connection.signIn().encrypted(host -> certificates.identify(session, host)));
+        }
+        context.fireUserEventTriggered(event);
+    }
+}

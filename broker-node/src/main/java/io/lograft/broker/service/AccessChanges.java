@@ -1,0 +1,76 @@
+package io.lograft.broker.service;
+
+import io.lograft.access.AccessEntry;
+import io.lograft.access.BlockedUser;
+import io.lograft.access.Quota;
+import io.lograft.broker.access.Audit;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.Refusal;
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.model.ErrorCode;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** Changes users, rights and quotas for callers who may, whatever their protocol. Safe for use by several threads. */
+public record AccessChanges(CommandSubmitter controller) {
+    /** Where rules would be stored and have no effect. */
+    public static final Refusal DISABLED = new Refusal(
+            ErrorCode.SECURITY_DISABLED,
+            "this broker is open to all, so users and rights would have no effect; \"lograft security init\" and security.dir come first");
+
+    public CompletableFuture<CommandReply> alter(
+            Caller caller, List<? extends AccessEntry> put, List<? extends AccessEntry> remove) {
+        Optional<Refusal> refusal = refusal(caller, put, remove);
+        if (refusal.isPresent()) {
+            return CompletableFuture.completedFuture(
+                    CommandReply.refused(refusal.get().code(), refusal.get().message()));
+        }
+        return controller
+                .submit(new MetadataCommand.AlterAccess(List.copyOf(put), List.copyOf(remove)))
+                .thenApply(reply -> {
+                    // Failures too: a change whose answer was lost may have been made.
+                    String outcome = reply.isOk() ? "done" : reply.error().name();
+                    Audit audit = caller.gatekeeper().audit();
+                    remove.forEach(entry -> audit.write(
+                            Audit.Event.ACCESS_CHANGED,
+                            caller.identity(),
+                            "removed",
+                            entry.toString(),
+                            "outcome",
+                            outcome));
+                    put.forEach(entry -> audit.write(
+                            Audit.Event.ACCESS_CHANGED,
+                            caller.identity(),
+                            "added",
+                            entry.toString(),
+                            "outcome",
+                            outcome));
+                    return reply;
+                });
+    }
+
+    private static Optional<Refusal> refusal(
+            Caller caller, List<? extends AccessEntry> put, List<? extends AccessEntry> remove) {
+        if (Stream.concat(put.stream(), remove.stream()).allMatch(Quota.class::isInstance)) {
+            return Optional.empty();
+        }
+        if (caller.gatekeeper().mode() == SecurityMode.OPEN) {
+            return Optional.of(DISABLED);
+        }
+        if (caller.identity().isAnonymous()) {
+            return Optional.of(
+                    Refusal.unauthenticated("users and rights are changed over TLS, by somebody who has signed in"));
+        }
+        boolean isOwnBlock = put.stream()
+                .anyMatch(entry -> entry instanceof BlockedUser block
+                        && block.user().equals(caller.identity().name()));
+        return isOwnBlock
+                ? Optional.of(new Refusal(
+                        ErrorCode.UNSAFE_CHANGE, "nobody can block themselves; another administrator has to"))
+                : Optional.empty();
+    }
+}

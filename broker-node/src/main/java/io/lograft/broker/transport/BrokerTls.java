@@ -1,0 +1,214 @@
+package io.lograft.broker.transport;
+
+import io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.InternalProtocolNegotiationEvent;
+import io.grpc.netty.InternalProtocolNegotiator;
+import io.grpc.netty.InternalProtocolNegotiators;
+import io.lograft.broker.access.Refusal;
+import io.lograft.broker.access.login.BrokerCertificates;
+import io.lograft.broker.access.login.Logins;
+import io.lograft.client.tls.Certificates;
+import io.lograft.client.tls.LiveKeys;
+import io.lograft.client.tls.LiveTrust;
+import io.lograft.client.tls.TlsFiles;
+import io.lograft.client.transport.ChannelSecurity;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http2.Http2SecurityUtil;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import io.netty.util.AsciiString;
+import java.net.InetSocketAddress;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
+
+/**
+ * TLS at a broker's ports. Each takes plaintext too, told apart by the first byte: so a cluster becomes secure without new
+ * ports, probes need no certificate, and a client without TLS can be told what it lacks. Safe for use by several threads.
+ */
+public final class BrokerTls {
+    private static final int TLS_HANDSHAKE = 0x16;
+    private static final long FIRST_LOOK_MS = 3_000;
+    private static final long LOOK_MS = 1_000;
+
+    static {
+        // A resumed session has the certificate of the first one, which may have been renewed since. Read once by
+        // Netty.
+        System.setProperty("jdk.tls.server.enableSessionTicketExtension", "false");
+    }
+
+    private final BrokerCertificates certificates;
+    private final Logins logins;
+    private final SslContext grpc;
+    private final SslContext kafka;
+    private final SslContext http;
+    private final SslContext dialling;
+
+    public BrokerTls(BrokerCertificates certificates, Logins logins) throws SSLException {
+        this.certificates = certificates;
+        this.logins = logins;
+        // A handshake proves who has the key, but has no words to refuse with. So gRPC's gate judges the certificate.
+        grpc = GrpcSslContexts.configure(server(chain -> {})).build();
+        kafka = server(new KnownClients()).build();
+        // Browsers offer every certificate that they have unless authorities are named, and only the JDK names them
+        // anew.
+        http = server(new KnownClients() {
+                    @Override
+                    public List<X509Certificate> issuers() {
+                        TlsFiles.Content now = certificates.content();
+                        return Stream.concat(Stream.of(now.authorities()), now.clientAuthorities().stream())
+                                .flatMap(each -> each.certificates().stream())
+                                .toList();
+                    }
+                })
+                .sslProvider(SslProvider.JDK)
+                .build();
+        dialling = ChannelSecurity.context(certificates::content);
+    }
+
+    private class KnownClients implements LiveTrust.Clients {
+        @Override
+        public void check(List<X509Certificate> chain) throws CertificateException {
+            certificates.identify(chain, "");
+        }
+    }
+
+    private SslContextBuilder server(LiveTrust.Clients clients) {
+        return SslContextBuilder.forServer(new LiveKeys(certificates::content))
+                .trustManager(new LiveTrust(certificates::content, clients))
+                .clientAuth(ClientAuth.OPTIONAL)
+                .protocols("TLSv1.3", "TLSv1.2")
+                .ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
+                .sessionTimeout(1);
+    }
+
+    public BrokerCertificates certificates() {
+        return certificates;
+    }
+
+    SslContext dialling() {
+        return dialling;
+    }
+
+    /** Empty for a connection without TLS, and before its handshake is done. */
+    public static Optional<SSLSession> sessionOf(Channel connection) {
+        return Optional.ofNullable(connection.pipeline().get(SslHandler.class))
+                .filter(handler -> handler.handshakeFuture().isSuccess())
+                .map(handler -> handler.engine().getSession());
+    }
+
+    static boolean isHandshake(ByteBuf first) {
+        return first.getByte(first.readerIndex()) == TLS_HANDSHAKE;
+    }
+
+    /** For the head of a new connection to a port of Kafka's protocol. */
+    public ChannelHandler forKafka() {
+        return decrypting(kafka, "kafka");
+    }
+
+    ChannelHandler forHttp() {
+        return decrypting(http, "http");
+    }
+
+    private ChannelHandler decrypting(SslContext encryption, String protocol) {
+        return new FirstByte(protocol, (context, isTls) -> {
+            if (isTls) {
+                context.pipeline().addAfter(context.name(), null, encryption.newHandler(context.alloc()));
+            }
+        });
+    }
+
+    InternalProtocolNegotiator.ProtocolNegotiator forGrpc() {
+        return new InternalProtocolNegotiator.ProtocolNegotiator() {
+            @Override
+            public AsciiString scheme() {
+                return AsciiString.of("https");
+            }
+
+            @Override
+            public ChannelHandler newHandler(GrpcHttp2ConnectionHandler calls) {
+                return new FirstByte("grpc", (context, isTls) -> {
+                    var way = isTls
+                            ? InternalProtocolNegotiators.serverTls(grpc)
+                            : InternalProtocolNegotiators.serverPlaintext();
+                    context.pipeline().addAfter(context.name(), null, way.newHandler(calls));
+                    // gRPC has fired it before there was anybody to take it.
+                    context.fireUserEventTriggered(InternalProtocolNegotiationEvent.getDefault());
+                });
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
+    private final class FirstByte extends ByteToMessageDecoder {
+        private final String protocol;
+        private final BiConsumer<ChannelHandlerContext, Boolean> chosen;
+
+        private FirstByte(String protocol, BiConsumer<ChannelHandlerContext, Boolean> chosen) {
+            this.protocol = protocol;
+            this.chosen = chosen;
+        }
+
+        @Override
+        protected void decode(ChannelHandlerContext context, ByteBuf first, List<Object> unused) {
+            boolean isTls = isHandshake(first);
+            chosen.accept(context, isTls);
+            if (isTls) {
+                follow(context.channel(), protocol);
+            }
+            context.pipeline().remove(this);
+        }
+    }
+
+    private void follow(Channel connection, String protocol) {
+        String host =
+                ((InetSocketAddress) connection.remoteAddress()).getAddress().getHostAddress();
+        SslHandler handler = connection.pipeline().get(SslHandler.class);
+        handler.handshakeFuture().addListener(shaken -> {
+            if (shaken.isSuccess()) {
+                closeWhenLapsed(connection, handler.engine().getSession());
+            } else if (shaken.cause() instanceof SSLException failed) {
+                logins.failed(
+                        protocol,
+                        host,
+                        Refusal.unauthenticated(Certificates.complaint(failed)
+                                .orElse("the handshake of TLS failed: " + failed.getMessage())));
+            }
+        });
+    }
+
+    /** A connection outlives its certificate and its authority. Its client comes back with those that it has by then. */
+    private void closeWhenLapsed(Channel connection, SSLSession session) {
+        Future<?> looks = connection
+                .eventLoop()
+                .scheduleWithFixedDelay(
+                        () -> {
+                            if (certificates.holder(session).isEmpty()) {
+                                // Below gRPC, which would wait for the open streams.
+                                connection.pipeline().firstContext().close();
+                            }
+                        },
+                        FIRST_LOOK_MS,
+                        LOOK_MS,
+                        TimeUnit.MILLISECONDS);
+        connection.closeFuture().addListener(closed -> looks.cancel(false));
+    }
+}

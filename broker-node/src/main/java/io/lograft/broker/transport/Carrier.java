@@ -1,0 +1,93 @@
+package io.lograft.broker.transport;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.util.ReferenceCountUtil;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Carries a connection byte by byte to another port of this broker, from its first bytes on. Each side is read while the
+ * other takes more, so the slower one sets the pace. Last in the pipeline of one connection. Owned by: its network loop.
+ */
+final class Carrier extends ChannelInboundHandlerAdapter {
+    private final Origins origins;
+    private final InetSocketAddress target;
+    private final List<Object> early = new ArrayList<>();
+
+    Carrier(Origins origins, InetSocketAddress target) {
+        this.origins = origins;
+        this.target = target;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object bytes) {
+        early.add(bytes);
+        if (early.size() == 1) {
+            Channel client = context.channel();
+            client.config().setAutoRead(false);
+            new Bootstrap()
+                    .group(client.eventLoop())
+                    .channel(client.getClass())
+                    .option(ChannelOption.TCP_NODELAY, true)
+                    .handler(new Pipe(client))
+                    .connect(target)
+                    .addListener((ChannelFutureListener) connected -> begin(client, connected));
+        }
+    }
+
+    private void begin(Channel client, ChannelFuture connected) {
+        Channel carrying = connected.channel();
+        if (!connected.isSuccess() || !client.isActive()) {
+            early.forEach(ReferenceCountUtil::release);
+            early.clear();
+            carrying.close();
+            client.close();
+            return;
+        }
+        origins.add(client, carrying);
+        client.pipeline().replace(this, null, new Pipe(carrying));
+        client.config().setAutoRead(true);
+        early.forEach(carrying::writeAndFlush);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext broken, Throwable cause) {
+        broken.close();
+    }
+
+    private static final class Pipe extends ChannelInboundHandlerAdapter {
+        private final Channel other;
+
+        private Pipe(Channel other) {
+            this.other = other;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object bytes) {
+            other.writeAndFlush(bytes).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+        }
+
+        @Override
+        public void channelWritabilityChanged(ChannelHandlerContext own) {
+            other.config().setAutoRead(own.channel().isWritable());
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext ended) {
+            other.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext broken, Throwable cause) {
+            broken.close();
+        }
+    }
+}

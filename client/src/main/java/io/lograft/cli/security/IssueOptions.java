@@ -1,0 +1,36 @@
+package io.lograft.cli.security;
+
+import io.lograft.cli.CliContext;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The options of the verbs that issue certificates. */
+final class IssueOptions {
+    private static final int DAYS_MAX = 3_650;
+
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description = "The directory of the authority. Default: that of --security, or ./security.")
+    private Path directory;
+
+    @Option(
+            names = "--days",
+            paramLabel = "N",
+            description = "How long certificates are valid. Default: 365, for users 90.")
+    private Integer days;
+
+    SecurityDirectory directory(CliContext context) {
+        return new SecurityDirectory(
+                directory != null ? directory : context.security().orElse(Path.of("security")));
+    }
+
+    Optional<Duration> life() {
+        if (days != null && (days < 1 || days > DAYS_MAX)) {
+            throw new IllegalArgumentException("--days " + days + " is not in 1.." + DAYS_MAX);
+        }
+        return Optional.ofNullable(days).map(Duration::ofDays);
+    }
+}

@@ -1,0 +1,43 @@
+package io.lograft.cli.security;
+
+import io.lograft.cli.SavedText;
+import io.lograft.cli.Terminal;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.Base64;
+
+/** Where passwords come from, other than files. Never the command line, which every user of a machine can read. */
+final class Passwords {
+    private static final int GENERATED_BYTES = 24;
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private Passwords() {}
+
+    static String generate() {
+        byte[] bytes = new byte[GENERATED_BYTES];
+        RANDOM.nextBytes(bytes);
+        return Base64.getUrlEncoder().encodeToString(bytes);
+    }
+
+    /** Twice and unseen at a terminal, else the first line of standard input. */
+    static String ask(String user) throws IOException {
+        if (!Terminal.isInteractive()) {
+            String line = new BufferedReader(new InputStreamReader(new SavedText(System.in), StandardCharsets.UTF_8))
+                    .readLine();
+            if (line == null) {
+                throw new IllegalArgumentException(
+                        "standard input has no password; there are also --password-file and --generate");
+            }
+            return line;
+        }
+        char[] first = System.console().readPassword("Password of %s: ", user);
+        if (first == null || !Arrays.equals(first, System.console().readPassword("Once more: "))) {
+            throw new IllegalArgumentException("the two passwords differ");
+        }
+        return new String(first);
+    }
+}

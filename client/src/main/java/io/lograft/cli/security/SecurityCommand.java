@@ -1,0 +1,25 @@
+package io.lograft.cli.security;
+
+import io.lograft.cli.NounCommand;
+import picocli.CommandLine.Command;
+
+/** {@code lograft security}. */
+@Command(
+        name = "security",
+        description = "Certificates, users, rights and quotas.",
+        subcommands = {
+            CertificateCommands.Init.class,
+            CertificateCommands.AddBroker.class,
+            CertificateCommands.Renew.class,
+            CertificateCommands.Status.class,
+            UserCommands.class,
+            RightCommands.Grant.class,
+            RightCommands.Revoke.class,
+            RightCommands.Listing.class,
+            RightCommands.Explain.class,
+            RoleCommands.class,
+            UserCommands.Block.class,
+            UserCommands.Unblock.class,
+            QuotaCommands.class
+        })
+public final class SecurityCommand extends NounCommand {}

@@ -1,0 +1,183 @@
+package io.lograft.cli.security;
+
+import io.lograft.cli.CliFailure;
+import io.lograft.client.tls.Certificates;
+import io.lograft.client.tls.Pem;
+import io.lograft.client.tls.TlsFiles;
+import java.io.IOException;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+
+/**
+ * The operator's directory: the authority, the administrator's files beside it, and a directory for each broker and user.
+ * {@code ca.crt} has the authority that signs first, and behind it the one that comes or goes.
+ */
+public record SecurityDirectory(Path root) {
+    /** Of the certificates of brokers and of the administrator. */
+    public static final Duration LIFE = Duration.ofDays(365);
+    /** Shorter, as these travel further. */
+    static final Duration USER_LIFE = Duration.ofDays(90);
+
+    private static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1", "::1");
+
+    public boolean exists() {
+        return Files.exists(authority().certificate())
+                || Files.exists(authority().key());
+    }
+
+    /** Makes everything, for brokers with these hosts. */
+    public void create(Map<Integer, List<String>> brokers, Duration life) throws IOException {
+        if (exists()) {
+            throw new CliFailure(
+                    "INVALID_CONFIG", root + " has an authority already; use add-broker or renew, or another --dir");
+        }
+        Issuer issuer = Issuer.create();
+        authority().hold(issuer.authority());
+        admin().hold(issuer.user(TlsFiles.ADMIN, Issuer.newKeys(), Issuer.Validity.lasting(life)));
+        admin().writeClientSettings();
+        for (Map.Entry<Integer, List<String>> broker : brokers.entrySet()) {
+            addBroker(broker.getKey(), broker.getValue(), life);
+        }
+    }
+
+    public Path broker(int id) {
+        return root.resolve("broker-" + id);
+    }
+
+    public Path user(String name) {
+        if (name.startsWith(".") || name.contains("/") || name.contains("\\")) {
+            throw new IllegalArgumentException("'" + name + "' cannot name a directory; choose one by --out");
+        }
+        return root.resolve("users").resolve(name);
+    }
+
+    public Issuer issuer() throws IOException {
+        if (!Files.exists(authority().key())) {
+            throw new CliFailure(
+                    "INVALID_CONFIG",
+                    "there is no " + authority().key()
+                            + "; name the directory that \"lograft security init\" made by --dir");
+        }
+        return new Issuer(TlsFiles.read(authority().certificate(), authority().key()));
+    }
+
+    public List<X509Certificate> trusted() throws IOException {
+        return Pem.certificates(authority().certificate());
+    }
+
+    /** Loopback is named too, for the commands on the broker's own machine. */
+    void addBroker(int id, List<String> hosts, Duration life) throws IOException {
+        List<String> all =
+                Stream.concat(hosts.stream(), LOOPBACK.stream()).distinct().toList();
+        HolderFiles files = new HolderFiles(broker(id));
+        files.hold(issuer().broker(id, all, Issuer.newKeys(), Issuer.Validity.lasting(life)));
+        files.trust(trusted());
+    }
+
+    /** Issues every certificate anew, for the same names; returns their files. */
+    List<Path> renew(Optional<Duration> life, boolean keepsKeys) throws IOException {
+        Issuer issuer = issuer();
+        List<Path> renewed = new ArrayList<>();
+        for (HolderFiles holder : holders()) {
+            if (Files.exists(holder.certificate())) {
+                X509Certificate old = Pem.certificates(holder.certificate()).get(0);
+                KeyPair keys =
+                        keepsKeys ? new KeyPair(old.getPublicKey(), Pem.key(holder.key(), old)) : Issuer.newKeys();
+                OptionalInt broker = Certificates.brokerId(old);
+                Issuer.Validity validity = Issuer.Validity.lasting(
+                        life.orElse(broker.isPresent() || holder.equals(admin()) ? LIFE : USER_LIFE));
+                holder.hold(
+                        broker.isPresent()
+                                ? issuer.broker(broker.getAsInt(), Certificates.hosts(old), keys, validity)
+                                : issuer.user(Certificates.commonName(old), keys, validity));
+                renewed.add(holder.certificate());
+            }
+        }
+        spread(trusted());
+        return renewed;
+    }
+
+    /** First step to a new authority: all trust it. */
+    List<Path> addAuthority() throws IOException {
+        X509Certificate present = issuer().authority().certificate();
+        demand(
+                trusted().size() == 1,
+                "a change of the authority is under way; go on with --ca " + (isNextWaiting() ? "switch" : "finish"));
+        TlsFiles.Own coming = Issuer.create().authority();
+        next().hold(new TlsFiles.Own(List.of(coming.certificate(), present), coming.key()));
+        return spread(List.of(present, coming.certificate()));
+    }
+
+    /** Second step: it signs all certificates. Can be repeated where it was cut short. */
+    List<Path> switchAuthority(Optional<Duration> life, boolean keepsKeys) throws IOException {
+        demand(isNextWaiting(), "there is no new authority; --ca begin makes one");
+        authority().hold(TlsFiles.read(next().certificate(), next().key()));
+        List<Path> renewed = renew(life, keepsKeys);
+        Files.delete(next().key());
+        Files.delete(next().certificate());
+        return renewed;
+    }
+
+    /** Last step: nobody trusts the former one. */
+    List<Path> dropAuthority() throws IOException {
+        demand(!isNextWaiting(), "the new authority has signed nothing yet; --ca switch comes first");
+        return spread(List.of(issuer().authority().certificate()));
+    }
+
+    private List<Path> spread(List<X509Certificate> authorities) throws IOException {
+        List<Path> written = new ArrayList<>();
+        for (HolderFiles holder : holders()) {
+            holder.trust(authorities);
+            written.add(holder.directory().resolve(TlsFiles.AUTHORITIES));
+            if (Files.exists(holder.directory().resolve(HolderFiles.KAFKA_SETTINGS))) {
+                holder.writeClientSettings();
+            }
+        }
+        return written;
+    }
+
+    private List<HolderFiles> holders() throws IOException {
+        try (Stream<Path> paths = Files.walk(root, 2, FileVisitOption.FOLLOW_LINKS)) {
+            return Stream.concat(
+                            Stream.of(admin()),
+                            paths.filter(Files::isDirectory)
+                                    .filter(path ->
+                                            root.relativize(path).toString().matches("broker-[0-9]+|users[/\\\\].+"))
+                                    .sorted()
+                                    .map(HolderFiles::new))
+                    .toList();
+        }
+    }
+
+    private static void demand(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new CliFailure("INVALID_REQUEST", otherwise);
+        }
+    }
+
+    private boolean isNextWaiting() {
+        return Files.exists(next().key());
+    }
+
+    private HolderFiles authority() {
+        return new HolderFiles(root, "ca");
+    }
+
+    private HolderFiles next() {
+        return new HolderFiles(root, "next-ca");
+    }
+
+    private HolderFiles admin() {
+        return new HolderFiles(root, TlsFiles.ADMIN);
+    }
+}

@@ -1,0 +1,128 @@
+package io.lograft.client;
+
+import io.lograft.access.AccessEntry;
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.access.Scram;
+import io.lograft.access.StoredPassword;
+import io.lograft.proto.v1.DescribeAccessRequest;
+import io.lograft.proto.v1.DescribeSecurityRequest;
+import io.lograft.proto.v1.ExplainAccessRequest;
+import io.lograft.proto.v1.ExplainAccessResponse;
+import io.lograft.proto.v1.SecurityServiceGrpc;
+import io.lograft.wire.AccessItems;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Users, rights and quotas. Methods block and throw as those of {@link Admin} do.
+ *
+ * <pre>{@code
+ * Access access = cluster.admin().access();
+ * access.setPassword("alice", password);
+ * access.put(AccessRule.allow("alice", Operation.READ, "topic:orders"), new RoleMember("viewer", "alice"));
+ * }</pre>
+ */
+public final class Access {
+    /**
+     * Why a user may do something, or not.
+     *
+     * @param isEnforced false where the broker lets in what the rules deny
+     * @param nearMisses rules that would allow it but for one difference
+     */
+    public record Explanation(boolean isAllowed, boolean isEnforced, String reason, List<String> nearMisses) {}
+
+    /**
+     * How a broker is secured.
+     *
+     * @param mode open, optional or required
+     * @param note what an operator should see to; empty for nothing
+     * @param anonymousHosts clients that were served without an identity in the last ten seconds, in the mode optional
+     */
+    public record Protection(
+            int brokerId, String mode, Optional<Instant> certificateExpiry, String note, List<String> anonymousHosts) {}
+
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private final Admin admin;
+
+    Access(Admin admin) {
+        this.admin = admin;
+    }
+
+    /** Everything that is stored; passwords without their secrets. */
+    public List<AccessEntry> entries() {
+        return AccessItems.entries(
+                admin.ask(SecurityServiceGrpc.getDescribeAccessMethod(), DescribeAccessRequest.getDefaultInstance())
+                        .getItemsList());
+    }
+
+    /** Stores entries, each in the place of the one with its key. */
+    public void put(AccessEntry... entries) {
+        alter(List.of(entries), List.of());
+    }
+
+    /** Removes those of the entries that exist. */
+    public void remove(AccessEntry... entries) {
+        alter(List.of(), List.of(entries));
+    }
+
+    /** Removes and then stores, all or nothing. */
+    public void alter(Collection<? extends AccessEntry> put, Collection<? extends AccessEntry> remove) {
+        admin.ask(SecurityServiceGrpc.getAlterAccessMethod(), AccessItems.change(put, remove));
+    }
+
+    /** Makes a user, or changes their password, for every way to sign in by one. Only its hashes leave this process. */
+    public void setPassword(String user, String password) {
+        if (password.isEmpty()) {
+            throw new IllegalArgumentException("the password is empty");
+        }
+        List<StoredPassword> hashed = new ArrayList<>();
+        for (Scram scram : Scram.values()) {
+            byte[] salt = new byte[StoredPassword.SALT_BYTES];
+            RANDOM.nextBytes(salt);
+            int iterations = StoredPassword.ITERATIONS_MIN;
+            hashed.add(StoredPassword.of(user, scram, iterations, salt, scram.salted(password, salt, iterations)));
+        }
+        alter(hashed, List.of());
+    }
+
+    /**
+     * Asks what a broker would decide.
+     *
+     * @param host the user's IP address; empty for that of this client
+     */
+    public Explanation explain(String user, Operation operation, Resource resource, String host) {
+        ExplainAccessResponse answer = admin.ask(
+                SecurityServiceGrpc.getExplainAccessMethod(),
+                ExplainAccessRequest.newBuilder()
+                        .setUser(user)
+                        .setOperation(operation.word())
+                        .setResource(resource.toString())
+                        .setHost(host)
+                        .build());
+        return new Explanation(
+                answer.getAllowed(), answer.getEnforced(), answer.getReason(), List.copyOf(answer.getNearMissesList()));
+    }
+
+    /** Of each live broker that answers. */
+    public List<Protection> protection() {
+        return admin
+                .ask(SecurityServiceGrpc.getDescribeSecurityMethod(), DescribeSecurityRequest.getDefaultInstance())
+                .getBrokersList()
+                .stream()
+                .map(broker -> new Protection(
+                        broker.getBrokerId(),
+                        broker.getMode(),
+                        Optional.of(broker.getCertificateExpiresMs())
+                                .filter(ms -> ms > 0)
+                                .map(Instant::ofEpochMilli),
+                        broker.getNote(),
+                        List.copyOf(broker.getAnonymousHostsList())))
+                .toList();
+    }
+}

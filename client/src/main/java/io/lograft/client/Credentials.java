@@ -1,0 +1,127 @@
+package io.lograft.client;
+
+import io.lograft.client.tls.SecretFile;
+import io.lograft.client.tls.TlsFiles;
+import io.lograft.client.transport.ChannelSecurity;
+import io.lograft.model.ErrorCode;
+import io.lograft.wire.CallHeaders;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Whom a client trusts, and who it is.
+ *
+ * <pre>{@code
+ * Credentials alice = Credentials.of(Path.of("security/users/alice")).withClientId("billing");
+ * try (Lograft cluster = Lograft.connect(LograftOptions.of("host1:7400"), alice)) { … }
+ * }</pre>
+ *
+ * <p>Immutable.
+ */
+public final class Credentials {
+    /** The variable of the environment that names the directory, for clients that are given no credentials. */
+    public static final String VARIABLE = "LOGRAFT_SECURITY";
+
+    private final Optional<TlsFiles> files;
+    private final Map<String, Supplier<String>> headers;
+
+    private Credentials(Optional<TlsFiles> files, Map<String, Supplier<String>> headers) {
+        this.files = files;
+        this.headers = Map.copyOf(headers);
+    }
+
+    /** No TLS and no identity, for an open cluster. */
+    public static Credentials none() {
+        return new Credentials(Optional.empty(), Map.of());
+    }
+
+    /** Those in the directory that {@link #VARIABLE} names, or none. */
+    public static Credentials fromEnvironment() {
+        String named = System.getenv().getOrDefault(VARIABLE, "");
+        return named.isBlank() ? none() : of(Path.of(named));
+    }
+
+    /**
+     * TLS with the files of a directory, as {@code lograft security} writes them: {@code ca.crt}, and to sign in either
+     * {@code tls.crt} and {@code tls.key}, or {@code user} and {@code password}, or {@code token}. Files that are renewed
+     * count without a restart.
+     *
+     * @throws LograftException with INVALID_CONFIG where they cannot be used
+     */
+    public static Credentials of(Path directory) {
+        try {
+            if (!Files.isDirectory(directory)) {
+                throw new IOException(
+                        directory + " is no directory with a client's files, such as \"lograft security init\" makes");
+            }
+            Credentials tls = new Credentials(Optional.of(new TlsFiles(directory, content -> {})), Map.of());
+            if (Files.exists(directory.resolve(SecretFile.TOKEN))) {
+                return tls.withToken(new SecretFile(directory.resolve(SecretFile.TOKEN)));
+            }
+            if (Files.exists(directory.resolve(SecretFile.PASSWORD))) {
+                return tls.withBasic(
+                        new SecretFile(directory.resolve(SecretFile.USER)).get(),
+                        new SecretFile(directory.resolve(SecretFile.PASSWORD)));
+            }
+            return tls;
+        } catch (IOException unusable) {
+            throw new LograftException(ErrorCode.INVALID_CONFIG, unusable.getMessage());
+        }
+    }
+
+    /** Signs in by password, which counts before a certificate. Throws IllegalStateException without TLS. */
+    public Credentials withPassword(String user, String password) {
+        return withBasic(user, () -> password);
+    }
+
+    /**
+     * Signs in by a JSON Web Token. Throws IllegalStateException without TLS.
+     *
+     * @param token asked for each call on the client's own thread, so it must neither block nor throw
+     */
+    public Credentials withToken(Supplier<String> token) {
+        return withSecret(() -> "Bearer " + token.get());
+    }
+
+    /** The name that quotas know this client by; printable ASCII. */
+    public Credentials withClientId(String clientId) {
+        return withHeader(CallHeaders.CLIENT_ID.name(), clientId);
+    }
+
+    /** One more header of every call, such as one that a proxy wants; printable ASCII. */
+    public Credentials withHeader(String name, String value) {
+        if (!value.matches("[ -~]*")) {
+            throw new IllegalArgumentException("the value of " + name + " is not printable ASCII");
+        }
+        return with(CallHeaders.key(name).name(), () -> value);
+    }
+
+    private Credentials withBasic(String user, Supplier<String> password) {
+        return withSecret(() -> "Basic "
+                + Base64.getEncoder().encodeToString((user + ":" + password.get()).getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private Credentials withSecret(Supplier<String> authorization) {
+        if (files.isEmpty()) {
+            throw new IllegalStateException("passwords and tokens need TLS: begin with Credentials.of(directory)");
+        }
+        return with(CallHeaders.AUTHORIZATION.name(), authorization);
+    }
+
+    private Credentials with(String name, Supplier<String> value) {
+        Map<String, Supplier<String>> more = new HashMap<>(headers);
+        more.put(name, value);
+        return new Credentials(files, more);
+    }
+
+    ChannelSecurity forChannels() {
+        return new ChannelSecurity(files, headers);
+    }
+}

@@ -1,0 +1,92 @@
+package io.lograft.client.tls;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/** The authorities of one file. The JDK decides whom they vouch for; this class words its refusals. Immutable. */
+public final class Authorities {
+    /** The key exchange as the JDK names it for TLS 1.3. */
+    private static final String ANY_EXCHANGE = "UNKNOWN";
+
+    private final List<X509Certificate> trusted;
+    private final X509ExtendedTrustManager judge;
+
+    Authorities(Path file) throws IOException {
+        trusted = Pem.certificates(file);
+        try {
+            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+            store.load(null, null);
+            for (X509Certificate certificate : trusted) {
+                store.setCertificateEntry("authority-" + store.size(), certificate);
+            }
+            TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+            factory.init(store);
+            judge = (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+        } catch (GeneralSecurityException unusable) {
+            throw new IOException(file + " cannot be used: " + unusable.getMessage(), unusable);
+        }
+    }
+
+    public List<X509Certificate> certificates() {
+        return trusted;
+    }
+
+    /** The authority that a chain names as its issuer, which proves nothing. */
+    public Optional<X509Certificate> namedBy(List<X509Certificate> chain) {
+        return trusted.stream()
+                .filter(authority -> chain.stream()
+                        .anyMatch(each -> each.getIssuerX500Principal().equals(authority.getSubjectX500Principal())))
+                .findFirst();
+    }
+
+    /** Throws unless the chain is a valid one of a client. */
+    public void checkClient(List<X509Certificate> chain) throws CertificateException {
+        try {
+            judge.checkClientTrusted(chain.toArray(X509Certificate[]::new), ANY_EXCHANGE);
+        } catch (CertificateException refused) {
+            throw worded(chain, refused);
+        }
+    }
+
+    /** Throws unless the chain is a valid one of a server, of whichever host. */
+    public void checkServer(List<X509Certificate> chain) throws CertificateException {
+        try {
+            judge.checkServerTrusted(chain.toArray(X509Certificate[]::new), ANY_EXCHANGE);
+        } catch (CertificateException refused) {
+            throw worded(chain, refused);
+        }
+    }
+
+    /** The same, and for the host that the engine has dialled. */
+    void checkServer(X509Certificate[] chain, String exchange, SSLEngine engine) throws CertificateException {
+        try {
+            judge.checkServerTrusted(chain, exchange, engine);
+        } catch (CertificateException refused) {
+            checkServer(List.of(chain));
+            throw new CertificateException(
+                    Certificates.title(chain[0]) + " is for the hosts "
+                            + String.join(", ", Certificates.hosts(chain[0])) + ", not for " + engine.getPeerHost(),
+                    refused);
+        }
+    }
+
+    private CertificateException worded(List<X509Certificate> chain, CertificateException refused)
+            throws CertificateException {
+        Certificates.checkDates(chain, Instant.now());
+        String why = namedBy(chain).isEmpty()
+                ? " is from an authority that is not trusted here, "
+                        + chain.get(chain.size() - 1).getIssuerX500Principal().getName()
+                : " is refused: " + refused.getMessage();
+        return new CertificateException(Certificates.title(chain.get(0)) + why, refused);
+    }
+}

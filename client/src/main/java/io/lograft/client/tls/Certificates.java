@@ -1,0 +1,109 @@
+package io.lograft.client.tls;
+
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+
+/** What a certificate says of its owner. Whether to believe it is for {@link Authorities} to say. */
+public final class Certificates {
+    /** With the id behind it, the alternative name that makes a certificate a broker's. */
+    public static final String BROKER_URI = "lograft://broker/";
+
+    private static final int DNS_NAME = 2;
+    private static final int URI_NAME = 6;
+    private static final int IP_ADDRESS = 7;
+
+    private Certificates() {}
+
+    /** Empty for the certificate of a user. */
+    public static OptionalInt brokerId(X509Certificate certificate) {
+        return names(certificate, URI_NAME)
+                .filter(uri -> uri.matches(BROKER_URI + "[0-9]{1,10}"))
+                .mapToLong(uri -> Long.parseLong(uri.substring(BROKER_URI.length())))
+                .filter(id -> id <= Integer.MAX_VALUE)
+                .mapToInt(Math::toIntExact)
+                .findFirst();
+    }
+
+    /** The names and addresses that it is valid for. */
+    public static List<String> hosts(X509Certificate certificate) {
+        return Stream.concat(names(certificate, DNS_NAME), names(certificate, IP_ADDRESS))
+                .toList();
+    }
+
+    /** The common name, or the whole subject where it has none. */
+    public static String commonName(X509Certificate certificate) {
+        String subject = certificate.getSubjectX500Principal().getName();
+        try {
+            return new LdapName(subject)
+                    .getRdns().stream()
+                            .filter(part -> part.getType().equalsIgnoreCase("CN"))
+                            .map(part -> part.getValue().toString())
+                            .reduce((outer, inner) -> inner)
+                            .orElse(subject);
+        } catch (InvalidNameException unusual) {
+            return subject;
+        }
+    }
+
+    /** When the first of these expires. */
+    public static Instant expiry(List<X509Certificate> chain) {
+        return chain.stream()
+                .map(each -> each.getNotAfter().toInstant())
+                .min(Instant::compareTo)
+                .orElseThrow();
+    }
+
+    /** Throws, with the date, where one of these is not valid at that time. */
+    public static void checkDates(List<X509Certificate> chain, Instant now) throws CertificateException {
+        for (X509Certificate certificate : chain) {
+            Instant from = certificate.getNotBefore().toInstant();
+            Instant until = certificate.getNotAfter().toInstant();
+            if (now.isAfter(until)) {
+                throw new CertificateExpiredException(title(certificate) + " expired at " + until + "; renew it");
+            }
+            if (now.isBefore(from)) {
+                throw new CertificateNotYetValidException(
+                        title(certificate) + " is not yet valid, but from " + from + " on; compare the clocks");
+            }
+        }
+    }
+
+    /** The complaint about a certificate that is behind a failure, if any. */
+    public static Optional<String> complaint(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertificateException) {
+                return Optional.ofNullable(cause.getMessage());
+            }
+        }
+        return Optional.empty();
+    }
+
+    static String title(X509Certificate certificate) {
+        return "the certificate of " + certificate.getSubjectX500Principal().getName();
+    }
+
+    private static Stream<String> names(X509Certificate certificate, int type) {
+        try {
+            Collection<List<?>> all = certificate.getSubjectAlternativeNames();
+            return all == null
+                    ? Stream.empty()
+                    : all.stream()
+                            .filter(name -> name.get(0).equals(type))
+                            .map(name -> name.get(1).toString());
+        } catch (CertificateParsingException unreadable) {
+            // Names that cannot be read give no rights.
+            return Stream.empty();
+        }
+    }
+}

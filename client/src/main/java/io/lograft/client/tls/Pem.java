@@ -1,0 +1,148 @@
+package io.lograft.client.tls;
+
+import io.lograft.model.TextEncoding;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Reads and writes PEM. What cannot be read is an IOException that names the file and the cause. */
+public final class Pem {
+    private static final Pattern BLOCK =
+            Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
+    private static final int FILE_BYTES_MAX = 1 << 20;
+    private static final int SEQUENCE = 0x30;
+    private static final int OCTETS = 0x04;
+    private static final byte[] VERSION_0 = {2, 1, 0};
+
+    private Pem() {}
+
+    /** The text of a small file, in whichever encoding an editor has saved it. */
+    public static String text(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return TextEncoding.decode(in.readNBytes(FILE_BYTES_MAX));
+        } catch (NoSuchFileException missing) {
+            throw new IOException("there is no file " + file, missing);
+        } catch (AccessDeniedException denied) {
+            throw new IOException("this user may not read " + file, denied);
+        } catch (CharacterCodingException binary) {
+            throw new IOException(file + " is no text; openssl turns DER and PKCS#12 into PEM", binary);
+        }
+    }
+
+    /** At least one, in the order of the file. */
+    public static List<X509Certificate> certificates(Path file) throws IOException {
+        List<X509Certificate> found = new ArrayList<>();
+        try {
+            for (Matcher block = BLOCK.matcher(text(file)); block.find(); ) {
+                if (block.group(1).equals("CERTIFICATE")) {
+                    found.add((X509Certificate) CertificateFactory.getInstance("X.509")
+                            .generateCertificate(new ByteArrayInputStream(content(block))));
+                }
+            }
+        } catch (CertificateException | IllegalArgumentException damaged) {
+            throw new IOException(file + " has a damaged certificate: " + damaged.getMessage(), damaged);
+        }
+        if (found.isEmpty()) {
+            throw new IOException(file + " has no certificate between BEGIN CERTIFICATE and END CERTIFICATE");
+        }
+        return List.copyOf(found);
+    }
+
+    /** The key of a certificate, EC or RSA, as PKCS#8 or in OpenSSL's older forms. */
+    public static PrivateKey key(Path file, X509Certificate of) throws IOException {
+        for (Matcher block = BLOCK.matcher(text(file)); block.find(); ) {
+            if (!block.group(1).endsWith("PRIVATE KEY")) {
+                continue;
+            }
+            if (block.group().contains("ENCRYPTED")) {
+                throw new IOException(file + " has a password; write it without one: openssl pkey -in " + file);
+            }
+            try {
+                byte[] encoded = block.group(1).equals("PRIVATE KEY")
+                        ? content(block)
+                        : asPkcs8(content(block), of.getPublicKey());
+                PrivateKey key = KeyFactory.getInstance(of.getPublicKey().getAlgorithm())
+                        .generatePrivate(new PKCS8EncodedKeySpec(encoded));
+                checkPair(key, of.getPublicKey());
+                return key;
+            } catch (GeneralSecurityException | IllegalArgumentException other) {
+                throw new IOException(
+                        file + " is not the EC or RSA key of the certificate of " + of.getSubjectX500Principal(),
+                        other);
+            }
+        }
+        throw new IOException(file + " has no key between BEGIN PRIVATE KEY and END PRIVATE KEY");
+    }
+
+    /** One block. */
+    public static String block(String label, byte[] content) {
+        return "-----BEGIN " + label + "-----\n"
+                + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content) + "\n-----END " + label
+                + "-----\n";
+    }
+
+    /** What the JDK calls a signature by this key. */
+    public static String signatureOf(PrivateKey key) {
+        return key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : "SHA256withRSA";
+    }
+
+    private static byte[] content(Matcher block) {
+        return Base64.getMimeDecoder().decode(block.group(2));
+    }
+
+    private static void checkPair(PrivateKey key, PublicKey known) throws GeneralSecurityException {
+        Signature signature = Signature.getInstance(signatureOf(key));
+        signature.initSign(key);
+        byte[] signed = signature.sign();
+        signature.initVerify(known);
+        if (!signature.verify(signed)) {
+            throw new InvalidKeyException("the keys are no pair");
+        }
+    }
+
+    /** The JDK reads PKCS#8 alone: the older form behind the algorithm, with which the public key begins too. */
+    private static byte[] asPkcs8(byte[] older, PublicKey known) {
+        byte[] info = known.getEncoded();
+        int start = 2 + (info[1] < 0 ? info[1] & 0x7F : 0);
+        byte[] algorithm = Arrays.copyOfRange(info, start, start + 2 + info[start + 1]);
+        return der(SEQUENCE, VERSION_0, algorithm, der(OCTETS, older));
+    }
+
+    private static byte[] der(int tag, byte[]... parts) {
+        int length = Stream.of(parts).mapToInt(part -> part.length).sum();
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        out.write(tag);
+        if (length > 0xFF) {
+            out.write(0x82);
+            out.write(length >> 8);
+        } else if (length > 0x7F) {
+            out.write(0x81);
+        }
+        out.write(length);
+        Stream.of(parts).forEach(out::writeBytes);
+        return out.toByteArray();
+    }
+}

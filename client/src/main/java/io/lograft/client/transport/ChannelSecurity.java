@@ -1,0 +1,83 @@
+package io.lograft.client.transport;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall;
+import io.grpc.MethodDescriptor;
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyChannelBuilder;
+import io.lograft.client.tls.Certificates;
+import io.lograft.client.tls.LiveKeys;
+import io.lograft.client.tls.LiveTrust;
+import io.lograft.client.tls.TlsFiles;
+import io.lograft.wire.CallHeaders;
+import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslContext;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gives the channels of a client their TLS, and its calls their headers. */
+public final class ChannelSecurity implements ClientInterceptor {
+    private static final Logger LOG = LoggerFactory.getLogger(ChannelSecurity.class);
+
+    private final Optional<SslContext> tls;
+    private final Map<String, Supplier<String>> headers;
+
+    /** Plaintext where there are no files. */
+    public ChannelSecurity(Optional<TlsFiles> files, Map<String, Supplier<String>> headers) {
+        this.tls = files.map(present -> context(() -> newest(present)));
+        this.headers = headers;
+    }
+
+    /** For gRPC channels that show, and trust, what the files hold at each handshake. */
+    public static SslContext context(Supplier<TlsFiles.Content> files) {
+        try {
+            return GrpcSslContexts.forClient()
+                    .keyManager(new LiveKeys(files))
+                    .trustManager(new LiveTrust(files))
+                    .build();
+        } catch (SSLException unsupported) {
+            throw new IllegalStateException("this JVM cannot speak TLS", unsupported);
+        }
+    }
+
+    private static TlsFiles.Content newest(TlsFiles files) {
+        try {
+            files.reload();
+        } catch (IOException unusable) {
+            LOG.warn("going on with the former certificates: {}", unusable.getMessage());
+        }
+        return files.content();
+    }
+
+    NettyChannelBuilder applyTo(NettyChannelBuilder channel) {
+        tls.ifPresentOrElse(channel::sslContext, channel::usePlaintext);
+        return headers.isEmpty() ? channel : channel.intercept(this);
+    }
+
+    /** Why a connection failed, in words that name the remedy where TLS is the cause. */
+    static String reason(Throwable cause) {
+        if (cause instanceof NotSslRecordException || cause.getCause() instanceof NotSslRecordException) {
+            return "the broker speaks no TLS: its cluster is open, and takes no --security or LOGRAFT_SECURITY";
+        }
+        return Certificates.complaint(cause).orElse(cause.getMessage());
+    }
+
+    @Override
+    public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+        return new ForwardingClientCall.SimpleForwardingClientCall<>(next.newCall(method, options)) {
+            @Override
+            public void start(ClientCall.Listener<R> listener, io.grpc.Metadata sent) {
+                headers.forEach((name, value) -> sent.put(CallHeaders.key(name), value.get()));
+                super.start(listener, sent);
+            }
+        };
+    }
+}

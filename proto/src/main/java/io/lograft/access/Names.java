@@ -1,0 +1,70 @@
+package io.lograft.access;
+
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The names of users and roles, and the principals that rules know them by. */
+public final class Names {
+    public static final String USER = "User:";
+    public static final String ROLE = "Role:";
+    /** In a rule: every user, every host, or every resource of a type. */
+    public static final String ANY = "*";
+    /** Whoever has shown no identity. */
+    public static final String ANONYMOUS = "ANONYMOUS";
+
+    private static final int LENGTH_MAX = 512;
+
+    private Names() {}
+
+    /** The principal of a plain name is that user's; a principal stays as it is. */
+    public static String principal(String name) {
+        return name.startsWith(USER) || name.startsWith(ROLE) ? name : USER + name;
+    }
+
+    /** The name of a user, whether written as a principal or not. */
+    public static String user(String written) {
+        return written.startsWith(USER) ? written.substring(USER.length()) : written;
+    }
+
+    /** Throws IllegalArgumentException for a name that nobody may sign in with. */
+    public static String checkUser(String name) {
+        check("a user's name", name);
+        if (name.equals(ANY) || name.equals(ANONYMOUS) || name.matches("broker-[0-9]+")) {
+            throw new IllegalArgumentException("the name '" + name + "' is reserved");
+        }
+        return name;
+    }
+
+    static void check(String what, String text) {
+        if (text.isEmpty() || text.length() > LENGTH_MAX || text.chars().anyMatch(Character::isISOControl)) {
+            throw new IllegalArgumentException(
+                    what + " has 1 to " + LENGTH_MAX + " characters, and no control characters");
+        }
+    }
+
+    /** ASCII, so that keys have the same order as texts and as bytes. */
+    static String key(String kind, Object... parts) {
+        StringBuilder key = new StringBuilder("access/").append(kind);
+        for (Object part : parts) {
+            key.append('/').append(HexFormat.of().formatHex(part.toString().getBytes(StandardCharsets.UTF_8)));
+        }
+        return key.toString();
+    }
+
+    static String word(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** Finds DESCRIBE_CONFIGS by describe-configs, and by Kafka's DescribeConfigs. */
+    static <E extends Enum<E>> E parse(String what, E[] values, String word) {
+        String letters = word.replaceAll("[-_]", "");
+        return Stream.of(values)
+                .filter(value -> value.name().replace("_", "").equalsIgnoreCase(letters))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("'" + word + "' is no " + what + "; there are "
+                        + Stream.of(values).map(Names::word).collect(Collectors.joining(", "))));
+    }
+}

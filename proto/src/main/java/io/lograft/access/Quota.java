@@ -1,0 +1,63 @@
+package io.lograft.access;
+
+import java.math.BigDecimal;
+import java.util.Locale;
+
+/** How much some clients may use of each broker, per second. */
+public record Quota(Owner owner, Kind kind, double value) implements AccessEntry {
+    /** What is limited; in lower case these are Kafka's names. */
+    public enum Kind {
+        PRODUCER_BYTE_RATE,
+        CONSUMER_BYTE_RATE,
+        /** Of the time of one network thread. */
+        REQUEST_PERCENTAGE,
+        /** Partitions that are made or deleted, and other changes of the metadata. */
+        CONTROLLER_MUTATION_RATE;
+
+        /** Throws IllegalArgumentException, with all words, for an unknown one. */
+        public static Kind parse(String word) {
+            return Names.parse("quota", values(), word);
+        }
+
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** Whose quota it is. A part is a name, {@link #EACH}, or empty where the quota does not tell clients apart by it. */
+    public record Owner(String user, String clientId) {
+        /** Every user, or every client id, has a quota of that size for itself. */
+        public static final String EACH = "<default>";
+
+        @Override
+        public String toString() {
+            return ((user.isEmpty() ? "" : "user " + user) + (clientId.isEmpty() ? "" : " client-id " + clientId))
+                    .strip();
+        }
+    }
+
+    public Quota {
+        Names.check("the user or client id of a quota", owner.user() + owner.clientId());
+        if (!Double.isFinite(value) || value <= 0) {
+            throw new IllegalArgumentException(kind.word() + " must be above 0, not " + value);
+        }
+    }
+
+    /** For a removal, which goes by the key. */
+    public static Quota ofAnySize(Owner owner, Kind kind) {
+        return new Quota(owner, kind, Double.MAX_VALUE);
+    }
+
+    @Override
+    public String key() {
+        return Names.key("quota", owner.user(), owner.clientId(), kind);
+    }
+
+    @Override
+    public String toString() {
+        String size = value == Double.MAX_VALUE
+                ? ""
+                : "=" + BigDecimal.valueOf(value).stripTrailingZeros().toPlainString();
+        return "quota " + kind.word() + size + " of " + owner;
+    }
+}

@@ -1,0 +1,48 @@
+package io.lograft.access;
+
+/** What a right is about. */
+public record Resource(Type type, String name) {
+    /** Has the name that Kafka's tools give it. */
+    public static final Resource CLUSTER = new Resource(Type.CLUSTER, "kafka-cluster");
+
+    /** Named as in Kafka. */
+    public enum Type {
+        TOPIC,
+        GROUP,
+        CLUSTER,
+        /** The name of a producer. */
+        TRANSACTIONAL_ID;
+
+        /** Throws IllegalArgumentException, with all words, for an unknown one. */
+        public static Type parse(String word) {
+            return Names.parse("type of resource", values(), word);
+        }
+    }
+
+    public static Resource topic(String name) {
+        return new Resource(Type.TOPIC, name);
+    }
+
+    public static Resource group(String name) {
+        return new Resource(Type.GROUP, name);
+    }
+
+    /** Reads {@code TYPE:NAME}, {@code cluster}, or the name of a topic; throws IllegalArgumentException. */
+    public static Resource parse(String text) {
+        int colon = text.indexOf(':');
+        if (colon < 0) {
+            if (text.matches("(?i)topic|group|transactional-?id")) {
+                throw new IllegalArgumentException("which one? Write " + text + ":NAME, or '" + text + ":*' for all");
+            }
+            return text.equalsIgnoreCase("cluster") ? CLUSTER : topic(text);
+        }
+        Type type = Type.parse(text.substring(0, colon));
+        return type == Type.CLUSTER ? CLUSTER : new Resource(type, text.substring(colon + 1));
+    }
+
+    /** As {@link #parse} reads it. */
+    @Override
+    public String toString() {
+        return equals(CLUSTER) ? "cluster" : Names.word(type) + ":" + name;
+    }
+}

@@ -1,0 +1,92 @@
+package io.lograft.access;
+
+import java.security.MessageDigest;
+import java.util.Base64;
+
+/**
+ * What a password is checked with; the password itself is kept nowhere. Salt and keys are Base64, and empty in what
+ * brokers tell clients.
+ */
+public record StoredPassword(String user, Scram scram, int iterations, String salt, String storedKey, String serverKey)
+        implements AccessEntry {
+    /** The range is Kafka's. */
+    public static final int ITERATIONS_MIN = 4_096;
+
+    public static final int ITERATIONS_MAX = 16_384;
+    public static final int SALT_BYTES = 24;
+
+    private static final int SALT_LENGTH_MAX = 1_024;
+
+    public StoredPassword {
+        Names.checkUser(user);
+        if (iterations < ITERATIONS_MIN || iterations > ITERATIONS_MAX) {
+            throw new IllegalArgumentException(
+                    iterations + " iterations; allowed are " + ITERATIONS_MIN + " to " + ITERATIONS_MAX);
+        }
+    }
+
+    /** From a password that was salted by {@link Scram#salted}. */
+    public static StoredPassword of(String user, Scram scram, int iterations, byte[] salt, byte[] salted) {
+        Base64.Encoder text = Base64.getEncoder();
+        return new StoredPassword(
+                user,
+                scram,
+                iterations,
+                text.encodeToString(salt),
+                text.encodeToString(scram.hash(scram.hmac(salted, "Client Key"))),
+                text.encodeToString(scram.hmac(salted, "Server Key")));
+    }
+
+    /** False for one without secrets, and for keys that no password leads to. */
+    public boolean isComplete() {
+        return !salt.isEmpty()
+                && salt.length() <= SALT_LENGTH_MAX
+                && bytes(storedKey).length == scram.keyBytes()
+                && bytes(serverKey).length == scram.keyBytes();
+    }
+
+    public StoredPassword withoutSecrets() {
+        return new StoredPassword(user, scram, iterations, "", "", "");
+    }
+
+    /** Slow by design. */
+    public boolean isOf(String password) {
+        return isClientKey(scram.hmac(scram.salted(password, bytes(salt), iterations), "Client Key"));
+    }
+
+    /** True where the proof of a SCRAM exchange with these messages shows that the client knows the password. */
+    public boolean isProvedBy(byte[] proof, String messages) {
+        byte[] clientKey = scram.hmac(bytes(storedKey), messages);
+        if (proof.length != clientKey.length) {
+            return false;
+        }
+        for (int i = 0; i < proof.length; i++) {
+            clientKey[i] ^= proof[i];
+        }
+        return isClientKey(clientKey);
+    }
+
+    /** Shows the client of such an exchange that the broker knows its keys. */
+    public byte[] signature(String messages) {
+        return scram.hmac(bytes(serverKey), messages);
+    }
+
+    private boolean isClientKey(byte[] clientKey) {
+        return MessageDigest.isEqual(scram.hash(clientKey), bytes(storedKey));
+    }
+
+    private static byte[] bytes(String base64) {
+        return Base64.getDecoder().decode(base64);
+    }
+
+    @Override
+    public String key() {
+        return Names.key("password", user, scram);
+    }
+
+    /** Logs and dumps print this, so it has no secret. */
+    @Override
+    public String toString() {
+        return "password of " + Names.USER + user + " for " + scram.mechanism();
+    }
+}

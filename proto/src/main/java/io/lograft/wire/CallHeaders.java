@@ -1,0 +1,24 @@
+package io.lograft.wire;
+
+import io.grpc.Metadata;
+
+/** The headers by which a call says whose it is. */
+public final class CallHeaders {
+    /** Basic or Bearer. */
+    public static final Metadata.Key<String> AUTHORIZATION = key("authorization");
+    /** What a client calls itself, for quotas. */
+    public static final Metadata.Key<String> CLIENT_ID = key("lograft-client-id");
+    /** The user for whom a broker calls. Refused from anybody else. */
+    public static final Metadata.Key<String> ON_BEHALF_OF = key("lograft-on-behalf-of");
+    /** Beside {@link #ON_BEHALF_OF}: the calling broker has counted the call for quotas. */
+    public static final Metadata.Key<String> CHARGED = key("lograft-charged");
+    /** The id of a broker that calls without TLS while its cluster becomes secure. */
+    public static final Metadata.Key<String> PLAINTEXT_BROKER = key("lograft-broker");
+
+    private CallHeaders() {}
+
+    /** Throws IllegalArgumentException for what is no name of a header. */
+    public static Metadata.Key<String> key(String name) {
+        return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+    }
+}

@@ -1,0 +1,50 @@
+package io.lograft.metadata.control;
+
+import io.lograft.access.AccessEntry;
+import io.lograft.access.StoredPassword;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.ErrorCode;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Decides changes of users, rights and quotas. What is so already leads to no record, so a command can be repeated. */
+final class AccessChange {
+    /** Every broker keeps all entries in memory, and sorts them anew after each change. */
+    static final int ENTRIES_MAX = 50_000;
+
+    private AccessChange() {}
+
+    static Decision decide(ClusterImage image, MetadataCommand.AlterAccess command) {
+        Map<String, AccessEntry> present = image.access();
+        Map<String, MetadataRecord> records = new TreeMap<>();
+        for (AccessEntry entry : command.remove()) {
+            if (present.containsKey(entry.key())) {
+                records.put(entry.key(), new MetadataRecord.RemoveAccessRecord(present.get(entry.key())));
+            }
+        }
+        for (AccessEntry entry : command.put()) {
+            if (entry instanceof StoredPassword password && !password.isComplete()) {
+                return Decision.refused(ErrorCode.INVALID_REQUEST, "the " + password + " lacks a fitting salt or key");
+            }
+            if (entry.equals(present.get(entry.key()))) {
+                records.remove(entry.key());
+            } else {
+                records.put(entry.key(), new MetadataRecord.AccessRecord(entry));
+            }
+        }
+        long added = records.keySet().stream()
+                .filter(key -> !present.containsKey(key))
+                .count();
+        if (present.size() + added > ENTRIES_MAX) {
+            return Decision.refused(
+                    ErrorCode.POLICY_VIOLATION,
+                    "a cluster has at most " + ENTRIES_MAX
+                            + " rules, passwords, members of roles, blocks and quotas; prefixes and roles need fewer");
+        }
+        return new Decision(List.copyOf(records.values()), CommandReply.OK);
+    }
+}
