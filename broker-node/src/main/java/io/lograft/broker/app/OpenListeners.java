@@ -1,5 +1,6 @@
 package io.lograft.broker.app;
 
+import java.util.Optional;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.ConfigException;
@@ -80,8 +81,7 @@ record OpenListeners(BrokerConfig config) {
         return Stream.concat(
                         Stream.of(network.grpc(), network.raft(), network.http()),
                         network.kafka().listeners().stream().map(KafkaConfig.Listener::address))
-                .filter(listener -> Endpoints.address(listener).getAddress() instanceof InetAddress address
-                        && !address.isLoopbackAddress())
+                .filter(listener -> Optional.ofNullable(Endpoints.address(listener).getAddress()).filter(address -> !address.isLoopbackAddress()).isPresent())
                 .map(HostPort::toString)
                 .collect(Collectors.joining(", "));
     }

@@ -1,5 +1,9 @@
 package io.lograft.broker.app;
 
+import io.lograft.metadata.image.ClusterImage;
+import java.util.Map;
+import io.lograft.broker.app.config.ConfigException;
+import io.lograft.broker.app.config.ConfigLoader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -36,14 +40,15 @@ import org.junit.jupiter.api.Test;
 class EndpointsTest {
     private static final String SERVICE = "lograft.v1.MetadataService";
 
-    private final GrpcTransport transport = new GrpcTransport(1);
+    private final NodeSecurity security = open();
+private final GrpcTransport transport = security.transport();
     private final PeerChannels peers = new PeerChannels(transport, broker -> Optional.empty());
     private final MicrometerMetrics metrics = new MicrometerMetrics();
     private final BrokerReadiness readiness = new BrokerReadiness(new BrokerId(1));
     private final HostPort anyPort = new HostPort("127.0.0.1", 0);
     private final Endpoints endpoints = new Endpoints(
             new NetworkConfig(anyPort, anyPort, anyPort, anyPort),
-            transport,
+            security,
             List.of(new MetadataServiceGrpc.MetadataServiceImplBase() {}),
             peers,
             metrics,
@@ -63,7 +68,8 @@ class EndpointsTest {
         endpoints.close();
         metrics.close();
         peers.close();
-        transport.close();
+        security.close();
+transport.close();
     }
 
     @Test
@@ -117,7 +123,7 @@ class EndpointsTest {
 
     private String refusal(NetworkConfig network) {
         Endpoints others = new Endpoints(
-                network, transport, List.of(), peers, metrics, new BrokerReadiness(new BrokerId(2)), broken -> {});
+                network, security, List.of(), peers, metrics, new BrokerReadiness(new BrokerId(2)), broken -> {});
         try {
             return assertThrows(PortTakenException.class, () -> open(others)).getMessage();
         } finally {
@@ -180,4 +186,12 @@ class EndpointsTest {
     private static void open(Endpoints ports) throws IOException {
         ports.start(detail -> "", HttpHandlers.of(404, new Headers(), ""));
     }
+
+private static NodeSecurity open() {
+try {
+return new NodeSecurity(ConfigLoader.load(Optional.empty(), Map.of(), List.of()), ClusterImage::empty, 1, Throwable::printStackTrace);
+} catch (IOException | ConfigException impossible) {
+throw new AssertionError(impossible);
+}
+}
 }
