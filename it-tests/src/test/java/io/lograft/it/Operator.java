@@ -10,8 +10,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Types commands for a cluster. They run in the JVM of the test, which spares a start for each. */
-public record Operator(ClusterProcesses brokers) {
-    static final Duration WAIT = Duration.ofMinutes(2);
+public record Operator(ClusterProcesses brokers, String security) {
+    public static final Duration WAIT = Duration.ofMinutes(2);
+
+/** Of an open cluster. */
+public Operator(ClusterProcesses brokers) {
+this(brokers, "");
+}
 
     /** Runs a line of words, with more arguments behind them. */
     public Shell.Result tries(String line, String... more) {
@@ -21,7 +26,7 @@ public record Operator(ClusterProcesses brokers) {
                 Stream.concat(Stream.of(line.split(" ", -1)), Stream.of(more)).toArray(String[]::new);
         int status = Main.run(
                 arguments,
-                Map.of("LOGRAFT_BOOTSTRAP", brokers.bootstrap()),
+                Map.of("LOGRAFT_BOOTSTRAP", brokers.bootstrap(), "LOGRAFT_SECURITY", security),
                 out,
                 new PrintStream(err, true, StandardCharsets.UTF_8));
         return new Shell.Result(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));

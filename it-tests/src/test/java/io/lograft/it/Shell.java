@@ -32,7 +32,7 @@ public record Shell(Path directory, Map<String, String> environment) {
     }
 
     /** The same, where {@code bin/lograft} neither builds nor makes caches in the background. */
-    static Shell asBuilt() {
+    public static Shell asBuilt() {
         return inRoot().with("LOGRAFT_JAVA_OPTS", "-XX:TieredStopAtLevel=1")
                 .with("LOGRAFT_BUILD", "never")
                 .with("LOGRAFT_AOT", StartCaches.ARE_MADE ? "on" : "off");
@@ -52,7 +52,7 @@ public record Shell(Path directory, Map<String, String> environment) {
     }
 
     /** Adds a variable; an empty value removes it. */
-    Shell with(String name, String value) {
+    public Shell with(String name, String value) {
         Map<String, String> more = new HashMap<>(environment);
         more.put(name, value);
         return new Shell(directory, Map.copyOf(more));
@@ -63,7 +63,7 @@ public record Shell(Path directory, Map<String, String> environment) {
     }
 
     /** Runs a program with this standard input; kills it, and fails, when the time is over. */
-    Result run(String input, Duration timeout, String... command) throws IOException, InterruptedException {
+    public Result run(String input, Duration timeout, String... command) throws IOException, InterruptedException {
         Path in = Files.createTempFile("in", null);
         Path out = Files.createTempFile("out", null);
         Path err = Files.createTempFile("err", null);

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Makes the examples of {@code clients-examples/kafka} ready to run, and knows how each is started. */
-final class ExampleClients {
+public final class ExampleClients {
     private static final Path EXAMPLES = Shell.ROOT.resolve("clients-examples/kafka");
     private static final Path JAVA = EXAMPLES.resolve("java/target");
     private static final Duration BUILD_MAX = Duration.ofMinutes(5);
@@ -53,7 +53,7 @@ final class ExampleClients {
         return clients.stream().filter(client -> client.name().matches(CHOSEN)).toList();
     }
 
-    private static boolean isBuilt(String language) throws IOException, InterruptedException {
+    public static boolean isBuilt(String language) throws IOException, InterruptedException {
         Shell.Result result = Shell.inRoot().run(BUILD_MAX, program("build"), language);
         if (result.status() == MISSING) {
             System.out.println("Left out: Kafka clients for " + language + ". "
@@ -77,7 +77,7 @@ final class ExampleClients {
         return java(JAVA.resolve("lib") + "/*", mainClass);
     }
 
-    private static String[] java(String classPath, String mainClass) {
+    public static String[] java(String classPath, String mainClass) {
         return new String[] {
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-XX:+UseSerialGC",
@@ -93,7 +93,7 @@ final class ExampleClients {
     }
 
     /** One version of the client, with the codecs and the logger, but without the other version. */
-    private static String clientOf(String version) throws IOException {
+    public static String clientOf(String version) throws IOException {
         try (Stream<Path> jars = Files.list(JAVA.resolve("lib"))) {
             String others = jars.map(Path::toString)
                     .filter(jar -> jar.matches(".*/(slf4j|lz4|snappy|zstd)[^/]*"))

@@ -1,5 +1,6 @@
 package io.lograft.it.load;
 
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -46,7 +47,12 @@ public final class KafkaLoad implements AutoCloseable {
     }
 
     /** Creates the topic, and starts to write and to read. */
-    public static KafkaLoad start(Lograft cluster, String kafkaAddress) {
+    public static KafkaLoad start(Lograft cluster, String address) {
+return start(cluster, Map.of("bootstrap.servers", address));
+}
+
+/** The same with these settings of all its clients. */
+public static KafkaLoad start(Lograft cluster, Map<String, Object> settings) {
         cluster.admin()
                 .createTopic(NewTopic.of(TOPIC).withPartitions(PARTITIONS).withReplication(3));
         // Each attempt that a fault makes fail would be a warning.
@@ -54,11 +60,11 @@ public final class KafkaLoad implements AutoCloseable {
         KafkaLoad load = new KafkaLoad(cluster);
         for (int lane = 0; lane < PRODUCERS; lane++) {
             int first = lane;
-            load.writers.add(new Thread(() -> load.write(kafkaAddress, first), "kafka-load-" + lane));
+            load.writers.add(new Thread(() -> load.write(settings, first), "kafka-load-" + lane));
         }
         load.writers.forEach(Thread::start);
         for (int i = 0; i < READERS; i++) {
-            load.readers.add(KafkaReader.start(kafkaAddress, TOPIC, load.ledger, load::broke));
+            load.readers.add(KafkaReader.start(settings, TOPIC, load.ledger, load::broke));
         }
         return load;
     }
@@ -68,9 +74,9 @@ public final class KafkaLoad implements AutoCloseable {
     }
 
     /** Records {@code first}, {@code first + PRODUCERS}, … */
-    private void write(String kafkaAddress, int first) {
+    private void write(Map<String, Object> settings, int first) {
         Properties properties = new Properties();
-        properties.put("bootstrap.servers", kafkaAddress);
+        properties.putAll(settings);
         properties.put("delivery.timeout.ms", TIMEOUT_MS);
         properties.put("max.block.ms", TIMEOUT_MS);
         try (KafkaProducer<byte[], byte[]> producer =

@@ -29,9 +29,9 @@ final class KafkaReader implements ConsumerRebalanceListener {
     private final Map<TopicPartition, Long> next = new HashMap<>();
     private final Thread thread = new Thread(this::run, "kafka-reader");
 
-    private KafkaReader(String kafkaAddress, Ledger ledger, Consumer<Throwable> broken) {
+    private KafkaReader(Map<String, Object> settings, Ledger ledger, Consumer<Throwable> broken) {
         Properties properties = new Properties();
-        properties.put("bootstrap.servers", kafkaAddress);
+        properties.putAll(settings);
         properties.put("group.id", "kafka-readers");
         properties.put("auto.offset.reset", "earliest");
         this.consumer = new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer());
@@ -39,8 +39,8 @@ final class KafkaReader implements ConsumerRebalanceListener {
         this.broken = broken;
     }
 
-    static KafkaReader start(String kafkaAddress, String topic, Ledger ledger, Consumer<Throwable> broken) {
-        KafkaReader reader = new KafkaReader(kafkaAddress, ledger, broken);
+    static KafkaReader start(Map<String, Object> settings, String topic, Ledger ledger, Consumer<Throwable> broken) {
+        KafkaReader reader = new KafkaReader(settings, ledger, broken);
         reader.consumer.subscribe(List.of(topic), reader);
         reader.thread.start();
         return reader;

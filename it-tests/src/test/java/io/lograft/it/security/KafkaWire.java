@@ -1,0 +1,120 @@
+package io.lograft.it.security;
+
+import java.net.InetAddress;
+import java.io.IOException;
+import org.apache.kafka.common.Uuid;
+import javax.net.ssl.KeyManager;
+import io.lograft.client.tls.LiveKeys;
+import java.io.DataInputStream;
+import org.apache.kafka.common.message.ResponseHeaderData;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import javax.net.ssl.TrustManagerFactory;
+import org.apache.kafka.common.protocol.ApiKeys;
+import java.security.KeyStore;
+import java.security.GeneralSecurityException;
+import io.lograft.client.tls.TlsFiles;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import java.io.EOFException;
+import javax.net.ssl.SSLContext;
+import java.net.SocketException;
+import java.util.TreeMap;
+import org.apache.kafka.common.message.RequestHeaderData;
+import javax.net.ssl.SSLException;
+import java.net.Socket;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.MessageUtil;
+import javax.net.SocketFactory;
+import org.apache.kafka.common.protocol.types.Struct;
+import org.apache.kafka.common.protocol.types.Schema;
+import org.apache.kafka.common.protocol.types.Type;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+
+/** A connection that sends Kafka's requests in any version, made from their schemas. */
+final class KafkaWire implements AutoCloseable {
+    private final Socket socket;
+
+    /** Plaintext for a holder of null. */
+    KafkaWire(int port, Path holder) throws IOException, GeneralSecurityException {
+        socket = (holder == null ? SocketFactory.getDefault() : tls(holder).getSocketFactory()).createSocket(InetAddress.getLoopbackAddress(), port);
+        socket.setSoTimeout(60_000);
+        socket.setTcpNoDelay(true);
+    }
+
+    private static SSLContext tls(Path holder) throws IOException, GeneralSecurityException {
+        TlsFiles files = new TlsFiles(holder, any -> {});
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(store(files.content()));
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(new KeyManager[] {new LiveKeys(files::content)}, trust.getTrustManagers(), null);
+        return context;
+    }
+
+    /** With the authority. */
+    static KeyStore store(TlsFiles.Content content) throws IOException, GeneralSecurityException {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        store.setCertificateEntry("authority", content.authorities().certificates().getFirst());
+        return store;
+    }
+
+    /**
+     * Sends a request with one item in each list; the answer is empty where the broker ends the connection.
+     *
+     * @param fields values by the names of fields; "none" is null or an empty list, and "*" is for all other texts
+     */
+    Optional<ApiMessage> ask(ApiKeys api, short version, Map<String, String> fields) throws IOException {
+        Struct request = (Struct) value(api.messageType.requestSchemas()[version], "", fields);
+        ByteBuffer header = MessageUtil.toByteBufferAccessor(new RequestHeaderData().setRequestApiKey(api.id).setRequestApiVersion(version), api.requestHeaderVersion(version)).buffer();
+        int size = header.remaining() + request.sizeOf();
+        ByteBuffer frame = ByteBuffer.allocate(Integer.BYTES + size).putInt(size).put(header);
+        request.writeTo(frame);
+        try {
+            socket.getOutputStream().write(frame.array());
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            ByteBufferAccessor answer = new ByteBufferAccessor(ByteBuffer.wrap(in.readNBytes(in.readInt())));
+            new ResponseHeaderData().read(answer, api.responseHeaderVersion(version));
+            ApiMessage response = api.messageType.newResponse();
+            response.read(answer, version);
+            return Optional.of(response);
+        } catch (EOFException | SocketException | SSLException ended) {
+            return Optional.empty();
+        }
+    }
+
+    private static Object value(Type type, String name, Map<String, String> fields) {
+        String given = fields.get(name);
+        if ("none".equals(given)) {
+            return type.isNullable() ? null : type.isArray() ? new Object[0] : "";
+        }
+        if (type.isArray()) {
+            return new Object[] {value(type.arrayElementType().orElseThrow(), name, fields)};
+        }
+        if (type instanceof Schema schema) {
+            Struct struct = new Struct(schema);
+            Stream.of(schema.fields()).forEach(field -> struct.set(field, value(field.def.type, field.def.name, fields)));
+            return struct;
+        }
+        String number = given == null ? "0" : given;
+        return switch (((Type.DocumentedType) type).typeName().replaceAll("COMPACT_|NULLABLE_", "")) {
+            case "STRING" -> given == null ? fields.get("*") : given;
+            case "BOOLEAN" -> Boolean.valueOf(given);
+            case "INT8" -> Byte.valueOf(number);
+            case "INT16" -> Short.valueOf(number);
+            case "INT32" -> Integer.valueOf(number);
+            case "INT64" -> Long.valueOf(number);
+            case "FLOAT64" -> Double.valueOf(number);
+            case "UUID" -> Uuid.fromString(fields.get("topic_id"));
+            case "BYTES" -> ByteBuffer.allocate(0);
+            case "RECORDS" -> null;
+            default -> new TreeMap<Integer, Object>();
+        };
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}

@@ -1,0 +1,157 @@
+package io.lograft.it.security;
+
+import java.net.InetAddress;
+import io.lograft.client.Lograft;
+import io.lograft.it.ClusterProcesses;
+import java.io.IOException;
+import com.sun.net.httpserver.Headers;
+import io.lograft.cli.security.HolderFiles;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import io.lograft.client.transport.ChannelSecurity;
+import java.util.Date;
+import io.grpc.ManagedChannel;
+import java.nio.file.Files;
+import java.time.Instant;
+import io.lograft.it.Operator;
+import java.util.Map;
+import io.lograft.client.tls.TlsFiles;
+import java.util.Optional;
+import com.sun.net.httpserver.HttpHandlers;
+import io.lograft.client.Credentials;
+import io.lograft.access.AccessEntry;
+import io.lograft.it.Eventually;
+import com.sun.net.httpserver.HttpServer;
+import io.grpc.netty.NettyChannelBuilder;
+import io.lograft.client.LograftOptions;
+import io.lograft.cli.security.SecurityDirectory;
+import java.time.Duration;
+import java.util.HashMap;
+import org.apache.kafka.common.utils.Utils;
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
+import com.nimbusds.jose.crypto.ECDSASigner;
+import com.nimbusds.jwt.SignedJWT;
+import com.nimbusds.jwt.JWTClaimsSet;
+
+/** Two brokers that require security, their administrator, and an issuer of tokens. */
+final class SecureCluster implements AutoCloseable {
+    static final String PASSWORD = "pä55 \"word\", with: all=sorts\\";
+
+    final ClusterProcesses brokers = new ClusterProcesses(2).withKafka();
+    final Path root;
+    final SecurityDirectory files;
+    final Operator operator;
+
+    private final ECKey tokenKey = new ECKeyGenerator(Curve.P_256).keyID("one").generate();
+    private final HttpServer issuer = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/keys",
+            HttpHandlers.of(200, new Headers(), new JWKSet(tokenKey).toString()));
+    private Lograft admin;
+
+    SecureCluster(Path root) throws IOException, JOSEException {
+        this.root = root;
+        files = new SecurityDirectory(root.resolve("security"));
+        operator = new Operator(brokers, files.root().toString());
+    }
+
+    void start() throws IOException {
+        issuer.start();
+        operator.runs("security init");
+        brokers.start(root, "security.dir=" + files.root(), "offsets.topic.num.partitions=1", "offsets.topic.replication.factor=2",
+                "logging.level=info,io.lograft=debug",
+                "sasl.oauthbearer.jwks.endpoint.url=http://127.0.0.1:" + issuer.getAddress().getPort() + "/keys",
+                "sasl.oauthbearer.expected.issuer=tests", "sasl.oauthbearer.expected.audience=lograft");
+        admin = connect(Credentials.of(files.root()));
+    }
+
+    /** Asks broker 1, which has applied a change when it answers. */
+    Lograft admin() {
+        return admin;
+    }
+
+    Lograft connect(Credentials credentials) {
+        return Lograft.connect(LograftOptions.of(brokers.address(1)), credentials);
+    }
+
+    /** Returns once both brokers know. */
+    void put(AccessEntry... entries) {
+        admin.admin().access().put(entries);
+        settle();
+    }
+
+    void settle() {
+        long index = admin.admin().describeCluster().metadataIndex();
+        try (Lograft second = Lograft.connect(LograftOptions.of(brokers.address(2)), Credentials.of(files.root()))) {
+            Eventually.holds(Operator.WAIT, "broker 2 has caught up", () -> second.admin().describeCluster().metadataIndex() >= index);
+        }
+    }
+
+    /** The files of a new user with {@link #PASSWORD}, who may use the topic of their name and the groups that begin so. */
+    Path userWithTopic(String name) throws IOException {
+        Path password = Files.writeString(root.resolve("password"), PASSWORD + "\r\n");
+        operator.runs("security user add " + name + " --password-file " + password + " --out " + files.user(name));
+        operator.runs("security grant " + name + " read,write topic:" + name + " --group " + name + "*");
+        operator.runs("topic create " + name + " -r 2");
+        settle();
+        return files.user(name);
+    }
+
+    Path certified(String name) {
+        Path out = root.resolve("certified-" + name);
+        operator.runs("security user add " + name + " --certificate --out " + out);
+        return out;
+    }
+
+    /** Files with which a client trusts the brokers, and is nobody. */
+    Path stranger() throws IOException {
+        HolderFiles holder = new HolderFiles(Files.createTempDirectory(root, "stranger"));
+        holder.trust(files.trusted());
+        return holder.directory();
+    }
+
+    String token(String user, Duration life) throws JOSEException {
+        SignedJWT token = new SignedJWT(new JWSHeader.Builder(JWSAlgorithm.ES256).keyID("one").build(),
+                new JWTClaimsSet.Builder().subject(user).issuer("tests").audience("lograft").expirationTime(Date.from(Instant.now().plus(life))).build());
+        token.sign(new ECDSASigner(tokenKey));
+        return token.serialize();
+    }
+
+    Map<String, Object> kafkaSettings(Path holder) throws IOException {
+        return kafkaSettings(brokers, holder);
+    }
+
+    static Map<String, Object> kafkaSettings(ClusterProcesses brokers, Path holder) throws IOException {
+        Map<String, Object> settings = new HashMap<>(Utils.propsToMap(Utils.loadProps(holder.resolve(HolderFiles.KAFKA_SETTINGS).toString())));
+        settings.put("bootstrap.servers", brokers.kafkaBootstrap());
+        return settings;
+    }
+
+    /** The caller shuts it down. */
+    static ManagedChannel channel(String address, Path holder) throws IOException {
+        return NettyChannelBuilder.forTarget(address).sslContext(ChannelSecurity.context(new TlsFiles(holder, any -> {})::content)).build();
+    }
+
+    /** Logs and audit lines of both. */
+    String said() {
+        return brokers.said(1) + brokers.said(2);
+    }
+
+    void awaitSaid(String text) {
+        Eventually.holds(Operator.WAIT, "a broker has said " + text, () -> said().contains(text));
+    }
+
+    @Override
+    public void close() {
+        try {
+            Optional.ofNullable(admin).ifPresent(Lograft::close);
+        } finally {
+            issuer.stop(0);
+            brokers.end();
+        }
+    }
+}

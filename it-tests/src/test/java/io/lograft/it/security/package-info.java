@@ -1,0 +1,2 @@
+/** Secure clusters of real processes. */
+package io.lograft.it.security;
