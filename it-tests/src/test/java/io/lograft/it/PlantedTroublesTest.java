@@ -65,23 +65,48 @@ class PlantedTroublesTest {
                 SmallDisk metadata = disk(3, "metadata");
                 SmallDisk spare = disk(2, "log-2")) {
             brokers.configure(3, "log.dirs=" + ClusterProcesses.logDirectory(directory, 3));
-            brokers.start(directory, "offsets.topic.num.partitions=1", "replica.lag.time.max.ms=3000");
+            brokers.start(
+                    directory,
+                    "offsets.topic.num.partitions=1",
+                    "offsets.retention.minutes=1",
+                    "replica.lag.time.max.ms=3000");
             try (Prometheus watching = new Prometheus(directory.resolve("prometheus"), brokers);
                     Lograft connected = Lograft.connect(brokers.bootstrap())) {
                 prometheus = watching;
                 cluster = connected;
                 topic("orders", 1, 2, 3);
+                groupIsAbandoned();
                 groupFallsBehind();
                 metricsAreAsDocumented();
                 moveIsThrottled();
                 disksHang(logs, metadata);
                 controllersDiskHangs(metadata);
                 diskFills(logs);
+                offsetsHaveExpired();
                 brokersDie();
                 brokerComesBackUnwell(spare);
             }
         }
         assertThat(fired).isEqualTo(found("alert: Lograft(\\w+)", Prometheus.rules()));
+    }
+
+    /**
+     * Its minute passes during other troubles, which spare broker 1. A coordinator looks for old offsets once a minute, so one that
+     * takes over after the commit finds them at its first look.
+     */
+    private void groupIsAbandoned() {
+        topic("quiet", 1);
+        operator.runs("group reset-offsets abandoned --topic quiet --to-earliest");
+        place("__consumer_offsets", 2, 1, 3);
+        place("__consumer_offsets", 1, 2, 3);
+        operator.sees("group explain abandoned --seconds 0", "has no members");
+    }
+
+    private void offsetsHaveExpired() {
+        operator.sees(
+                "group explain abandoned --seconds 0",
+                "'abandoned': its offsets expired .* ago, after 1 minute [^:]*; lograft group reset-offsets");
+        operator.sees("group explain unheard-of --seconds 0", "'unheard-of': it never committed");
     }
 
     private void groupFallsBehind() {
@@ -91,7 +116,6 @@ class PlantedTroublesTest {
         operator.runs("group reset-offsets billing --topic orders --to-earliest");
         operator.runs("topic delete-records orders:0 --before 2");
         operator.sees("group explain billing --seconds 0", "2 records were deleted before it read them");
-        operator.sees("group explain forgotten --seconds 0", "its offsets expired");
         operator.runs("group reset-offsets billing --to-earliest");
         fires("GroupBehind");
         prometheus.finds("lograft_group_lag_records{group='billing',topic='orders'} == 3");
@@ -237,6 +261,11 @@ class PlantedTroublesTest {
     /** With one partition on these brokers. */
     private void topic(String name, Integer... replicas) {
         operator.runs("topic create " + name + " -r " + replicas.length);
+        place(name, replicas);
+    }
+
+    /** Moves the only partition of a topic to these brokers, of which the first leads. */
+    private void place(String name, Integer... replicas) {
         cluster.admin()
                 .reassignPartitions(
                         Map.of(new TopicPartition(name, 0), List.of(replicas)), ReassignmentOptions.unlimited());

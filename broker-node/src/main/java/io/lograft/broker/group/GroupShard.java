@@ -47,6 +47,7 @@ public final class GroupShard {
     private final UnaryOperator<String> memberIds;
     private final SortedMap<String, Group> groups = new TreeMap<>();
     private final CommittedOffsets offsets = new CommittedOffsets();
+    private final ExpiredGroups expired = new ExpiredGroups();
     /** When the members of a group changed last while this coordinator was in charge, by the monotonic clock. */
     private final Map<String, Long> changedMs = new HashMap<>();
 
@@ -73,6 +74,7 @@ public final class GroupShard {
     }
 
     private void replay(GroupRecord record, long decidedMs) {
+        expired.remove(record.groupId());
         if (record instanceof GroupRemoved) {
             changedMs.remove(record.groupId());
         } else if (!(record instanceof Offset) && decidedMs != BEFORE_LOADING) {
@@ -125,7 +127,7 @@ public final class GroupShard {
             case CommitOffsets commit -> turn.reply(requestId, commit(commit, turn));
             case FetchOffsets fetch -> turn.reply(requestId, new GroupReply.Offsets(offsets.of(fetch.groupId())));
             case DeleteOffsets deletion -> turn.reply(requestId, deleteOffsets(deletion, turn));
-            case Describe describe -> turn.reply(requestId, describe(describe.groupId()));
+            case Describe describe -> turn.reply(requestId, describe(describe.groupId(), turn));
             case Delete delete -> turn.reply(requestId, delete(delete.groupId(), turn));
             case GroupRequest.ConsumerHeartbeat heartbeat -> dispatch(requestId, heartbeat, GroupKind.CONSUMER, turn);
             case GroupRequest.Join join -> dispatch(requestId, join, GroupKind.CLASSIC, turn);
@@ -226,26 +228,35 @@ public final class GroupShard {
         return Optional.empty();
     }
 
-    private GroupReply describe(String groupId) {
+    private GroupReply describe(String groupId, Turn turn) {
         Group group = groups.get(groupId);
         if (group != null) {
             return new GroupReply.Described(group.describe());
         }
-        if (offsets.hasAny(groupId)) {
-            return new GroupReply.Described(
-                    new GroupDescription(groupId, GroupKind.CONSUMER, "Empty", "consumer", 0, "", List.of()));
-        }
-        return unknown(groupId);
+        return offsets.hasAny(groupId) ? new GroupReply.Described(withOffsetsOnly(groupId)) : unknown(groupId, turn);
     }
 
-    private static GroupReply.Refused unknown(String groupId) {
-        return new GroupReply.Refused(ErrorCode.UNKNOWN_GROUP, "no group '" + groupId + "'");
+    private static GroupDescription withOffsetsOnly(String groupId) {
+        return new GroupDescription(groupId, GroupKind.CONSUMER, "Empty", "consumer", 0, "", List.of());
+    }
+
+    private GroupReply.Refused unknown(String groupId, Turn turn) {
+        String cause = expired.agoMs(groupId, turn.nowMs())
+                .map(agoMs -> ": its offsets expired " + minutes(agoMs) + " ago, after "
+                        + minutes(settings.offsetsRetentionMs())
+                        + " without members or commits (offsets.retention.minutes)")
+                .orElse("");
+        return new GroupReply.Refused(ErrorCode.UNKNOWN_GROUP, "no group '" + groupId + "'" + cause);
+    }
+
+    private static String minutes(long ms) {
+        return ms < 60_000 ? "less than a minute" : Amount.of(ms / 60_000, "minute");
     }
 
     private GroupReply delete(String groupId, Turn turn) {
         Group group = groups.get(groupId);
         if (group == null && !offsets.hasAny(groupId)) {
-            return unknown(groupId);
+            return unknown(groupId, turn);
         }
         if (group != null && !group.isEmpty()) {
             return new GroupReply.Refused(
@@ -260,7 +271,7 @@ public final class GroupShard {
     private GroupReply deleteOffsets(DeleteOffsets request, Turn turn) {
         Group group = groups.get(request.groupId());
         if (group == null && !offsets.hasAny(request.groupId())) {
-            return unknown(request.groupId());
+            return unknown(request.groupId(), turn);
         }
         Predicate<PartitionId> isRead =
                 partition -> group != null && !group.isEmpty() && group.mayRead(partition.topic(), topics);
@@ -340,7 +351,8 @@ public final class GroupShard {
     private void expire(Turn turn) {
         long wallBoundMs = turn.wallMs() - settings.offsetsRetentionMs();
         long boundMs = turn.nowMs() - settings.offsetsRetentionMs();
-        for (String groupId : offsets.groups()) {
+        List<String> hadOffsets = offsets.groups();
+        for (String groupId : hadOffsets) {
             if (!groups.containsKey(groupId) || isForgotten(groupId, wallBoundMs, boundMs)) {
                 turn.append(offsets.removalOlderThan(groupId, wallBoundMs, boundMs));
             }
@@ -350,6 +362,10 @@ public final class GroupShard {
                 turn.append(removal(groupId));
             }
         }
+        // Last, as each record of a group, its removal too, takes it off the expired ones.
+        hadOffsets.stream()
+                .filter(groupId -> !offsets.hasAny(groupId))
+                .forEach(groupId -> expired.add(groupId, turn.nowMs()));
     }
 
     private boolean isForgotten(String groupId, long wallBoundMs, long boundMs) {
@@ -363,9 +379,7 @@ public final class GroupShard {
     public Collection<GroupDescription> list() {
         SortedMap<String, GroupDescription> listed = new TreeMap<>();
         for (String groupId : offsets.groups()) {
-            if (describe(groupId) instanceof GroupReply.Described described) {
-                listed.put(groupId, described.description());
-            }
+            listed.put(groupId, withOffsetsOnly(groupId));
         }
         groups.forEach((groupId, group) -> listed.put(groupId, group.describe()));
         return listed.values();

@@ -452,6 +452,46 @@ class GroupShardTest {
     }
 
     @Test
+    void expiryIsNamedAsTheCauseUntilTheGroupIsUsedAgain() {
+        commitFromOutside("outside", orders(0, 7));
+        commitFromOutside("left", orders(0, 7));
+        for (String group : List.of("left", "never-committed")) {
+            heartbeat(group, "m", ConsumerHeartbeat.JOINING);
+            heartbeat(group, "m", ConsumerHeartbeat.LEAVING);
+        }
+        passAndTick(RETENTION_MS);
+        passAndTick(300_000);
+        for (String group : List.of("outside", "left")) {
+            assertRefused(
+                    ask(new Describe(group)),
+                    ErrorCode.UNKNOWN_GROUP,
+                    "its offsets expired 5 minutes ago, after 60 minutes");
+        }
+        assertUnknownWithoutCause("never-committed");
+
+        commitFromOutside("left", orders(0, 8));
+        ask(new Delete("left"));
+        assertUnknownWithoutCause("left");
+    }
+
+    @Test
+    void onlyTheLatestExpiriesAreRemembered() {
+        commitFromOutside("oldest", orders(0, 7));
+        passAndTick(RETENTION_MS);
+        for (int i = 0; i < ExpiredGroups.COUNT_MAX; i++) {
+            commitFromOutside("g" + i, orders(0, 7));
+        }
+        passAndTick(RETENTION_MS);
+        assertUnknownWithoutCause("oldest");
+        assertRefused(ask(new Describe("g0")), ErrorCode.UNKNOWN_GROUP, "expired");
+    }
+
+    private void assertUnknownWithoutCause(String group) {
+        assertThat(ask(new Describe(group)))
+                .isEqualTo(new Refused(ErrorCode.UNKNOWN_GROUP, "no group '" + group + "'"));
+    }
+
+    @Test
     void expiryIsDueEveryMinute() {
         assertThat(shard.nextDeadlineMs()).isEqualTo(nowMs + 600_000);
         passAndTick(599_999);

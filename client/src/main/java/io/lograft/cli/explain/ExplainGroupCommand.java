@@ -52,7 +52,7 @@ public final class ExplainGroupCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** A group whose offsets have expired leaves no trace, so that cause can only be named beside the others. */
+    /** The coordinator that let the offsets expire says so behind the name of the group. Otherwise the cause is open. */
     private GroupDescription describe(Admin admin) {
         try {
             return admin.groups().describe(group);
@@ -60,11 +60,13 @@ public final class ExplainGroupCommand implements Callable<Integer> {
             if (failed.code() != ErrorCode.UNKNOWN_GROUP) {
                 throw failed;
             }
+            String causes = failed.reason().endsWith("'" + group + "'")
+                    ? ": it never committed, was deleted, or outlasted offsets.retention.minutes without members"
+                            + " earlier than its coordinator remembers"
+                    : "";
             throw new LograftException(
                     failed.code(),
-                    failed.reason()
-                            + ": it never committed, was deleted, or its offsets expired as it had no members for"
-                            + " offsets.retention.minutes; lograft group reset-offsets sets where it begins",
+                    failed.reason() + causes + "; lograft group reset-offsets sets where it begins",
                     failed);
         }
     }
