@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Turns Ratis' notices, which come from several threads in no certain order, into the calls of {@link
  * LeadershipListener}: each notice, and a timer, make it look at the server's present state. Also writes the periodic
- * empty command and triggers the periodic checkpoint, has the first controller form the cluster, and connects anew to
- * voters that are silent.
+ * empty command and triggers the periodic checkpoint, has the first controller form the cluster, connects anew to
+ * voters that are silent, and ends a leadership whose disk hangs.
  *
  * <p>Owned by: its own thread; {@link #lookSoon} and {@link #isController} may be called on any.
  */
@@ -38,6 +38,7 @@ final class LeadershipWatch implements AutoCloseable {
     private volatile boolean isStarted;
     private final LostConnections connections = new LostConnections();
     private long leaderSeenMs;
+    private long unstuckSeenMs;
     private boolean isForming;
     private VoterSet toldVoters = VoterSet.UNKNOWN;
 
@@ -50,8 +51,10 @@ final class LeadershipWatch implements AutoCloseable {
     void start() {
         isStarted = true;
         leaderSeenMs = nowMs();
+        unstuckSeenMs = leaderSeenMs;
         repeat(LOOK_PERIOD_MS, this::look);
         repeat(LOOK_PERIOD_MS, this::reconnect);
+        repeat(LOOK_PERIOD_MS, this::stepDownIfStuck);
         repeat(timings.noOpPeriodMs(), this::writeNoOp);
         repeat(timings.snapshotPeriodMs(), this::makeCheckpoint);
         lookSoon();
@@ -179,6 +182,28 @@ final class LeadershipWatch implements AutoCloseable {
             look();
         } else {
             LOG.warn("cannot form the cluster yet: {}", failure == null ? reply : failure);
+        }
+    }
+
+    /**
+     * A leader whose disk hangs before its first commit never becomes the controller, so {@link #writeNoOp} does not find it out.
+     * One that only waits for a follower to catch up, or applies a long log, stays: an election would not speed that up.
+     */
+    private void stepDownIfStuck() {
+        RaftView raft = quorum.raft();
+        long nowMs = nowMs();
+        long stuckMs = nowMs - unstuckSeenMs;
+        if (isController() || !raft.isLeader() || !raft.isWriting()) {
+            unstuckSeenMs = nowMs;
+        } else if (stuckMs >= timings.submitTimeoutMs()
+                && !quorum.status().successors().isEmpty()) {
+            LOG.warn("stepping down: the first entries of term {} are not on disk after {} ms", raft.term(), stuckMs);
+            unstuckSeenMs = nowMs;
+            var unused = quorum.stepDown(HAND_OVER_MS).thenAccept(reply -> {
+                if (!reply.isOk()) {
+                    LOG.warn("{}", reply.message());
+                }
+            });
         }
     }
 

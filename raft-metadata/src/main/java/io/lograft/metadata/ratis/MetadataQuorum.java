@@ -357,6 +357,10 @@ public final class MetadataQuorum implements AutoCloseable {
                 });
     }
 
+    CompletableFuture<CommandReply> stepDown(long timeoutMs) {
+        return admin.stepDown(timeoutMs);
+    }
+
     /** Makes this voter the leader. The reply is OK once it leads; VOTER_NOT_CAUGHT_UP where it did not in time. */
     public CompletableFuture<CommandReply> transferTo(Voter voter, long timeoutMs) {
         return admin.transferTo(voter, timeoutMs);

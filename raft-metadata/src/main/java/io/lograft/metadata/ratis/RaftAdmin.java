@@ -16,6 +16,7 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
@@ -79,16 +80,20 @@ final class RaftAdmin {
      * the time should be short; after it the old leader goes on.
      */
     CompletableFuture<CommandReply> transferTo(Voter voter, long timeoutMs) {
-        TransferLeadershipRequest request = new TransferLeadershipRequest(
-                clientId,
-                server.getId(),
-                group.getGroupId(),
-                callIds.getAndIncrement(),
-                QuorumGroup.peerId(voter),
-                timeoutMs);
         BrokerId to = voter.address().broker();
+        return transfer(QuorumGroup.peerId(voter), timeoutMs, "broker " + to + " did not take over");
+    }
+
+    /** Makes the leader a follower, so that an election follows. Unlike a transfer, it works before the leader's first commit. */
+    CompletableFuture<CommandReply> stepDown(long timeoutMs) {
+        return transfer(null, timeoutMs, "the leader did not step down");
+    }
+
+    private CompletableFuture<CommandReply> transfer(RaftPeerId successor, long timeoutMs, String failureText) {
+        TransferLeadershipRequest request = new TransferLeadershipRequest(
+                clientId, server.getId(), group.getGroupId(), callIds.getAndIncrement(), successor, timeoutMs);
         return ask(() -> server.transferLeadershipAsync(request), timeoutMs + 500)
-                .handle((reply, failure) -> outcome(reply, failure, "broker " + to + " did not take over"));
+                .handle((reply, failure) -> outcome(reply, failure, failureText));
     }
 
     /** Makes these the members, where the present ones are still those. One member may differ. */

@@ -18,6 +18,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
 
 /** What a Raft server tells of its state, in our words. Reads only. */
 record RaftView(RaftServer server, RaftGroup group, VoterRequests requests) {
@@ -43,6 +44,12 @@ record RaftView(RaftServer server, RaftGroup group, VoterRequests requests) {
     boolean isLeaderReady() {
         DivisionInfo info = info();
         return info.isAlive() && info.isLeaderReady();
+    }
+
+    /** True while the log has entries that are not on this server's disk yet. */
+    boolean isWriting() {
+        RaftLog log = division().getRaftLog();
+        return log.getFlushIndex() < log.getNextIndex() - 1;
     }
 
     long term() {
