@@ -1,15 +1,12 @@
 // The console in headless Chromium, against the cluster that ConsoleTest has filled.
 import assert from "node:assert/strict";
-import { execFileSync, execSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { after, test } from "node:test";
-import { chromium } from "playwright-core";
+import { launch } from "./browser.js";
 
 const CONSOLE = process.env.CONSOLE;
 const MARKUP = "<img src=x onerror=alert(1)><script>alert(2)</script>";
-const browser = await chromium.launch({
-  executablePath: execSync("command -v chromium").toString().trim(),
-  args: ["--disable-gpu", "--no-proxy-server"],
-});
+const browser = await launch();
 const page = await browser.newPage();
 page.setDefaultTimeout(60_000);
 const mishaps = [];

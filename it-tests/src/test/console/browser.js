@@ -1,0 +1,9 @@
+// The machine's own Chromium, headless.
+import { execSync } from "node:child_process";
+import { chromium } from "playwright-core";
+
+export const launch = () =>
+  chromium.launch({
+    executablePath: execSync("command -v chromium").toString().trim(),
+    args: ["--disable-gpu", "--no-proxy-server"],
+  });
