@@ -133,7 +133,7 @@ start_hosts() {
     mkdir -p "$data/host-$i"
     ip netns exec "$name-h$i" "$home/bin/lograft" broker start --set "broker.id=$i" --set "log.dirs=$data/host-$i/log" \
       --set "metadata.dir=$data/host-$i/metadata" --set "advertised.address=$at:7400" \
-      --set "listeners=grpc://$at:7400,raft://$at:7401,http://$at:7402" \
+      --set "listeners=grpc://$at:7400,raft://$at:7401,http://$at:7402" --set security.mode=open \
       --set "metadata.voters=1@$net.11:7401,2@$net.12:7401,3@$net.13:7401" \
       > "$data/host-$i/broker.out" 2>&1 < /dev/null &
     broker_pids+=($!)

@@ -7,6 +7,7 @@
 #   WARM        runs of each test before those, which do not count (1)
 #   SIZES       record sizes and counts ("200:3000000 1024:1000000")
 #   BATCHES     batch.size of the producer ("16384 131072"); the first is its default, as are all other settings
+#   WIRES       "plaintext", the default, "TLS" or both
 #   SYSTEMS     ("Kafka Lograft")
 #   BENCH_DIR   where data and results go (target/bench); data are deleted in the end
 set -euo pipefail
@@ -24,7 +25,7 @@ trap 'stop; "$peer/cluster.sh" stop; rm -rf "${PEER_HOME:?}/data"' EXIT
 tool() {
   "$java" -Xmx512m -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -Dpeer.log=ERROR \
     "-Dlog4j2.configurationFile=$PEER_HOME/log4j2.xml" -cp "$PEER_HOME/libs/*" "org.apache.kafka.tools.$1" \
-    --bootstrap-server "${address[$system]}" --topic "$topic" "${@:2}" 2>> "$dir/tools.log"
+    --bootstrap-server "${address[$system]}" --topic "$topic" "${client[@]}" "${@:2}" 2>> "$dir/tools.log"
 }
 
 # The CPU seconds that the brokers of $system have used.
@@ -43,7 +44,7 @@ consume() { tool ConsumerPerformance --num-records "$count" --hide-header --time
 
 # measure produce|consume
 measure() {
-  local before records rate cpu config="$size B, batches of $((batch / 1024)) KiB"
+  local before records rate cpu config="$size B, batches of $((batch / 1024)) KiB, $wire"
   # What Kafka has left in the page cache would else be written during the next test.
   sync
   before=$(cpu_seconds)
@@ -59,30 +60,53 @@ measure() {
   row "$system" "$1" "$config" "brokers' CPU s/GB" "$cpu"
 }
 
-note "machine: $(nproc) cores, load $(cut -d' ' -f1-3 /proc/loadavg); results go to $results"
-"$peer/setup.sh" >&2
-if [[ $systems == *Kafka* ]]; then
-  EXTRA_PROPS=$dir/kafka.properties
-  echo log.segment.delete.delay.ms=1000 > "$EXTRA_PROPS"
-  EXTRA_PROPS=$EXTRA_PROPS "$peer/cluster.sh" start 3 >&2
-  address[Kafka]=$("$peer/cluster.sh" bootstrap)
-  pids[Kafka]=$(cat "$PEER_HOME"/run/*.pid)
-fi
-start
-address[Lograft]=127.0.0.1:$((port + 3))
-pids[Lograft]=$(pgrep -f "BrokerMain.*$data/")
+# With TLS both use certificates of one authority, with clients and between brokers, and check every request's rights.
+start_both() {
+  local properties=$dir/kafka.properties own=$data/security/broker-1
+  echo log.segment.delete.delay.ms=1000 > "$properties"
+  if [[ $wire == TLS ]]; then
+    start --secure
+    client=(--command-config "$data/security/client.properties")
+    cat "$own/tls.key" "$own/tls.crt" > "$own/both.pem"
+    printf '%s\n' listener.security.protocol.map=PLAINTEXT:SSL,CONTROLLER:SSL ssl.client.auth=required \
+      ssl.keystore.type=PEM "ssl.keystore.location=$own/both.pem" ssl.truststore.type=PEM "ssl.truststore.location=$own/ca.crt" \
+      authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer \
+      'super.users=User:CN=admin;User:CN=broker-1' >> "$properties"
+  else
+    start
+    client=()
+  fi
+  address[Lograft]=127.0.0.1:$((port + 3))
+  pids[Lograft]=$(pgrep -f "BrokerMain.*$data/")
+  if [[ $systems == *Kafka* ]]; then
+    EXTRA_PROPS=$properties "$peer/cluster.sh" start 3 >&2
+    address[Kafka]=$("$peer/cluster.sh" bootstrap)
+    pids[Kafka]=$(cat "$PEER_HOME"/run/*.pid)
+  fi
+}
 
-for ((run = 1 - ${WARM:-1}; run <= ${RUNS:-3}; run++)); do
-  for batch in ${BATCHES:-16384 131072}; do
-    for records in ${SIZES:-200:3000000 1024:1000000}; do
-      size=${records%:*} count=${records#*:} topic=bench-$batch-${records%:*}-$run
-      for system in $systems; do
-        tool TopicCommand --create --partitions 6 --replication-factor 3 --config min.insync.replicas=2 > /dev/null
-        measure produce
-        measure consume
-        tool TopicCommand --delete > /dev/null
+measure_all() {
+  for ((run = 1 - ${WARM:-1}; run <= ${RUNS:-3}; run++)); do
+    for batch in ${BATCHES:-16384 131072}; do
+      for records in ${SIZES:-200:3000000 1024:1000000}; do
+        size=${records%:*} count=${records#*:} topic=bench-$batch-${records%:*}-$run
+        for system in $systems; do
+          tool TopicCommand --create --partitions 6 --replication-factor 3 --config min.insync.replicas=2 > /dev/null
+          measure produce
+          measure consume
+          tool TopicCommand --delete > /dev/null
+        done
       done
     done
   done
+}
+
+note "machine: $(nproc) cores, load $(cut -d' ' -f1-3 /proc/loadavg); results go to $results"
+"$peer/setup.sh" >&2
+for wire in ${WIRES:-plaintext}; do
+  start_both
+  measure_all
+  stop
+  "$peer/cluster.sh" stop
 done
 table

@@ -7,7 +7,7 @@ data=$dir/data
 start() {
   find_ports
   rm -rf "$data"
-  lograft local start --brokers 3 --dir "$data" --port "$port" >&2
+  lograft local start --brokers 3 --dir "$data" --port "$port" "$@" >&2
 }
 
 stop() {

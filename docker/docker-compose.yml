@@ -31,7 +31,7 @@ x-broker: &broker
   entrypoint:
     - sh
     - -c
-    - if [ -d security ]; then export LOGRAFT_SECURITY_DIR=security; else export LOGRAFT_SECURITY_MODE=open; fi; exec lograft "$$@"
+    - if [ -d security ]; then export LOGRAFT_SECURITY_DIR=security; else export LOGRAFT_SECURITY_MODE=$${LOGRAFT_SECURITY_MODE:-open}; fi; exec lograft "$$@"
     - lograft
   command: [broker, start]
 

@@ -1,15 +1,11 @@
 // The console of a secure cluster, for a user who may read the topic orders and see the topic hostile.
 import assert from "node:assert/strict";
-import { execSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
-import { chromium } from "playwright-core";
+import { launch } from "./browser.js";
 
 const CONSOLE = process.env.CONSOLE;
-const browser = await chromium.launch({
-  executablePath: execSync("command -v chromium").toString().trim(),
-  args: ["--disable-gpu", "--no-proxy-server"],
-});
+const browser = await launch();
 const page = await browser.newPage({ ignoreHTTPSErrors: true });
 page.setDefaultTimeout(60_000);
 after(() => browser.close());

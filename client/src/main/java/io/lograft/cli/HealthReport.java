@@ -38,6 +38,9 @@ public record HealthReport(
         try {
             return Optional.of(question.get());
         } catch (LograftException unknown) {
+            if (unknown.code().isDenial()) {
+                throw unknown;
+            }
             return Optional.empty();
         }
     }

@@ -23,7 +23,7 @@ public final class Terminal {
     }
 
     /** True if a person types the input. */
-    static boolean isTyped() {
+    public static boolean isTyped() {
         return isTerminal(STDIN);
     }
 

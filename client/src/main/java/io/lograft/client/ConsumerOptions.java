@@ -183,6 +183,7 @@ public record ConsumerOptions(
             return this;
         }
 
+        /** Its name in a group; quotas go by {@link Credentials#withClientId}. */
         public Builder clientId(String value) {
             clientId = value;
             return this;

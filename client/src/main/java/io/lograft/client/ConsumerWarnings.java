@@ -46,7 +46,10 @@ final class ConsumerWarnings {
                             "group", "the group's coordinator does not answer well, trying again: " + failure));
             for (String topic : group.subscription().topics()) {
                 if (view.topic(topic).isEmpty()) {
-                    wrong.put(topic, "there is no topic '" + topic + "', which is subscribed to; waiting for it");
+                    wrong.put(
+                            topic,
+                            "there is no topic '" + topic
+                                    + "', which is subscribed to; waiting for it, or for the right to see it");
                 }
             }
         }

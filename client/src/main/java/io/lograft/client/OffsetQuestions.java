@@ -50,10 +50,10 @@ final class OffsetQuestions {
         if (known != null) {
             return known;
         }
-        long waitMs = session.metadata().view().isEmpty() ? requestTimeoutMs : TOPIC_WAIT_MS;
-        Calls.Reply<ClusterView> reply = session.metadata()
-                .await(view -> view.topics().containsKey(topic), Math.min(waitMs, requestTimeoutMs))
-                .join();
+        long waitMs =
+                session.metadata().view().isEmpty() ? requestTimeoutMs : Math.min(TOPIC_WAIT_MS, requestTimeoutMs);
+        Calls.Reply<ClusterView> reply =
+                session.awaitTopic(topic, waitMs, waitMs).join();
         if (reply.failure() != null && reply.answer().isEmpty()) {
             throw new LograftException(reply.failure().code(), reply.failure().message());
         }

@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -316,8 +315,7 @@ public final class Producer implements AutoCloseable {
                         options.deliveryTimeout().toMillis());
         long waitMs = Math.min(TOPIC_WAIT_MS_MAX, silentMs);
         if (waitMs > 0) {
-            CompletableFuture<Calls.Reply<ClusterView>> known =
-                    session.metadata().await(view -> view.topics().containsKey(topic), waitMs, silentMs);
+            CompletableFuture<Calls.Reply<ClusterView>> known = session.awaitTopic(topic, waitMs, silentMs);
             if (known.copy()
                             .completeOnTimeout(null, QUIET_WAIT_MS, TimeUnit.MILLISECONDS)
                             .join()
@@ -325,12 +323,6 @@ public final class Producer implements AutoCloseable {
                 session.metadata()
                         .outage()
                         .ifPresent(why -> LOG.warn("no broker can be reached, waiting up to {} ms: {}", silentMs, why));
-                Optional<Failure> denial = session.denialOf(topic, waitMs)
-                        .applyToEither(known.thenApply(any -> Optional.empty()), first -> first)
-                        .join();
-                if (denial.isPresent()) {
-                    return denial.get();
-                }
             }
             Calls.Reply<ClusterView> reply = known.join();
             if (reply.failure() != null && reply.answer().isEmpty()) {

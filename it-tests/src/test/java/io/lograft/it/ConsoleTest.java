@@ -58,22 +58,23 @@ class ConsoleTest {
         assertThat(operator.runs("group describe billing")).containsPattern("orders +0 +140 ");
         assertThatThrownBy(() -> Prometheus.get("http://" + brokers.httpAddress(2)))
                 .isInstanceOf(FileNotFoundException.class);
-signIn(node);
-}
+        signIn(node);
+    }
 
-private void signIn(Shell node) throws Exception {
-Path files = directory.resolve("security");
-Operator admin = new Operator(brokers, files.toString());
-admin.runs("security init");
-brokers.kill(brokers.ids());
-brokers.ids().forEach(id -> brokers.configure(id, "security.dir=" + files));
-brokers.restart(brokers.ids());
-admin.runs("security user add alice --generate");
-admin.runs("security grant alice read orders");
-admin.runs("security grant alice describe hostile");
-Shell.Result browser = node.with("CONSOLE", "https://" + brokers.httpAddress(1)).with("PASSWORD_FILE", files + "/users/alice/password")
-  .run(Duration.ofMinutes(5), "node", "--test-reporter=tap", "sign-in.test.js");
-assertThat(browser.orFail()).contains("# fail 0").doesNotContain("# pass 0");
+    private void signIn(Shell node) throws Exception {
+        Path files = directory.resolve("security");
+        Operator admin = new Operator(brokers, files.toString());
+        admin.runs("security init");
+        brokers.kill(brokers.ids());
+        brokers.ids().forEach(id -> brokers.configure(id, "security.dir=" + files));
+        brokers.restart(brokers.ids());
+        admin.runs("security user add alice --generate");
+        admin.runs("security grant alice read orders");
+        admin.runs("security grant alice describe hostile");
+        Shell.Result browser = node.with("CONSOLE", "https://" + brokers.httpAddress(1))
+                .with("PASSWORD_FILE", files + "/users/alice/password")
+                .run(Duration.ofMinutes(5), "node", "--test-reporter=tap", "sign-in.test.js");
+        assertThat(browser.orFail()).contains("# fail 0").doesNotContain("# pass 0");
     }
 
     private static void fill(Lograft cluster) {

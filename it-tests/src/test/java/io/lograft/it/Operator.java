@@ -13,10 +13,10 @@ import java.util.stream.Stream;
 public record Operator(ClusterProcesses brokers, String security) {
     public static final Duration WAIT = Duration.ofMinutes(2);
 
-/** Of an open cluster. */
-public Operator(ClusterProcesses brokers) {
-this(brokers, "");
-}
+    /** Of an open cluster. */
+    public Operator(ClusterProcesses brokers) {
+        this(brokers, "");
+    }
 
     /** Runs a line of words, with more arguments behind them. */
     public Shell.Result tries(String line, String... more) {

@@ -110,4 +110,16 @@ public enum ErrorCode {
     public boolean isRetriable() {
         return action == Action.RETRY || action == Action.REFRESH;
     }
+
+    /** True where it is about who asks, so that another password or right ends it. */
+    public boolean isDenial() {
+        return switch (this) {
+            case UNAUTHENTICATED,
+                    TOPIC_AUTHORIZATION_FAILED,
+                    GROUP_AUTHORIZATION_FAILED,
+                    CLUSTER_AUTHORIZATION_FAILED,
+                    TRANSACTIONAL_ID_AUTHORIZATION_FAILED -> true;
+            default -> false;
+        };
+    }
 }

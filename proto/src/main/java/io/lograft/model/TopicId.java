@@ -41,4 +41,9 @@ public record TopicId(long high, long low) implements Comparable<TopicId> {
     public String toString() {
         return HexFormat.of().toHexDigits(high) + HexFormat.of().toHexDigits(low);
     }
+
+    /** By which whoever knows the id recognises it, and nobody else learns it. */
+    public long mark() {
+        return high ^ low;
+    }
 }

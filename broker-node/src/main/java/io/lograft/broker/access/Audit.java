@@ -3,8 +3,10 @@ package io.lograft.broker.access;
 import com.google.gson.JsonObject;
 import io.lograft.broker.concurrent.Clock;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -22,7 +24,8 @@ public final class Audit {
         DENIED(1_000),
         WOULD_DENY(60_000),
         CHANGE(0),
-        ACCESS_CHANGED(0);
+        ACCESS_CHANGED(0),
+        LEFT_OUT(0);
 
         private final long quietMs;
 
@@ -35,12 +38,17 @@ public final class Audit {
         }
     }
 
+    private static final Set<Event> REFUSALS = Set.of(Event.LOGIN_FAILED, Event.DENIED, Event.WOULD_DENY);
+    /** Lines about one client in a round, so that nobody can wash the others out of the files. */
+    private static final int REFUSALS_MAX = 20;
+
     private static final int REMEMBERED_MAX = 10_000;
     private static final int TEXT_LENGTH_MAX = 600;
 
     private final Consumer<String> lines;
     private final Clock clock;
     private final Map<JsonObject, Long> quietUntilMs = new ConcurrentHashMap<>();
+    private final Map<Identity, Integer> refusalCounts = new ConcurrentHashMap<>();
     private final Map<Event, LongAdder> counts = new ConcurrentHashMap<>();
 
     public Audit(Consumer<String> lines, Clock clock) {
@@ -51,6 +59,10 @@ public final class Audit {
     /** Details are names and values in turn, and never secrets. */
     public void write(Event event, Identity who, String... details) {
         counts.computeIfAbsent(event, first -> new LongAdder()).increment();
+        if (REFUSALS.contains(event) && refusalCounts.getOrDefault(who, 0) >= REFUSALS_MAX) {
+            refusalCounts.merge(who, 1, Integer::sum);
+            return;
+        }
         JsonObject said = new JsonObject();
         said.addProperty("audit", event.name().toLowerCase(Locale.ROOT));
         said.addProperty("user", shortened(who.name()));
@@ -60,10 +72,23 @@ public final class Audit {
             said.addProperty(details[at], shortened(details[at + 1]));
         }
         if (event.quietMs == 0 || isNews(said, event)) {
+            if (REFUSALS.contains(event)) {
+                refusalCounts.merge(who, 1, Integer::sum);
+            }
             JsonObject line = new JsonObject();
             line.addProperty("time", Instant.ofEpochMilli(clock.wallMs()).toString());
             said.asMap().forEach(line::add);
             lines.accept(line.toString());
+        }
+    }
+
+    /** Ends a round, and says how many refusals were too many in it. */
+    void endRound() {
+        for (Identity who : List.copyOf(refusalCounts.keySet())) {
+            int more = refusalCounts.remove(who) - REFUSALS_MAX;
+            if (more > 0) {
+                write(Event.LEFT_OUT, who, "refusals", Integer.toString(more));
+            }
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -22,6 +23,7 @@ public final class Gatekeeper {
 
     private static final Refusal NO_METADATA = new Refusal(
             ErrorCode.UNAVAILABLE, "this broker has reached no controller yet, and knows no users and rights");
+    private static final int HELD_BYTES_MAX = 24 << 20;
     private static final int REMEMBERED_MAX = 20_000;
     private static final int NAME_LENGTH_MAX = 255;
     private static final int ANONYMOUS_HOSTS_MAX = 100;
@@ -40,6 +42,7 @@ public final class Gatekeeper {
     private final Buckets buckets = new Buckets();
     private final Map<String, Long> anonymousMs = new ConcurrentHashMap<>();
     private final LongAdder throttledMs = new LongAdder();
+    private final Semaphore heldBytes = new Semaphore(HELD_BYTES_MAX);
     private volatile Known known;
 
     public Gatekeeper(
@@ -205,6 +208,11 @@ public final class Gatekeeper {
                         + (verdict.rule().isPresent() ? "a rule denies it" : verdict.reason()));
     }
 
+    /** The room for requests that wait for a quota, which must not take the memory of all others. */
+    public Semaphore heldBytes() {
+        return heldBytes;
+    }
+
     Buckets buckets() {
         return buckets;
     }
@@ -227,6 +235,7 @@ public final class Gatekeeper {
     public void tidy() {
         long nowMs = clock.nowMs();
         buckets.forgetFull(nowMs);
+        audit.endRound();
         known.passesUntilMs().values().removeIf(untilMs -> untilMs <= nowMs);
         anonymousMs.values().removeIf(seenMs -> seenMs < nowMs - ANONYMOUS_MS);
     }

@@ -10,12 +10,17 @@ public final class Mutations {
 
     private Mutations() {}
 
-    public static int toCreate(int partitions) {
+    /** Applications make sure of their topics at each start. */
+    public static int toCreate(Optional<TopicImage> present, int partitions) {
+        return present.isPresent() ? 1 : of(partitions);
+    }
+
+    private static int of(int partitions) {
         return partitions < 1 || partitions > PARTITIONS_MAX ? 1 : partitions;
     }
 
     public static int toGrow(Optional<TopicImage> topic, int partitions) {
-        return toCreate(partitions - toDelete(topic));
+        return of(partitions - toDelete(topic));
     }
 
     public static int toDelete(Optional<TopicImage> topic) {

@@ -34,6 +34,7 @@ public final class Rights {
     public record Verdict(Ground ground, Optional<AccessRule> rule) {
         public boolean isAllowed() {
             return ground == Ground.BROKER
+                    || ground == Ground.UNRESERVED
                     || ground == Ground.SUPER_USER
                     || rule.filter(found -> !found.isDeny()).isPresent();
         }
@@ -44,6 +45,7 @@ public final class Rights {
                 case BROKER -> "brokers may do everything";
                 case BLOCKED -> "the user is blocked";
                 case SUPER_USER -> "the user is among super.users";
+                case UNRESERVED -> "no rule spells out this name, so whoever may write a topic may use it there";
                 case RULES -> rule.map(found -> "by the rule \"" + found + "\"").orElse("no rule allows it");
             };
         }
@@ -54,6 +56,7 @@ public final class Rights {
         BROKER,
         BLOCKED,
         SUPER_USER,
+        UNRESERVED,
         RULES
     }
 
@@ -122,6 +125,10 @@ public final class Rights {
         }
         if (isSuperUser(who)) {
             return new Verdict(Ground.SUPER_USER, Optional.empty());
+        }
+        if (resource.type() == Resource.Type.TRANSACTIONAL_ID
+                && reservedProducer(NamedProducerId.of(resource.name())).isEmpty()) {
+            return new Verdict(Ground.UNRESERVED, Optional.empty());
         }
         if (operation == Operation.CREATE && resource.type() == Resource.Type.TOPIC) {
             // As in Kafka, create on the cluster is good for every topic.

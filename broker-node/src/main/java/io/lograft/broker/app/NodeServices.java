@@ -71,6 +71,7 @@ final class NodeServices {
         NodeState state = shared.state();
         OffsetQueries offsets = new OffsetQueries(parts.registry(), parts.facts(), shared.offsets());
         MetadataWatches watches = new MetadataWatches(state, threads.metadata());
+        session.addListener(watches::followRights);
         session.addListener((before, now, records) -> watches.changed());
         FencingHistory fencing = new FencingHistory();
         session.addListener((before, now, records) ->

@@ -1,6 +1,5 @@
 package io.lograft.broker.app;
 
-import java.util.Optional;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.ConfigException;
@@ -9,9 +8,9 @@ import io.lograft.broker.app.config.KafkaConfig;
 import io.lograft.broker.app.config.NetworkConfig;
 import io.lograft.broker.app.config.SecurityConfig;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -25,13 +24,23 @@ record OpenListeners(BrokerConfig config) {
     private static final Logger LOG = LoggerFactory.getLogger(OpenListeners.class);
     private static final String OPEN = "there is no access control: all who reach {} may read, write and delete";
     private static final String MARK = ".security";
+    /** The last start required security. */
+    private static final String SECURED = ".secured";
+
     private static final String WAYS =
             "secure it by \"lograft security init\" and security.dir=DIR, or say security.mode=open"
                     + " (LOGRAFT_SECURITY_MODE=open) if all who reach it are trusted";
 
     /** Throws where the broker may not start. */
     void check() throws ConfigException {
-        if (!config.security().isChosen() && !beyondLoopback().isEmpty() && !isFromBefore()) {
+        if (config.security().isChosen()) {
+            return;
+        }
+        if (anyDirectoryHas(SECURED)) {
+            throw new ConfigException(
+                    "this broker was secure when it last ran; set security.dir again, or say security.mode=open");
+        }
+        if (!config.security().isPlaintextMeant() && !beyondLoopback().isEmpty() && !isFromBefore()) {
             throw new ConfigException("all who reach " + beyondLoopback() + " could read, write and delete; " + WAYS);
         }
     }
@@ -40,7 +49,7 @@ record OpenListeners(BrokerConfig config) {
     void markAndTell() {
         SecurityConfig security = config.security();
         if (security.mode() == SecurityMode.REQUIRED || !isFromBefore()) {
-            config.storage().directories().forEach(OpenListeners::mark);
+            config.storage().directories().forEach(this::mark);
         }
         if (security.mode() == SecurityMode.REQUIRED) {
             LOG.info("clients need TLS, an identity and rights");
@@ -50,20 +59,29 @@ record OpenListeners(BrokerConfig config) {
             LOG.warn(
                     OPEN + "{}",
                     beyondLoopback(),
-                    security.isChosen()
+                    security.isChosen() || security.isPlaintextMeant()
                             ? ""
                             : ". THIS BROKER STAYS OPEN only because it ran so before its update; " + WAYS);
         }
     }
 
-    private static void mark(Path directory) {
+    private void mark(Path directory) {
         try {
-            if (!Files.exists(directory.resolve(MARK))) {
-                Files.createFile(directory.resolve(MARK));
+            create(directory.resolve(MARK));
+            if (config.security().mode() == SecurityMode.REQUIRED) {
+                create(directory.resolve(SECURED));
+            } else {
+                Files.deleteIfExists(directory.resolve(SECURED));
             }
         } catch (IOException unusable) {
             // A broker starts with a broken directory among several.
             LOG.warn("{} cannot be written: {}", directory.resolve(MARK), unusable.toString());
+        }
+    }
+
+    private static void create(Path file) throws IOException {
+        if (!Files.exists(file)) {
+            Files.createFile(file);
         }
     }
 
@@ -81,7 +99,10 @@ record OpenListeners(BrokerConfig config) {
         return Stream.concat(
                         Stream.of(network.grpc(), network.raft(), network.http()),
                         network.kafka().listeners().stream().map(KafkaConfig.Listener::address))
-                .filter(listener -> Optional.ofNullable(Endpoints.address(listener).getAddress()).filter(address -> !address.isLoopbackAddress()).isPresent())
+                .filter(listener -> Optional.ofNullable(
+                                Endpoints.address(listener).getAddress())
+                        .filter(address -> !address.isLoopbackAddress())
+                        .isPresent())
                 .map(HostPort::toString)
                 .collect(Collectors.joining(", "));
     }

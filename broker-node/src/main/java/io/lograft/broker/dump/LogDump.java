@@ -118,7 +118,9 @@ public final class LogDump {
 
     /** Files without content to show. */
     private static boolean isOurs(String name) {
-        return Set.of(".lock", ".reserve", ".security", "broker.out").contains(name) || name.endsWith(".tmp");
+        return Set.of(".lock", ".reserve", ".security", ".secured", "broker.out")
+                        .contains(name)
+                || name.endsWith(".tmp");
     }
 
     private void file(String path) throws IOException {

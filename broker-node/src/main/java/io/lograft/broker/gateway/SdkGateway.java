@@ -85,10 +85,10 @@ final class SdkGateway implements RecordGateway {
     @Override
     public RecordReader reader(SubscribeRequest.Start start, Optional<Identity> user) {
         checkOpen();
-        if (user.isEmpty() || start.getTopicPattern().isEmpty()) {
+        if (user.isEmpty() || start.getGroup().isEmpty()) {
             return new SdkReader(connection.value().cluster(), start, () -> {});
         }
-        // The gate cannot know which topics a pattern will match.
+        // The gate cannot know which topics a group will assign.
         Lograft theirs = clients.charged().onBehalfOf(user.get(), REQUEST_TIMEOUT);
         try {
             return new SdkReader(theirs, start, theirs::close);

@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.Message;
@@ -27,9 +28,14 @@ final class Denials {
     /** For all that the request asks. */
     static ApiMessage of(Call call, ApiMessage request, Refusal why) {
         Errors error = why.code() == ErrorCode.UNKNOWN_TOPIC ? Errors.UNKNOWN_TOPIC_ID : KafkaErrors.of(why.code());
-        return parsed(call, request)
+        ApiMessage denial = parsed(call, request)
                 .getErrorResponse(0, error.exception(why.message()))
                 .data();
+        if (denial instanceof DeleteTopicsResponseData deletions) {
+            // The library leaves the message out of this one.
+            deletions.responses().forEach(each -> each.setErrorMessage(why.message()));
+        }
+        return denial;
     }
 
     /** Takes the items that are refused out of a call's request, and adds their denials to its answer. */

@@ -68,6 +68,11 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** The memory of the frame that is being read. */
+    int unfinishedBytes() {
+        return frame == null ? 0 : size;
+    }
+
     private void readOrNot() {
         context.channel().config().setAutoRead(!isHeldBack && held == null);
     }

@@ -12,7 +12,7 @@ final class FrameMemory {
     /** Twice what clients send at most by default. */
     static final int ORDINARY_BYTES_MAX = 2 << 20;
 
-    private static final int SMALL_BYTES_MAX = 4 << 10;
+    static final int SMALL_BYTES_MAX = 4 << 10;
 
     private final Share small;
     private final Share ordinary;

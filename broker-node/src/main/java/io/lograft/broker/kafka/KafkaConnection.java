@@ -133,7 +133,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
     }
 
     private void holdBackOrRead() {
-        decoder.holdBack(calls.size() >= CALLS_MAX || callBytes >= CALL_BYTES_MAX);
+        decoder.holdBack(
+                isPaused || calls.size() >= (signIn.isAwaited() ? 1 : CALLS_MAX) || callBytes >= CALL_BYTES_MAX);
     }
 
     private void begin() {
@@ -156,17 +157,20 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
     /** True while the call has to wait for its quota. Waits in short steps, so that a raised quota counts at once. */
     private boolean pausesFor(Call call) {
         long waitMs = isPaused ? 0 : Math.min(RequestCosts.delayMs(call), Gatekeeper.LOOK_MS);
-        if (waitMs > 0) {
+        Gatekeeper gatekeeper = call.caller().gatekeeper();
+        int bytes = (int) callBytes + decoder.unfinishedBytes();
+        // Without room the call is served at once, as Kafka serves all; its answer tells the client to wait.
+        if (waitMs > 0 && gatekeeper.heldBytes().tryAcquire(bytes)) {
             isPaused = true;
-            call.caller().gatekeeper().throttled(waitMs);
-            context.executor()
-                    .schedule(
-                            () -> {
-                                isPaused = false;
-                                begin();
-                            },
-                            waitMs,
-                            TimeUnit.MILLISECONDS);
+            holdBackOrRead();
+            gatekeeper.throttled(waitMs);
+            Runnable resumption = () -> {
+                gatekeeper.heldBytes().release(bytes);
+                isPaused = false;
+                begin();
+                holdBackOrRead();
+            };
+            context.executor().schedule(resumption, waitMs, TimeUnit.MILLISECONDS);
         }
         return isPaused;
     }

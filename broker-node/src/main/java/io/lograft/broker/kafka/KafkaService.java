@@ -41,9 +41,6 @@ public final class KafkaService {
     /** As Kafka has it. */
     private static final int FRAME_BYTES_MAX = 100 << 20;
 
-    /** Of a client that has not signed in. */
-    private static final int STRANGERS_FRAME_BYTES_MAX = 64 << 10;
-
     private static final int MEMORY_SHARE = 4;
 
     private final Map<ApiKeys, RequestHandler> handlers = new EnumMap<>(ApiKeys.class);
@@ -209,7 +206,7 @@ public final class KafkaService {
     void serve(Channel connection, int listener) {
         SignIn signIn = new SignIn(security.logins(), connection);
         FrameDecoder decoder =
-                new FrameDecoder(memory, () -> signIn.isAwaited() ? STRANGERS_FRAME_BYTES_MAX : frameBytesMax);
+                new FrameDecoder(memory, () -> signIn.isAwaited() ? signIn.messageBytesMax() : frameBytesMax);
         KafkaConnection calls = new KafkaConnection(this::handle, memory, decoder, listener, signIn);
         security.tls()
                 .ifPresent(tls ->

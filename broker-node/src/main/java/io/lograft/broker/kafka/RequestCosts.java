@@ -49,6 +49,10 @@ final class RequestCosts {
     static void charge(Call call, ClusterView cluster) {
         Quota.Kind kind = kind(call.api());
         Optional<Quota> quota = call.caller().quota(kind);
+        if (quota.isPresent()
+                || call.caller().quota(Quota.Kind.REQUEST_PERCENTAGE).isPresent()) {
+            call.amend(answer -> tell(answer, call));
+        }
         if (quota.isEmpty() || kind == Quota.Kind.REQUEST_PERCENTAGE) {
             return;
         }
@@ -58,7 +62,6 @@ final class RequestCosts {
         } else {
             call.caller().charge(kind, cost(call, cluster));
         }
-        call.amend(answer -> tell(answer, call));
     }
 
     private static int cost(Call call, ClusterView cluster) {
@@ -66,8 +69,13 @@ final class RequestCosts {
             case ProduceRequestData produce -> call.frameBytes();
             case CreateTopicsRequestData create ->
                 create.topics().stream()
-                        .mapToInt(topic -> Mutations.toCreate(Math.max(
-                                topic.numPartitions(), topic.assignments().size())))
+                        .mapToInt(topic -> Mutations.toCreate(
+                                cluster.image().topic(topic.name()),
+                                create.validateOnly()
+                                        ? 1
+                                        : Math.max(
+                                                topic.numPartitions(),
+                                                topic.assignments().size())))
                         .sum();
             case CreatePartitionsRequestData grow ->
                 grow.topics().stream()
@@ -91,7 +99,9 @@ final class RequestCosts {
             case CreateTopicsResponseData created -> created.setThrottleTimeMs(delayMs);
             case CreatePartitionsResponseData grown -> grown.setThrottleTimeMs(delayMs);
             case DeleteTopicsResponseData deleted -> deleted.setThrottleTimeMs(delayMs);
-            default -> {}
+            default -> {
+                return;
+            }
         }
         call.caller().gatekeeper().throttled(delayMs);
     }

@@ -31,6 +31,8 @@ import org.apache.kafka.common.protocol.Errors;
 final class SignIn {
     private static final String PROTOCOL = "kafka";
 
+    private static final int TOKEN_BYTES_MAX = 64 << 10;
+
     private final Logins logins;
     private final Gatekeeper gatekeeper;
     private final Channel connection;
@@ -39,6 +41,7 @@ final class SignIn {
     private boolean isEncrypted;
     private boolean hasUsedSasl;
     private boolean hasFailed;
+    private boolean takesToken;
     private boolean takesBareMessages;
     /** Null while none is under way, and while a message of it is checked. */
     private SaslExchange exchange;
@@ -64,6 +67,11 @@ final class SignIn {
     /** True while the client is nobody, and has to be somebody. */
     boolean isAwaited() {
         return gatekeeper.isEnforcing() && identity.isAnonymous();
+    }
+
+    /** Of a request until then: small ones take nothing of the memory that others wait for. */
+    int messageBytesMax() {
+        return takesToken ? TOKEN_BYTES_MAX : FrameMemory.SMALL_BYTES_MAX;
     }
 
     /** The handshake of TLS is done. */
@@ -109,7 +117,9 @@ final class SignIn {
         Map<String, SaslExchange> offered = isEncrypted && !hasFailed ? SaslExchange.offered(logins, host) : Map.of();
         exchange = offered.get(request.mechanism());
         takesBareMessages = exchange != null && call.version() == 0;
+        takesToken = exchange != null && request.mechanism().equals(SaslExchange.OAUTHBEARER);
         if (exchange == null) {
+            call.over().thenRun(connection::close);
             logins.failed(
                     PROTOCOL,
                     host,

@@ -202,13 +202,19 @@ public final class BrokerTls {
                 .scheduleWithFixedDelay(
                         () -> {
                             if (certificates.holder(session).isEmpty()) {
-                                // Below gRPC, which would wait for the open streams.
-                                connection.pipeline().firstContext().close();
+                                closeSoon(connection);
                             }
                         },
                         FIRST_LOOK_MS,
                         LOOK_MS,
                         TimeUnit.MILLISECONDS);
         connection.closeFuture().addListener(closed -> looks.cancel(false));
+    }
+
+    /** gRPC sends new calls elsewhere and lets those under way end. It would wait for streams for ever, so they are cut below it. */
+    private static void closeSoon(Channel connection) {
+        ChannelHandlerContext below = connection.pipeline().firstContext();
+        connection.close();
+        connection.eventLoop().schedule(() -> below.close(), LOOK_MS, TimeUnit.MILLISECONDS);
     }
 }

@@ -1,9 +1,5 @@
 package io.lograft.broker.app;
 
-import io.lograft.metadata.image.ClusterImage;
-import java.util.Map;
-import io.lograft.broker.app.config.ConfigException;
-import io.lograft.broker.app.config.ConfigLoader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -14,11 +10,14 @@ import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.StreamObserver;
+import io.lograft.broker.app.config.ConfigException;
+import io.lograft.broker.app.config.ConfigLoader;
 import io.lograft.broker.app.config.HostPort;
 import io.lograft.broker.app.config.NetworkConfig;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.broker.transport.PeerChannels;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.MetadataServiceGrpc;
 import java.io.IOException;
@@ -29,6 +28,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +41,7 @@ class EndpointsTest {
     private static final String SERVICE = "lograft.v1.MetadataService";
 
     private final NodeSecurity security = open();
-private final GrpcTransport transport = security.transport();
+    private final GrpcTransport transport = security.transport();
     private final PeerChannels peers = new PeerChannels(transport, broker -> Optional.empty());
     private final MicrometerMetrics metrics = new MicrometerMetrics();
     private final BrokerReadiness readiness = new BrokerReadiness(new BrokerId(1));
@@ -69,7 +69,7 @@ private final GrpcTransport transport = security.transport();
         metrics.close();
         peers.close();
         security.close();
-transport.close();
+        transport.close();
     }
 
     @Test
@@ -187,11 +187,15 @@ transport.close();
         ports.start(detail -> "", HttpHandlers.of(404, new Headers(), ""));
     }
 
-private static NodeSecurity open() {
-try {
-return new NodeSecurity(ConfigLoader.load(Optional.empty(), Map.of(), List.of()), ClusterImage::empty, 1, Throwable::printStackTrace);
-} catch (IOException | ConfigException impossible) {
-throw new AssertionError(impossible);
-}
-}
+    private static NodeSecurity open() {
+        try {
+            return new NodeSecurity(
+                    ConfigLoader.load(Optional.empty(), Map.of(), List.of()),
+                    ClusterImage::empty,
+                    1,
+                    Throwable::printStackTrace);
+        } catch (IOException | ConfigException impossible) {
+            throw new AssertionError(impossible);
+        }
+    }
 }

@@ -6,6 +6,7 @@ import io.lograft.cli.Json;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
+import io.lograft.client.TopicDescription;
 import io.lograft.client.TopicListing;
 import io.lograft.model.ErrorCode;
 import java.util.List;
@@ -40,8 +41,13 @@ public final class SafeToStopCommand implements Callable<Integer> {
             }
             List<String> names =
                     admin.listTopics().stream().map(TopicListing::name).toList();
-            List<String> troubles = StopSafety.troubles(
-                    broker, names.isEmpty() ? List.of() : admin.describeTopics(names), admin.describeQuorum());
+            List<TopicDescription> topics = names.isEmpty() ? List.of() : admin.describeTopics(names);
+            if (context.security().isPresent() && isPartial(topics, admin)) {
+                throw new LograftException(
+                        ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+                        "not all topics and their settings were shown; the answer takes the role viewer");
+            }
+            List<String> troubles = StopSafety.troubles(broker, topics, admin.describeQuorum());
             if (context.isJson()) {
                 context.printJson(Json.object("brokerId", broker, "safe", troubles.isEmpty(), "troubles", troubles));
             } else if (troubles.isEmpty()) {
@@ -54,5 +60,10 @@ public final class SafeToStopCommand implements Callable<Integer> {
             }
             return 0;
         }
+    }
+
+    private static boolean isPartial(List<TopicDescription> topics, Admin admin) {
+        return topics.size() < admin.describeCluster().topicCount()
+                || topics.stream().anyMatch(topic -> topic.configs().isEmpty());
     }
 }

@@ -5,6 +5,7 @@ import io.lograft.cli.CliFailure;
 import io.lograft.cli.Json;
 import io.lograft.cli.Table;
 import io.lograft.cli.local.LocalCluster;
+import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.LograftOptions;
@@ -88,10 +89,11 @@ public final class FailoverCommand implements Callable<Integer> {
         boolean isLocal = parsed.stream().anyMatch(event -> event != FailoverEvent.COMMAND);
         LocalCluster local = isLocal ? LocalCluster.open(directory, 0) : null;
         String bootstrap = isLocal ? local.bootstrap() : context.bootstrap();
+        Credentials credentials = isLocal ? local.credentials() : context.credentials();
         String topic =
                 "failover-" + Integer.toHexString(ThreadLocalRandom.current().nextInt());
-        try (Lograft writing = Lograft.connect(LograftOptions.of(bootstrap), context.credentials());
-                Lograft looking = Lograft.connect(LograftOptions.of(bootstrap), context.credentials())) {
+        try (Lograft writing = Lograft.connect(LograftOptions.of(bootstrap), credentials);
+                Lograft looking = Lograft.connect(LograftOptions.of(bootstrap), credentials)) {
             looking.admin().createTopic(loadOptions.topic(topic));
             try (Producer producer = writing.producer();
                     SteadyLoad load = loadOptions.start(producer, topic)) {

@@ -1,10 +1,12 @@
 package io.lograft.cli.kafka;
 
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.FileTrouble;
 import io.lograft.cli.Main;
 import io.lograft.cli.ResultStream;
 import io.lograft.cli.kafka.Translation.Shape;
 import io.lograft.cli.kafka.Translation.Step;
+import io.lograft.cli.security.HolderFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -101,6 +103,9 @@ public final class KafkaTools {
         }
         int status = DONE;
         try {
+            arguments.stream()
+                    .filter(word -> word.endsWith(HolderFiles.KAFKA_SETTINGS))
+                    .forEach(word -> checkUnchanged(Path.of(word.replaceFirst("^--[a-z.-]+=", ""))));
             Translation translation = translate(tool, arguments, new Lookups());
             translation.notes().forEach(note -> err.println("note: " + note));
             for (Step step : translation.steps()) {
@@ -151,6 +156,20 @@ public final class KafkaTools {
             err.print(said.toString(StandardCharsets.UTF_8));
         }
         return isShown && step.areFailuresShown() ? DONE : status;
+    }
+
+    /** The files beside it are used in its place, so whatever else it said would be passed over. */
+    private static void checkUnchanged(Path settings) {
+        try {
+            if (!Files.readString(settings)
+                    .equals(HolderFiles.in(settings.toAbsolutePath().getParent())
+                            .kafkaSettings())) {
+                throw new IOException("it was changed");
+            }
+        } catch (IOException other) {
+            throw new WrongToolUsageException(
+                    settings + " is taken only as and where \"lograft security\" wrote it: " + FileTrouble.text(other));
+        }
     }
 
     private static String[] words(Step step) {

@@ -41,7 +41,7 @@ final class RecordTools {
             .passedOver("there are no transactions, so both levels are the same", "isolation-level")
             .passedOver("nothing here counts on it", "enable-systest-events", "new-consumer")
             .values("consumer.config")
-            .values("formatter-config")
+            .refused("name its settings by --property", "formatter-config")
             .refused("a record that cannot be read ends the command", "skip-message-on-error");
 
     private static final ToolSyntax PRODUCER_PERFORMANCE = new ToolSyntax("kafka-producer-perf-test.sh")

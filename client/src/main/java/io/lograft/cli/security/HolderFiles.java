@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
@@ -28,6 +29,11 @@ public record HolderFiles(Path directory, String own) {
 
     public HolderFiles(Path directory) {
         this(directory, TlsFiles.OWN);
+    }
+
+    /** Of a directory that has its files already. */
+    public static HolderFiles in(Path directory) {
+        return new HolderFiles(directory, TlsFiles.ownName(directory));
     }
 
     Path certificate() {
@@ -55,31 +61,48 @@ public record HolderFiles(Path directory, String own) {
     /** Says what the other files say in the forms of Kafka's Java clients, of librdkafka and of grpcurl. */
     public void writeClientSettings() throws IOException {
         Path authorities = directory.resolve(TlsFiles.AUTHORITIES).toAbsolutePath();
-        String java = "ssl.truststore.type=PEM\n" + property("ssl.truststore.certificates", Pem.text(authorities));
-        String kcat = "ssl.ca.location=" + authorities + "\n";
+        String kcat = protocol() + "ssl.ca.location=" + authorities + "\n";
         String grpcurl = "-cacert " + authorities;
-        if (Files.exists(directory.resolve(SecretFile.PASSWORD))) {
-            String user = SecretFile.read(directory.resolve(SecretFile.USER));
-            String password = SecretFile.read(directory.resolve(SecretFile.PASSWORD));
-            String sasl = "security.protocol=SASL_SSL\nsasl.mechanism=" + Scram.SHA_256.mechanism() + "\n";
-            java = sasl
-                    + java
-                    + property(
-                            "sasl.jaas.config",
-                            "org.apache.kafka.common.security.scram.ScramLoginModule required username=" + quoted(user)
-                                    + " password=" + quoted(password) + ";");
-            kcat = sasl + kcat + "sasl.username=" + user + "\nsasl.password=" + password + "\n";
-        } else if (Files.exists(certificate())) {
-            java = "security.protocol=SSL\n" + java + "ssl.keystore.type=PEM\n"
-                    + property("ssl.keystore.certificate.chain", Pem.text(certificate()))
-                    + property("ssl.keystore.key", Pem.text(key()));
-            kcat = "security.protocol=SSL\n" + kcat + "ssl.certificate.location="
-                    + certificate().toAbsolutePath() + "\nssl.key.location=" + key().toAbsolutePath() + "\n";
+        if (hasPassword()) {
+            kcat += "sasl.username=" + line(SecretFile.USER) + "\nsasl.password=" + line(SecretFile.PASSWORD) + "\n";
+        } else {
+            kcat += "ssl.certificate.location=" + certificate().toAbsolutePath() + "\nssl.key.location="
+                    + key().toAbsolutePath() + "\n";
             grpcurl += " -cert " + certificate().toAbsolutePath() + " -key " + key().toAbsolutePath();
         }
-        write(directory.resolve(KAFKA_SETTINGS), java);
+        write(directory.resolve(KAFKA_SETTINGS), kafkaSettings());
         write(directory.resolve("kcat.conf"), kcat);
         write(directory.resolve("grpcurl.options"), grpcurl + "\n");
+    }
+
+    /** They name no file, so that they can be copied alone. */
+    public String kafkaSettings() throws IOException {
+        String trust = protocol() + "ssl.truststore.type=PEM\n"
+                + property("ssl.truststore.certificates", Pem.text(directory.resolve(TlsFiles.AUTHORITIES)));
+        if (hasPassword()) {
+            return trust
+                    + property(
+                            "sasl.jaas.config",
+                            "org.apache.kafka.common.security.scram.ScramLoginModule required username="
+                                    + quoted(line(SecretFile.USER)) + " password=" + quoted(line(SecretFile.PASSWORD))
+                                    + ";");
+        }
+        return trust + "ssl.keystore.type=PEM\n" + property("ssl.keystore.certificate.chain", Pem.text(certificate()))
+                + property("ssl.keystore.key", Pem.text(key()));
+    }
+
+    private String protocol() {
+        return hasPassword()
+                ? "security.protocol=SASL_SSL\nsasl.mechanism=" + Scram.SHA_256.mechanism() + "\n"
+                : "security.protocol=SSL\n";
+    }
+
+    private boolean hasPassword() {
+        return Files.exists(directory.resolve(SecretFile.PASSWORD));
+    }
+
+    private String line(String file) throws IOException {
+        return SecretFile.read(directory.resolve(file));
     }
 
     private static String quoted(String text) {
@@ -120,13 +143,23 @@ public record HolderFiles(Path directory, String own) {
         Path draft = Files.createTempFile(Files.createDirectories(directory), ".new-", "");
         try {
             Files.writeString(draft, text, StandardOpenOption.SYNC);
-            if (file.toString().endsWith(".crt")
-                    && Files.getFileAttributeView(draft, PosixFileAttributeView.class) != null) {
-                Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString("rw-r--r--"));
-            }
+            setAccess(draft, file);
             Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(draft);
+        }
+    }
+
+    /** A file that root renews must stay readable by the broker that it was given to. */
+    private static void setAccess(Path draft, Path file) throws IOException {
+        PosixFileAttributeView access = Files.getFileAttributeView(draft, PosixFileAttributeView.class);
+        if (access != null && Files.exists(file)) {
+            PosixFileAttributes former = Files.readAttributes(file, PosixFileAttributes.class);
+            access.setGroup(former.group());
+            access.setPermissions(former.permissions());
+            access.setOwner(former.owner());
+        } else if (access != null && file.toString().endsWith(".crt")) {
+            access.setPermissions(PosixFilePermissions.fromString("rw-r--r--"));
         }
     }
 }

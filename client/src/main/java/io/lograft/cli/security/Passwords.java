@@ -3,6 +3,7 @@ package io.lograft.cli.security;
 import io.lograft.cli.SavedText;
 import io.lograft.cli.Terminal;
 import java.io.BufferedReader;
+import java.io.Console;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
@@ -24,8 +25,14 @@ final class Passwords {
     }
 
     /** Twice and unseen at a terminal, else the first line of standard input. */
+    @SuppressWarnings("SystemConsoleNull") // Commands run on JDK 25, which has none without a terminal.
     static String ask(String user) throws IOException {
-        if (!Terminal.isInteractive()) {
+        Console console = System.console();
+        if (console == null) {
+            if (Terminal.isTyped()) {
+                throw new IllegalArgumentException(
+                        "a password cannot be typed unseen while the output is redirected; use --password-file");
+            }
             String line = new BufferedReader(new InputStreamReader(new SavedText(System.in), StandardCharsets.UTF_8))
                     .readLine();
             if (line == null) {
@@ -34,8 +41,8 @@ final class Passwords {
             }
             return line;
         }
-        char[] first = System.console().readPassword("Password of %s: ", user);
-        if (first == null || !Arrays.equals(first, System.console().readPassword("Once more: "))) {
+        char[] first = console.readPassword("Password of %s: ", user);
+        if (first == null || !Arrays.equals(first, console.readPassword("Once more: "))) {
             throw new IllegalArgumentException("the two passwords differ");
         }
         return new String(first);

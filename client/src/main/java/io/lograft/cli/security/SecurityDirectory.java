@@ -41,6 +41,9 @@ public record SecurityDirectory(Path root) {
             throw new CliFailure(
                     "INVALID_CONFIG", root + " has an authority already; use add-broker or renew, or another --dir");
         }
+        if (!Files.exists(root)) {
+            Files.writeString(Files.createDirectories(root).resolve(".gitignore"), "*\n");
+        }
         Issuer issuer = Issuer.create();
         authority().hold(issuer.authority());
         admin().hold(issuer.user(TlsFiles.ADMIN, Issuer.newKeys(), Issuer.Validity.lasting(life)));
@@ -84,7 +87,7 @@ public record SecurityDirectory(Path root) {
         files.trust(trusted());
     }
 
-    /** Issues every certificate anew, for the same names; returns their files. */
+    /** Issues every certificate anew, for the same names, and a user's for as long as before; returns their files. */
     List<Path> renew(Optional<Duration> life, boolean keepsKeys) throws IOException {
         Issuer issuer = issuer();
         List<Path> renewed = new ArrayList<>();
@@ -94,8 +97,13 @@ public record SecurityDirectory(Path root) {
                 KeyPair keys =
                         keepsKeys ? new KeyPair(old.getPublicKey(), Pem.key(holder.key(), old)) : Issuer.newKeys();
                 OptionalInt broker = Certificates.brokerId(old);
-                Issuer.Validity validity = Issuer.Validity.lasting(
-                        life.orElse(broker.isPresent() || holder.equals(admin()) ? LIFE : USER_LIFE));
+                Issuer.Validity validity = Issuer.Validity.lasting(life.orElse(
+                        broker.isPresent() || holder.equals(admin())
+                                ? LIFE
+                                : Duration.ofDays(Duration.between(
+                                                old.getNotBefore().toInstant(),
+                                                old.getNotAfter().toInstant())
+                                        .toDays())));
                 holder.hold(
                         broker.isPresent()
                                 ? issuer.broker(broker.getAsInt(), Certificates.hosts(old), keys, validity)

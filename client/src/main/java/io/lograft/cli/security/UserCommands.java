@@ -85,7 +85,7 @@ final class UserCommands extends NounCommand {
                 names = "--out",
                 paramLabel = "DIR",
                 description =
-                        "Where the user's files go. Default: users/USER in --dir; none for a password of your own.")
+                        "Where the user's files go. Default: users/USER in --dir; none for a password of your own. renew reaches no other place.")
         private Path out;
 
         @Override

@@ -39,7 +39,12 @@ public final class MetadataCache {
         Map<Integer, ClusterView.Broker> brokers = update.isFull() ? new HashMap<>() : new HashMap<>(view.brokers());
         update.brokers().forEach(broker -> brokers.put(broker.id(), broker));
         update.removedBrokers().forEach(brokers::remove);
-        Map<String, ClusterView.Topic> topics = update.isFull() ? new HashMap<>() : new HashMap<>(view.topics());
+        Map<String, ClusterView.Topic> topics = new HashMap<>(view.topics());
+        if (update.isFull()) {
+            // A hidden topic stays: its producers and readers get denials, and go on once the right is back.
+            topics.values()
+                    .removeIf(topic -> !update.hiddenMarks().contains(topic.id().mark()));
+        }
         update.removedTopics().forEach(topics::remove);
         update.topics().forEach(topic -> topics.put(topic.name(), newest(topic)));
         view = new ClusterView(update.clusterId(), update.index(), update.controllerId(), brokers, topics);

@@ -1,6 +1,7 @@
 package io.lograft.client.core;
 
 import java.util.List;
+import java.util.Set;
 
 /**
  * One message of a metadata watch.
@@ -18,4 +19,18 @@ public record MetadataUpdate(
         List<ClusterView.Broker> brokers,
         List<Integer> removedBrokers,
         List<ClusterView.Topic> topics,
-        List<String> removedTopics) {}
+        List<String> removedTopics,
+        Set<Long> hiddenMarks) {
+    /** Where nothing is hidden. */
+    public MetadataUpdate(
+            long index,
+            boolean isFull,
+            String clusterId,
+            int controllerId,
+            List<ClusterView.Broker> brokers,
+            List<Integer> removedBrokers,
+            List<ClusterView.Topic> topics,
+            List<String> removedTopics) {
+        this(index, isFull, clusterId, controllerId, brokers, removedBrokers, topics, removedTopics, Set.of());
+    }
+}

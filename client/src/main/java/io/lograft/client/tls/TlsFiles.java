@@ -66,7 +66,7 @@ public final class TlsFiles {
      * @throws IOException where they cannot be used; the former content stays
      */
     public synchronized boolean reload() throws IOException {
-        String own = Files.exists(directory.resolve(OWN + ".crt")) ? OWN : ADMIN;
+        String own = ownName(directory);
         Path certificate = directory.resolve(own + ".crt");
         Path key = directory.resolve(own + ".key");
         Path others = directory.resolve(CLIENT_AUTHORITIES);
@@ -89,6 +89,11 @@ public final class TlsFiles {
         texts = now;
         content = read;
         return true;
+    }
+
+    /** {@link #OWN} or {@link #ADMIN}. */
+    public static String ownName(Path directory) {
+        return Files.exists(directory.resolve(OWN + ".crt")) ? OWN : ADMIN;
     }
 
     /** A pair of files. */

@@ -57,6 +57,10 @@ public final class ChannelSecurity implements ClientInterceptor {
         return files.content();
     }
 
+    boolean isEncrypted() {
+        return tls.isPresent();
+    }
+
     NettyChannelBuilder applyTo(NettyChannelBuilder channel) {
         tls.ifPresentOrElse(channel::sslContext, channel::usePlaintext);
         return headers.isEmpty() ? channel : channel.intercept(this);

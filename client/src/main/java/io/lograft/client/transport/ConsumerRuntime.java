@@ -266,7 +266,7 @@ public final class ConsumerRuntime {
         loop.execute(() -> {
             streams.remove(stream.broker(), stream);
             for (Lane lane : List.copyOf(lanes.values())) {
-                if (failure.code() == ErrorCode.UNAUTHENTICATED) {
+                if (failure.code().isDenial() && lane.reader.readsAt(stream.broker())) {
                     step(lane, new ReaderEvent.Refused(lane.reader.number(), failure));
                 }
                 step(lane, new ReaderEvent.StreamBroken(stream.broker()));
@@ -302,10 +302,7 @@ public final class ConsumerRuntime {
                 lane.reader.on(ReaderEvent.Pause.INSTANCE, nowMs, effects);
                 report(
                         lane,
-                        new Failure(
-                                ErrorCode.UNKNOWN_TOPIC,
-                                "topic '" + lane.partition.topic()
-                                        + "' was deleted, or this user may no longer see it"));
+                        new Failure(ErrorCode.UNKNOWN_TOPIC, "topic '" + lane.partition.topic() + "' was deleted"));
             }
             return;
         }
@@ -379,8 +376,8 @@ public final class ConsumerRuntime {
                 if (!code.isRetriable() || code == ErrorCode.UNKNOWN_TOPIC || code == ErrorCode.UNKNOWN_PARTITION) {
                     report(lane, reply.failure());
                 }
-                if (code.isRetriable()) {
-                    loop.schedule(() -> lookUp(lane, lookUp), 1);
+                if (code.isRetriable() || code.isDenial()) {
+                    loop.schedule(() -> lookUp(lane, lookUp), code.isDenial() ? PartitionReader.DENIAL_AGAIN_MS : 1);
                 }
             }
         });

@@ -20,13 +20,19 @@ final class IdentityPool {
     private final ClientLoop loop;
     private final Calls calls;
     private final BiConsumer<PartitionLane, ProducerIdentity> granted;
+    private final BiConsumer<PartitionLane, Failure> denied;
     private final List<PartitionLane> waiting = new ArrayList<>();
     private ProducerIdentity newest;
     private boolean isAsked;
     private boolean isClosed;
     private Failure lastFailure;
 
-    IdentityPool(ClientLoop loop, Calls calls, BiConsumer<PartitionLane, ProducerIdentity> granted) {
+    IdentityPool(
+            ClientLoop loop,
+            Calls calls,
+            BiConsumer<PartitionLane, ProducerIdentity> granted,
+            BiConsumer<PartitionLane, Failure> denied) {
+        this.denied = denied;
         this.loop = loop;
         this.calls = calls;
         this.granted = granted;
@@ -68,6 +74,9 @@ final class IdentityPool {
         isAsked = false;
         lastFailure = reply.failure();
         if (reply.failure() != null) {
+            if (reply.failure().code().isDenial()) {
+                List.copyOf(waiting).forEach(lane -> denied.accept(lane, reply.failure()));
+            }
             loop.schedule(this::allocate, reply.failure().code().isRetriable() ? 0 : RetryPolicy.REQUESTS.maxMs());
             return;
         }

@@ -5,12 +5,14 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Status;
+import io.lograft.client.core.Failure;
 import io.lograft.client.core.produce.ProducerBatch;
 import io.lograft.proto.v1.ProduceBatch;
 import io.lograft.proto.v1.ProduceRequest;
 import io.lograft.proto.v1.ProduceResponse;
 import io.lograft.proto.v1.ProduceResult;
 import io.lograft.proto.v1.ProduceServiceGrpc;
+import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.WireBytes;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -121,7 +123,14 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
             Sent answered = sent.remove(result.getCorrelationId());
             if (answered != null) {
                 runtime.onResult(answered, result);
+            } else {
+                runtime.onUnawaited(new Failure(
+                        ErrorCodes.fromProto(result.getFailure().getCode()),
+                        result.getFailure().getMessage()));
             }
+        }
+        if (response.getThrottled()) {
+            runtime.onThrottled(broker);
         }
         runtime.flushStreams();
     }

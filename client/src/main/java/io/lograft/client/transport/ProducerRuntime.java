@@ -22,6 +22,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the senders of one producer's partitions and carries out what they want: keeps a stream to each leader's broker,
@@ -29,6 +31,8 @@ import java.util.function.Consumer;
  * client loop.
  */
 public final class ProducerRuntime {
+    private static final Logger LOG = LoggerFactory.getLogger(ProducerRuntime.class);
+    private static final long WARN_AGAIN_MS = 60_000;
     private static final long FINISH_MS_MAX = 2_000;
 
     private final ClientLoop loop;
@@ -47,6 +51,7 @@ public final class ProducerRuntime {
     private final List<PartitionLane> lanes = new ArrayList<>();
     private final List<Flush> flushes = new ArrayList<>();
     private Failure closedBy;
+    private long nextWarningMs = Long.MIN_VALUE;
     /** Completed once the streams have ended that are to end by themselves; null while there are none. */
     private CompletableFuture<Void> finished;
 
@@ -66,7 +71,8 @@ public final class ProducerRuntime {
         this.settings = settings;
         this.observers = observers;
         this.memory = new BufferMemory(settings.bufferBytes());
-        this.identities = new IdentityPool(loop, calls, this::onIdentity);
+        this.identities = new IdentityPool(
+                loop, calls, this::onIdentity, (lane, denial) -> step(lane, new SenderEvent.Aborted(denial)));
         loop.execute(() -> metadata.onChange(onView));
         metadata.start();
     }
@@ -284,8 +290,21 @@ public final class ProducerRuntime {
                 unanswered.forEach(sent ->
                         step(sent.lane(), new SenderEvent.Refused(sent.batch(), sent.senderCorrelationId(), failure)));
             }
+            onUnawaited(failure);
             onStreamClosed(stream, failure);
         });
+    }
+
+    void onThrottled(int broker) {
+        List.copyOf(lanes).forEach(lane -> step(lane, new SenderEvent.Throttled(broker)));
+    }
+
+    /** Without acknowledgements no callback can tell that records are denied. */
+    void onUnawaited(Failure failure) {
+        if (failure.code().isDenial() && !settings.sender().isAnswered() && ClientLoop.nowMs() >= nextWarningMs) {
+            nextWarningMs = ClientLoop.nowMs() + WARN_AGAIN_MS;
+            LOG.warn("records without acknowledgements are lost: {}", failure);
+        }
     }
 
     private void onStreamClosed(ProduceStream stream, Failure failure) {
@@ -329,8 +348,7 @@ public final class ProducerRuntime {
         ClusterView.Topic topic = view.topics().get(lane.partition().topic());
         if (topic == null || !topic.id().equals(lane.topicId())) {
             Failure gone = new Failure(
-                    ErrorCode.UNKNOWN_TOPIC,
-                    "topic " + lane.partition().topic() + " was deleted, or this user may no longer see it");
+                    ErrorCode.UNKNOWN_TOPIC, "topic " + lane.partition().topic() + " was deleted");
             lane.close(gone);
             lanes.remove(lane);
             return new SenderEvent.TopicGone(gone);

@@ -2,16 +2,15 @@ package io.lograft.client.transport;
 
 import io.grpc.ManagedChannel;
 import io.lograft.client.core.BrokerAddress;
+import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
-import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.DescribeTopicsRequest;
+import io.lograft.proto.v1.DescribeTopicsResponse;
 import io.lograft.proto.v1.MetadataServiceGrpc;
 import io.lograft.wire.ErrorCodes;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * All that belongs to one connected client: its loop, connections and metadata, and the runtimes that share them. For
@@ -28,9 +27,11 @@ public final class Session implements AutoCloseable {
     private final OffsetLookup offsets;
     private final GroupCalls groups;
     private final LogTransfers transfers;
+    private final boolean isEncrypted;
 
     /** A session with the cluster that these brokers belong to; one live one is enough, which has to be found in time. */
     public Session(List<BrokerAddress> bootstrap, long connectTimeoutMs, ChannelSecurity security) {
+        isEncrypted = security.isEncrypted();
         connections = new Connections(loop, bootstrap, security);
         metadata = new Metadata(loop, connections);
         calls = new Calls(loop, connections, connectTimeoutMs);
@@ -67,23 +68,36 @@ public final class Session implements AutoCloseable {
         return transfers;
     }
 
-    /** Metadata leave out the topics that a user may not see. Completes with the denial if that is why one is unknown. */
-    public CompletableFuture<Optional<Failure>> denialOf(String topic, long timeoutMs) {
-        CompletableFuture<Optional<Failure>> found = new CompletableFuture<>();
-        calls.anyBroker(
-                new Calls.Question<>(
-                        MetadataServiceGrpc.getDescribeTopicsMethod(),
-                        DescribeTopicsRequest.newBuilder().addNames(topic).build(),
-                        answer -> null),
-                timeoutMs,
-                reply -> found.complete(Stream.ofNullable(reply.answer())
-                        .flatMap(answer -> answer.getTopicsList().stream())
-                        .map(told -> new Failure(
-                                ErrorCodes.fromProto(told.getFailure().getCode()),
-                                told.getFailure().getMessage()))
-                        .filter(failure -> failure.code() == ErrorCode.TOPIC_AUTHORIZATION_FAILED)
-                        .findFirst()));
-        return found.completeOnTimeout(Optional.empty(), timeoutMs, TimeUnit.MILLISECONDS);
+    /**
+     * Waits for a topic as {@link Metadata#await} does. Metadata leave out what a user may not see, so it is asked for by
+     * name too; a denial ends the wait, with an empty view.
+     */
+    public CompletableFuture<Calls.Reply<ClusterView>> awaitTopic(String topic, long timeoutMs, long timeoutMsMax) {
+        CompletableFuture<Calls.Reply<ClusterView>> known =
+                metadata.await(view -> view.topics().containsKey(topic), timeoutMs, timeoutMsMax);
+        if (isEncrypted) {
+            DescribeTopicsRequest request =
+                    DescribeTopicsRequest.newBuilder().addNames(topic).build();
+            calls.anyBroker(
+                    new Calls.Question<>(MetadataServiceGrpc.getDescribeTopicsMethod(), request, Session::refusal),
+                    timeoutMs,
+                    reply -> {
+                        if (reply.failure() != null && reply.failure().code().isDenial()) {
+                            known.complete(new Calls.Reply<>(ClusterView.EMPTY, reply.failure()));
+                        }
+                    });
+        }
+        return known;
+    }
+
+    private static Failure refusal(DescribeTopicsResponse answer) {
+        return answer.getTopicsList().stream()
+                .filter(told -> told.hasFailure())
+                .map(told -> new Failure(
+                        ErrorCodes.fromProto(told.getFailure().getCode()),
+                        told.getFailure().getMessage()))
+                .findFirst()
+                .orElse(null);
     }
 
     /** True on the thread that runs callbacks, which must not block. */

@@ -11,6 +11,7 @@ import io.lograft.proto.v1.WatchMetadataResponse;
 import io.lograft.wire.WireBytes;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Metadata messages as the core's values. Pure. */
 final class WireMetadata {
@@ -25,7 +26,8 @@ final class WireMetadata {
                 message.getBrokersList().stream().map(WireMetadata::broker).toList(),
                 message.getRemovedBrokersList(),
                 message.getTopicsList().stream().map(WireMetadata::topic).toList(),
-                List.copyOf(message.getRemovedTopicsList()));
+                List.copyOf(message.getRemovedTopicsList()),
+                Set.copyOf(message.getHiddenTopicMarksList()));
     }
 
     /** The leader that a hint names, null where the partition has none. */

@@ -1,6 +1,5 @@
 package io.lograft.it.load;
 
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -11,6 +10,7 @@ import io.lograft.it.CommittedEnds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -48,11 +48,11 @@ public final class KafkaLoad implements AutoCloseable {
 
     /** Creates the topic, and starts to write and to read. */
     public static KafkaLoad start(Lograft cluster, String address) {
-return start(cluster, Map.of("bootstrap.servers", address));
-}
+        return start(cluster, Map.of("bootstrap.servers", address));
+    }
 
-/** The same with these settings of all its clients. */
-public static KafkaLoad start(Lograft cluster, Map<String, Object> settings) {
+    /** The same with these settings of all its clients. */
+    public static KafkaLoad start(Lograft cluster, Map<String, Object> settings) {
         cluster.admin()
                 .createTopic(NewTopic.of(TOPIC).withPartitions(PARTITIONS).withReplication(3));
         // Each attempt that a fault makes fail would be a warning.

@@ -1,30 +1,28 @@
 package io.lograft.it.security;
 
-import java.util.List;
-import io.lograft.client.Lograft;
-import io.lograft.it.ClusterProcesses;
-import io.lograft.it.load.RecordLoad;
-import io.lograft.it.load.LoadShape;
-import io.lograft.cli.security.HolderFiles;
-import java.nio.file.Path;
-import io.lograft.it.Operator;
-import java.util.Map;
-import io.lograft.it.Eventually;
-import io.lograft.client.Credentials;
-import java.util.stream.Collectors;
-import io.lograft.it.load.KafkaLoad;
-import io.lograft.client.LograftOptions;
-import io.lograft.cli.security.SecurityDirectory;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import io.lograft.it.load.Audit;
 import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.lograft.cli.security.HolderFiles;
+import io.lograft.cli.security.SecurityDirectory;
+import io.lograft.client.Credentials;
+import io.lograft.client.Lograft;
+import io.lograft.client.LograftOptions;
+import io.lograft.it.ClusterProcesses;
+import io.lograft.it.Eventually;
+import io.lograft.it.Operator;
+import io.lograft.it.load.Audit;
+import io.lograft.it.load.KafkaLoad;
+import io.lograft.it.load.LoadShape;
+import io.lograft.it.load.RecordLoad;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** An open cluster under load becomes secure, and then gets new certificates and a new authority; no record fails. */
 @Tag("it")
@@ -54,18 +52,22 @@ class BecomingSecureTest {
         admin.runs("security init --days 20");
         admin.runs("security user add shop --certificate");
 
-        try (Lograft plain = Lograft.connect(brokers.bootstrap()); RecordLoad load = RecordLoad.start(plain, "open", SHAPE)) {
+        try (Lograft plain = Lograft.connect(brokers.bootstrap());
+                RecordLoad load = RecordLoad.start(plain, "open", SHAPE)) {
             roll("optional", load);
             admin.sees("security status", "optional .* 127.0.0.1");
             admin.runs("security grant shop read,write topic:secure");
             load.finish(Operator.WAIT);
             load.audit(plain);
         }
-        try (Lograft shop = connect(files.resolve("users/shop")); Lograft own = connect(files); RecordLoad load = RecordLoad.start(shop, "secure", SHAPE)) {
+        try (Lograft shop = connect(files.resolve("users/shop"));
+                Lograft own = connect(files);
+                RecordLoad load = RecordLoad.start(shop, "secure", SHAPE)) {
             roll("required", load);
             assertThat(anybody.tries("topic list").err()).contains("UNAUTHENTICATED");
             admin.sees("cluster health", "note: broker 2: the certificate expires within 20 days");
-            assertThat(brokers.said(1)).contains("WARN  BrokerCertificates: the certificate expires", "\"audit\":\"would_deny\"");
+            assertThat(brokers.said(1))
+                    .contains("WARN  BrokerCertificates: the certificate expires", "\"audit\":\"would_deny\"");
             replaceCertificates(own, load);
             load.finish(Operator.WAIT);
             load.audit(shop);
@@ -84,12 +86,17 @@ class BecomingSecureTest {
         // Kafka's clients read their files once, so these begin when both authorities are in them.
         admin.runs("security user add kafka --generate");
         admin.runs("security role add admin kafka");
-        try (KafkaLoad kafka = KafkaLoad.start(own, SecureCluster.kafkaSettings(brokers, files.resolve("users/kafka"))); Lograft old = connect(former.directory())) {
+        try (KafkaLoad kafka =
+                        KafkaLoad.start(own, SecureCluster.kafkaSettings(brokers, files.resolve("users/kafka")));
+                Lograft old = connect(former.directory())) {
             renew("--ca switch");
             assertThat(old.admin().listTopics()).isNotEmpty();
             renew("--ca finish");
-            Eventually.holds(Operator.WAIT, "the connection with the former certificate is ended",
-                    () -> String.valueOf(catchThrowable(old.admin()::listTopics)).contains("authority that is not trusted"));
+            Eventually.holds(
+                    Operator.WAIT,
+                    "the connection with the former certificate is ended",
+                    () -> String.valueOf(catchThrowable(old.admin()::listTopics))
+                            .contains("authority that is not trusted"));
             load.awaitAcknowledged(load.acknowledgedCount() + 3 * RATE, Operator.WAIT);
             Audit.Report report = kafka.finish(Operator.WAIT);
             report.assertClean();
@@ -98,9 +105,13 @@ class BecomingSecureTest {
     }
 
     private void renew(String how) {
-        Map<Integer, Integer> before = brokers.ids().stream().collect(Collectors.toMap(id -> id, id -> brokers.said(id).length()));
+        Map<Integer, Integer> before = brokers.ids().stream()
+                .collect(Collectors.toMap(id -> id, id -> brokers.said(id).length()));
         admin.runs("security renew " + how);
-        before.forEach((id, from) -> Eventually.holds(Operator.WAIT, "broker " + id + " has reloaded", () -> brokers.said(id).indexOf(RELOADED, from) >= 0));
+        before.forEach((id, from) -> Eventually.holds(
+                Operator.WAIT,
+                "broker " + id + " has reloaded",
+                () -> brokers.said(id).indexOf(RELOADED, from) >= 0));
     }
 
     private void roll(String mode, RecordLoad load) {

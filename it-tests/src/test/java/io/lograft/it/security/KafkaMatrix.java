@@ -1,33 +1,28 @@
 package io.lograft.it.security;
 
-import java.util.List;
-import org.apache.kafka.common.message.ApiVersionsResponseData;
-import java.io.IOException;
-import org.apache.kafka.common.Uuid;
-import io.lograft.model.TopicId;
-import io.lograft.access.Operation;
-import java.nio.file.Path;
-import java.util.EnumMap;
-import org.apache.kafka.common.protocol.ApiKeys;
-import java.util.Map;
-import java.util.stream.Stream;
-import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
-import java.util.stream.Collectors;
-import java.util.TreeMap;
-import org.apache.kafka.common.protocol.ApiMessage;
-import io.lograft.access.AccessRule;
-import java.util.HashMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.extension.RegisterExtension;
+
+import io.lograft.access.AccessRule;
+import io.lograft.access.Operation;
+import io.lograft.model.TopicId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 /** Every Kafka request that is served, in every version. Requests that are let in change nothing, mostly by being invalid. */
 abstract class KafkaMatrix {
@@ -65,8 +60,9 @@ abstract class KafkaMatrix {
             DescribeClientQuotas ListConfigResources | describe-configs cluster
             AlterClientQuotas | alter-configs cluster
             """);
-    private static final String USUAL = "*=matrix group_id=g transactional_id=none cursor=none from=0 resource_type=2 resource_type_filter=2"
-            + " resource_pattern_type=3 pattern_type_filter=3 operation=3 permission_type=3";
+    private static final String USUAL =
+            "*=matrix group_id=g transactional_id=none cursor=none from=0 resource_type=2 resource_type_filter=2"
+                    + " resource_pattern_type=3 pattern_type_filter=3 operation=3 permission_type=3";
 
     private final SecureCluster cluster = SecureClusterTest.cluster();
     private final Map<Matrix.Who, KafkaWire> wires = new EnumMap<>(Matrix.Who.class);
@@ -83,36 +79,52 @@ abstract class KafkaMatrix {
     void eachRequestLetsInWhoBelongsAndNobodyElse() throws Exception {
         TopicId id = Matrix.prepare(cluster);
         holders = Matrix.holders(cluster);
-        ApiVersionsResponseData told = (ApiVersionsResponseData) ask(Matrix.Who.STRANGER, ApiKeys.API_VERSIONS, (short) 0, Map.of()).orElseThrow();
-        Map<String, ApiKeys> served = told.apiKeys().stream().map(each -> ApiKeys.forId(each.apiKey())).collect(Collectors.toMap(api -> api.name, api -> api));
-        assertThat(served.keySet()).hasSameElementsAs(ROWS.stream().map(Matrix.Row::name).toList());
+        ApiVersionsResponseData told =
+                (ApiVersionsResponseData) ask(Matrix.Who.STRANGER, ApiKeys.API_VERSIONS, (short) 0, Map.of())
+                        .orElseThrow();
+        Map<String, ApiKeys> served = told.apiKeys().stream()
+                .map(each -> ApiKeys.forId(each.apiKey()))
+                .collect(Collectors.toMap(api -> api.name, api -> api));
+        assertThat(served.keySet())
+                .hasSameElementsAs(ROWS.stream().map(Matrix.Row::name).toList());
 
         new Matrix(cluster, (who, row) -> {
-            Map<String, String> fields = new HashMap<>(Map.of("topic_id", new Uuid(id.high(), id.low()).toString()));
-            Stream.of((USUAL + " " + row.request()).strip().split(" ", -1)).map(pair -> pair.split("=", 2)).forEach(pair -> fields.put(pair[0], pair[1]));
-            return answers(who, served.get(row.name()), fields);
-        }).run(ROWS);
+                    Map<String, String> fields =
+                            new HashMap<>(Map.of("topic_id", new Uuid(id.high(), id.low()).toString()));
+                    Stream.of((USUAL + " " + row.request()).strip().split(" ", -1))
+                            .map(pair -> pair.split("=", 2))
+                            .forEach(pair -> fields.put(pair[0], pair[1]));
+                    return answers(who, served.get(row.name()), fields);
+                })
+                .run(ROWS);
     }
 
     private Map<String, String> answers(Matrix.Who who, ApiKeys api, Map<String, String> fields) throws Exception {
         // A stranger is turned away before the version matters, and each time costs a handshake.
-        int oldest = who == Matrix.Who.STRANGER ? api.latestVersion(false) : Math.max(api.oldestVersion(), Integer.parseInt(fields.get("from")));
+        int oldest = who == Matrix.Who.STRANGER
+                ? api.latestVersion(false)
+                : Math.max(api.oldestVersion(), Integer.parseInt(fields.get("from")));
         Map<String, String> answers = new TreeMap<>();
         for (int version = oldest; version <= api.latestVersion(false); version++) {
             Optional<ApiMessage> answer = ask(who, api, (short) version, fields);
             assertThat(answer.isPresent() || who == Matrix.Who.STRANGER || who == Matrix.Who.PLAINTEXT)
-                    .as(() -> api + " of " + who + " is answered; the broker said\n" + cluster.brokers.tail(1)).isTrue();
-            answers.put("v" + version, answer.map(told -> told.toString().replaceAll("errorCode=(29|30|31)\\b", "AUTHORIZATION_FAILED")).orElse("UNAUTHENTICATED"));
+                    .as(() -> api + " of " + who + " is answered; the broker said\n" + cluster.brokers.tail(1))
+                    .isTrue();
+            answers.put(
+                    "v" + version,
+                    answer.map(told -> told.toString().replaceAll("errorCode=(29|30|31)\\b", "AUTHORIZATION_FAILED"))
+                            .orElse("UNAUTHENTICATED"));
         }
         return answers;
     }
 
-    private Optional<ApiMessage> ask(Matrix.Who who, ApiKeys api, short version, Map<String, String> fields) throws Exception {
+    private Optional<ApiMessage> ask(Matrix.Who who, ApiKeys api, short version, Map<String, String> fields)
+            throws Exception {
         if (!wires.containsKey(who)) {
             wires.put(who, new KafkaWire(cluster.brokers.grpcPort(1) + 3, holders.get(who)));
         }
         Optional<ApiMessage> answer = wires.get(who).ask(api, version, fields);
-        if (answer.isEmpty() || api == ApiKeys.SASL_AUTHENTICATE) {
+        if (answer.isEmpty() || api.name.startsWith("Sasl")) {
             wires.remove(who).close();
         }
         return answer;
@@ -121,14 +133,20 @@ abstract class KafkaMatrix {
     @Test
     void aBatchIsJudgedItemByItem() throws Exception {
         Stream.of("items-a", "items-b").forEach(topic -> cluster.operator.runs("topic create " + topic));
-        cluster.put(AccessRule.allow("items", Operation.DELETE, "items-b"), AccessRule.allow("items", Operation.WRITE, "items-new"));
+        cluster.put(
+                AccessRule.allow("items", Operation.DELETE, "items-b"),
+                AccessRule.allow("items", Operation.WRITE, "items-new"));
         Path user = cluster.certified("items");
 
-        try (Admin admin = Admin.create(cluster.kafkaSettings(user)); KafkaWire wire = new KafkaWire(cluster.brokers.grpcPort(1) + 3, user)) {
+        try (Admin admin = Admin.create(cluster.kafkaSettings(user));
+                KafkaWire wire = new KafkaWire(cluster.brokers.grpcPort(1) + 3, user)) {
             var results = admin.deleteTopics(List.of("items-a", "items-b")).topicNameValues();
             results.get("items-b").get();
-            assertThatThrownBy(results.get("items-a")::get).hasMessageContaining("User:items from 127.0.0.1 may not delete topic:items-a");
-            assertThat(wire.ask(ApiKeys.METADATA, (short) 1, Map.of("*", "items-new")).toString()).contains("errorCode=29");
+            assertThatThrownBy(results.get("items-a")::get)
+                    .hasMessageContaining("User:items from 127.0.0.1 may not delete topic:items-a");
+            assertThat(wire.ask(ApiKeys.METADATA, (short) 1, Map.of("*", "items-new"))
+                            .toString())
+                    .contains("errorCode=29");
         }
         assertThat(cluster.operator.runs("topic list")).contains("items-a").doesNotContain("items-b", "items-new");
     }

@@ -1,36 +1,36 @@
 package io.lograft.it.security;
 
-import java.net.InetAddress;
-import java.io.IOException;
-import org.apache.kafka.common.Uuid;
-import javax.net.ssl.KeyManager;
 import io.lograft.client.tls.LiveKeys;
+import io.lograft.client.tls.TlsFiles;
 import java.io.DataInputStream;
-import org.apache.kafka.common.message.ResponseHeaderData;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import javax.net.ssl.TrustManagerFactory;
-import org.apache.kafka.common.protocol.ApiKeys;
-import java.security.KeyStore;
 import java.security.GeneralSecurityException;
-import io.lograft.client.tls.TlsFiles;
+import java.security.KeyStore;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
-import java.io.EOFException;
-import javax.net.ssl.SSLContext;
-import java.net.SocketException;
 import java.util.TreeMap;
-import org.apache.kafka.common.message.RequestHeaderData;
-import javax.net.ssl.SSLException;
-import java.net.Socket;
-import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.MessageUtil;
+import java.util.stream.Stream;
 import javax.net.SocketFactory;
-import org.apache.kafka.common.protocol.types.Struct;
-import org.apache.kafka.common.protocol.types.Schema;
-import org.apache.kafka.common.protocol.types.Type;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManagerFactory;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.RequestHeaderData;
+import org.apache.kafka.common.message.ResponseHeaderData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.protocol.types.Schema;
+import org.apache.kafka.common.protocol.types.Struct;
+import org.apache.kafka.common.protocol.types.Type;
 
 /** A connection that sends Kafka's requests in any version, made from their schemas. */
 final class KafkaWire implements AutoCloseable {
@@ -38,7 +38,8 @@ final class KafkaWire implements AutoCloseable {
 
     /** Plaintext for a holder of null. */
     KafkaWire(int port, Path holder) throws IOException, GeneralSecurityException {
-        socket = (holder == null ? SocketFactory.getDefault() : tls(holder).getSocketFactory()).createSocket(InetAddress.getLoopbackAddress(), port);
+        socket = (holder == null ? SocketFactory.getDefault() : tls(holder).getSocketFactory())
+                .createSocket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(60_000);
         socket.setTcpNoDelay(true);
     }
@@ -56,7 +57,8 @@ final class KafkaWire implements AutoCloseable {
     static KeyStore store(TlsFiles.Content content) throws IOException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
-        store.setCertificateEntry("authority", content.authorities().certificates().getFirst());
+        store.setCertificateEntry(
+                "authority", content.authorities().certificates().getFirst());
         return store;
     }
 
@@ -67,9 +69,13 @@ final class KafkaWire implements AutoCloseable {
      */
     Optional<ApiMessage> ask(ApiKeys api, short version, Map<String, String> fields) throws IOException {
         Struct request = (Struct) value(api.messageType.requestSchemas()[version], "", fields);
-        ByteBuffer header = MessageUtil.toByteBufferAccessor(new RequestHeaderData().setRequestApiKey(api.id).setRequestApiVersion(version), api.requestHeaderVersion(version)).buffer();
+        ByteBuffer header = MessageUtil.toByteBufferAccessor(
+                        new RequestHeaderData().setRequestApiKey(api.id).setRequestApiVersion(version),
+                        api.requestHeaderVersion(version))
+                .buffer();
         int size = header.remaining() + request.sizeOf();
-        ByteBuffer frame = ByteBuffer.allocate(Integer.BYTES + size).putInt(size).put(header);
+        ByteBuffer frame =
+                ByteBuffer.allocate(Integer.BYTES + size).putInt(size).put(header);
         request.writeTo(frame);
         try {
             socket.getOutputStream().write(frame.array());
@@ -94,7 +100,8 @@ final class KafkaWire implements AutoCloseable {
         }
         if (type instanceof Schema schema) {
             Struct struct = new Struct(schema);
-            Stream.of(schema.fields()).forEach(field -> struct.set(field, value(field.def.type, field.def.name, fields)));
+            Stream.of(schema.fields())
+                    .forEach(field -> struct.set(field, value(field.def.type, field.def.name, fields)));
             return struct;
         }
         String number = given == null ? "0" : given;

@@ -1,22 +1,23 @@
 package io.lograft.it.security;
 
-import java.util.List;
-import io.lograft.client.NewTopic;
-import java.io.IOException;
-import java.util.ArrayList;
-import io.lograft.model.TopicId;
-import io.lograft.access.Operation;
-import io.lograft.model.TopicPartition;
-import java.nio.file.Path;
-import io.lograft.it.Operator;
-import io.lograft.client.ProducerRecord;
-import java.util.stream.Stream;
-import java.util.Map;
-import io.lograft.it.Eventually;
-import io.lograft.client.reassign.ReassignmentOptions;
-import io.lograft.client.Admin;
-import io.lograft.access.AccessRule;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.access.AccessRule;
+import io.lograft.access.Operation;
+import io.lograft.client.Admin;
+import io.lograft.client.NewTopic;
+import io.lograft.client.ProducerRecord;
+import io.lograft.client.reassign.ReassignmentOptions;
+import io.lograft.it.Eventually;
+import io.lograft.it.Operator;
+import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /** Makes calls as everybody that a rule has to tell apart, and collects who was treated wrongly. */
 final class Matrix {
@@ -28,24 +29,38 @@ final class Matrix {
      */
     record Row(String name, String needs, String request, String shown) {
         static List<Row> of(String table) {
-            return table.lines().map(line -> (line + "|||").split(" *\\| *", -1))
-                    .flatMap(cells -> Stream.of(cells[0].split(" ", -1)).map(name -> new Row(name, cells[1], cells[2], cells[3]))).toList();
+            return table.lines()
+                    .map(line -> (line + "|||").split(" *\\| *", -1))
+                    .flatMap(cells ->
+                            Stream.of(cells[0].split(" ", -1)).map(name -> new Row(name, cells[1], cells[2], cells[3])))
+                    .toList();
         }
 
         List<AccessRule> rights() {
-            return Stream.of(needs.split(", ", -1)).map(need -> need.split(" ", -1)).filter(words -> words.length == 2)
-                    .map(words -> AccessRule.allow(USER, Operation.parse(words[0]), words[1])).toList();
+            return Stream.of(needs.split(", ", -1))
+                    .map(need -> need.split(" ", -1))
+                    .filter(words -> words.length == 2)
+                    .map(words -> AccessRule.allow(USER, Operation.parse(words[0]), words[1]))
+                    .toList();
         }
     }
 
-    enum Who { PLAINTEXT, STRANGER, PROBE, SUPER_USER, BROKER }
+    enum Who {
+        PLAINTEXT,
+        STRANGER,
+        PROBE,
+        SUPER_USER,
+        BROKER
+    }
 
     /** Makes a call in all its forms; answers have UNAUTHENTICATED or AUTHORIZATION_FAILED in them where it was refused. */
     interface Calls {
         Map<String, String> answers(Who who, Row row) throws Exception;
     }
 
-    private static final List<AccessRule> EVERYTHING = Stream.of("cluster", "topic:*", "group:*").map(all -> AccessRule.allow(USER, Operation.ALL, all)).toList();
+    private static final List<AccessRule> EVERYTHING = Stream.of("cluster", "topic:*", "group:*")
+            .map(all -> AccessRule.allow(USER, Operation.ALL, all))
+            .toList();
 
     private final SecureCluster cluster;
     private final Calls calls;
@@ -59,7 +74,15 @@ final class Matrix {
     }
 
     static Map<Who, Path> holders(SecureCluster cluster) throws IOException {
-        return Map.of(Who.STRANGER, cluster.stranger(), Who.PROBE, cluster.certified(USER), Who.SUPER_USER, cluster.files.root(), Who.BROKER, cluster.files.broker(2));
+        return Map.of(
+                Who.STRANGER,
+                cluster.stranger(),
+                Who.PROBE,
+                cluster.certified(USER),
+                Who.SUPER_USER,
+                cluster.files.root(),
+                Who.BROKER,
+                cluster.files.broker(2));
     }
 
     /** The topic, and the group "matrix-group" with an offset of it, both served by broker 1. */
@@ -67,10 +90,14 @@ final class Matrix {
         Admin admin = cluster.admin().admin();
         if (admin.listTopics().stream().noneMatch(topic -> topic.name().equals(TOPIC))) {
             admin.createTopic(NewTopic.of(TOPIC));
-            cluster.admin().producer().send(ProducerRecord.of(TOPIC, "a record")).join();
+            cluster.admin()
+                    .producer()
+                    .send(ProducerRecord.of(TOPIC, "a record"))
+                    .join();
             admin.groups().alter("matrix-group", Map.of(new TopicPartition(TOPIC, 0), 1L));
             for (String topic : List.of(TOPIC, "__consumer_offsets")) {
-                admin.reassignPartitions(Map.of(new TopicPartition(topic, 0), List.of(1, 2)), ReassignmentOptions.unlimited());
+                admin.reassignPartitions(
+                        Map.of(new TopicPartition(topic, 0), List.of(1, 2)), ReassignmentOptions.unlimited());
                 Eventually.holds(Operator.WAIT, "broker 1 leads " + topic, () -> {
                     cluster.operator.tries("topic elect-leader " + topic + ":0");
                     return admin.describeTopic(topic).partitions().getFirst().leader() == 1;
@@ -105,9 +132,15 @@ final class Matrix {
         Stream<AccessRule> otherOperations = Stream.of(Operation.values())
                 .filter(other -> other != Operation.ALTER_ACCESS && !other.implies(needed.operation()))
                 .map(other -> AccessRule.allow(USER, other, needed.resources()));
-        grant(Stream.of(row.rights().stream().filter(right -> !right.equals(needed)), otherOperations, Stream.of(needed.from("127.0.0.9"))).flatMap(part -> part));
+        grant(Stream.of(
+                        row.rights().stream().filter(right -> !right.equals(needed)),
+                        otherOperations,
+                        Stream.of(needed.from("127.0.0.9")))
+                .flatMap(part -> part));
         expect(false, Who.PROBE, row);
-        grant(Stream.concat(row.rights().stream(), Stream.of(AccessRule.allow(USER, Operation.ALL, needed.resources()), needed.denying())));
+        grant(Stream.concat(
+                row.rights().stream(),
+                Stream.of(AccessRule.allow(USER, Operation.ALL, needed.resources()), needed.denying())));
         expect(false, Who.PROBE, row);
     }
 
@@ -122,7 +155,8 @@ final class Matrix {
             count++;
             boolean isRefused = answer.contains("UNAUTHENTICATED") || answer.contains("AUTHORIZATION_FAILED");
             if (isLetIn != (row.shown().isEmpty() ? !isRefused : answer.contains(row.shown()))) {
-                wrong.add("%n%s %s must be %s for %s with %s: %s".formatted(row.name(), form, isLetIn ? "served" : "refused", who, granted, answer));
+                wrong.add("%n%s %s must be %s for %s with %s: %s"
+                        .formatted(row.name(), form, isLetIn ? "served" : "refused", who, granted, answer));
             }
         });
     }

@@ -1,34 +1,44 @@
 package io.lograft.it.security;
 
-import java.util.List;
-import io.lograft.cli.security.HolderFiles;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import io.lograft.it.Operator;
-import java.security.KeyStore;
-import java.util.Map;
-import java.util.stream.Stream;
-import io.lograft.client.tls.TlsFiles;
-import java.io.File;
-import java.security.cert.X509Certificate;
-import java.io.OutputStream;
-import io.lograft.it.Shell;
-import io.lograft.it.kafka.ExampleClients;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.nimbusds.jose.JOSEException;
+import io.lograft.cli.security.HolderFiles;
+import io.lograft.client.tls.TlsFiles;
+import io.lograft.it.Eventually;
+import io.lograft.it.Operator;
+import io.lograft.it.Shell;
+import io.lograft.it.kafka.ExampleClients;
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import javax.security.auth.callback.Callback;
+import javax.security.auth.login.AppConfigurationEntry;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Metric;
+import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
+import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
+import org.apache.kafka.common.security.oauthbearer.OAuthBearerTokenCallback;
+import org.apache.kafka.common.security.oauthbearer.internals.secured.BasicOAuthBearerToken;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Test;
 
 /** Clients that others have written sign in with the files of {@code lograft security}, and write their names. */
 abstract class OtherClientCases {
-    private static final String MODULES = "org.apache.kafka.common.security.";
 
     private final SecureCluster cluster = SecureClusterTest.cluster();
     private final String kafka = cluster.brokers.kafkaAddress(1);
@@ -43,21 +53,72 @@ abstract class OtherClientCases {
         String login = settings.get("sasl.jaas.config").toString();
         for (String wrong : List.of(login.replace("sorts", "other"), login.replace("java", "unknown"))) {
             settings.put("sasl.jaas.config", wrong);
-            assertThatThrownBy(() -> OneRecordMain.write(settings, "java", "wrong")).hasMessageContaining("the user's name or the password is wrong");
+            assertThatThrownBy(() -> OneRecordMain.write(settings, "java", "wrong"))
+                    .hasMessageContaining("the user's name or the password is wrong");
         }
-        settings.putAll(Map.of("sasl.mechanism", "PLAIN", "sasl.jaas.config", login.replace("scram.Scram", "plain.Plain")));
+        settings.putAll(
+                Map.of("sasl.mechanism", "PLAIN", "sasl.jaas.config", login.replace("scram.Scram", "plain.Plain")));
         OneRecordMain.write(settings, "java", "plain");
         settings.put("security.protocol", "SASL_PLAINTEXT");
-        assertThatThrownBy(() -> OneRecordMain.write(settings, "java", "unencrypted")).hasMessageContaining("not enabled");
-        String token = Files.writeString(cluster.root.resolve("token"), cluster.token("java", Duration.ofHours(1))).toUri().toURL().toString();
-        System.setProperty("org.apache.kafka.sasl.oauthbearer.allowed.urls", token);
-        settings.putAll(Map.of("security.protocol", "SASL_SSL", "sasl.mechanism", "OAUTHBEARER", "sasl.oauthbearer.token.endpoint.url", token,
-                "sasl.jaas.config", MODULES + "oauthbearer.OAuthBearerLoginModule required;",
-                "sasl.oauthbearer.jwt.validator.class", MODULES + "oauthbearer.ClientJwtValidator",
-                "sasl.login.callback.handler.class", MODULES + "oauthbearer.OAuthBearerLoginCallbackHandler"));
-        OneRecordMain.write(settings, "java", "token");
+        assertThatThrownBy(() -> OneRecordMain.write(settings, "java", "unencrypted"))
+                .hasMessageContaining("not enabled");
 
-        assertThat(written("java")).containsExactly("certificate", "256", "512", "plain", "token");
+        assertThat(written("java")).containsExactly("certificate", "256", "512", "plain");
+    }
+
+    /** Gives Kafka's client tokens that expire soon. */
+    public static final class BriefTokens implements AuthenticateCallbackHandler {
+        private static final Duration LIFE = Duration.ofSeconds(10);
+
+        @Override
+        public void handle(Callback[] callbacks) throws IOException {
+            try {
+                long nowMs = System.currentTimeMillis();
+                if (callbacks[0] instanceof OAuthBearerTokenCallback asked) {
+                    asked.token(new BasicOAuthBearerToken(
+                            SecureClusterTest.cluster().token("bearer", LIFE),
+                            Set.of(),
+                            nowMs + LIFE.toMillis(),
+                            "bearer",
+                            nowMs));
+                }
+            } catch (JOSEException failed) {
+                throw new IOException(failed);
+            }
+        }
+
+        @Override
+        public void configure(Map<String, ?> settings, String mechanism, List<AppConfigurationEntry> modules) {}
+
+        @Override
+        public void close() {}
+    }
+
+    @Test
+    void kafkasJavaClientRenewsItsTokenOnTheSameConnection() throws Exception {
+        Map<String, Object> settings = cluster.kafkaSettings(cluster.userWithTopic("bearer"));
+        settings.putAll(Map.of(
+                "sasl.mechanism",
+                "OAUTHBEARER",
+                "sasl.jaas.config",
+                OAuthBearerLoginModule.class.getName() + " required;",
+                "sasl.login.callback.handler.class",
+                BriefTokens.class,
+                "sasl.login.refresh.window.factor",
+                "0.5"));
+        try (KafkaProducer<String, String> producer =
+                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            Metric renewals = producer.metrics().values().stream()
+                    .filter(metric -> metric.metricName().name().equals("successful-reauthentication-total"))
+                    .findFirst()
+                    .orElseThrow();
+            List<Future<?>> sent = new ArrayList<>();
+            Eventually.holds(Operator.WAIT, "a connection has signed in again", () -> {
+                sent.add(producer.send(new ProducerRecord<>("bearer", "x")));
+                return (double) renewals.metricValue() > 0;
+            });
+            assertThat(sent).allSatisfy(each -> assertThat(each).succeedsWithin(Operator.WAIT));
+        }
     }
 
     /** 2.1.1 reads no PEM, and its SASL does not run on today's JDK. */
@@ -67,8 +128,13 @@ abstract class OtherClientCases {
         Path byPassword = cluster.userWithTopic("versions").resolve(HolderFiles.KAFKA_SETTINGS);
         for (String version : List.of("2.1.1", "3.9.2", "4.4.0")) {
             Path settings = version.equals("2.1.1") ? withKeyStore(cluster.certified("versions")) : byPassword;
-            String classes = Shell.ROOT.resolve("it-tests/target/test-classes") + File.pathSeparator + ExampleClients.clientOf(version);
-            run(Stream.concat(Stream.of(ExampleClients.java(classes, OneRecordMain.class.getName())), Stream.of(settings.toString(), kafka, "versions", version)).toArray(String[]::new));
+            String classes = Shell.ROOT.resolve("it-tests/target/test-classes")
+                    + File.pathSeparator
+                    + ExampleClients.clientOf(version);
+            run(Stream.concat(
+                            Stream.of(ExampleClients.java(classes, OneRecordMain.class.getName())),
+                            Stream.of(settings.toString(), kafka, "versions", version))
+                    .toArray(String[]::new));
         }
         assertThat(written("versions")).containsExactly("2.1.1", "3.9.2", "4.4.0");
     }
@@ -93,21 +159,54 @@ abstract class OtherClientCases {
     @Test
     void kcatWritesByPasswordAndReadsByCertificate() throws Exception {
         assumeTrue(ExampleClients.isBuilt("kcat"));
-        Shell.inRoot().run("meow\n", Operator.WAIT, "kcat", "-F", cluster.userWithTopic("kcat") + "/kcat.conf", "-b", kafka, "-P", "-t", "kcat").orFail();
-        assertThat(run("kcat", "-F", cluster.certified("kcat") + "/kcat.conf", "-b", kafka, "-G", "kcat", "-o", "beginning", "-c", "1", "kcat")).isEqualTo("meow\n");
+        Shell.inRoot()
+                .run(
+                        "meow\n",
+                        Operator.WAIT,
+                        "kcat",
+                        "-F",
+                        cluster.userWithTopic("kcat") + "/kcat.conf",
+                        "-b",
+                        kafka,
+                        "-P",
+                        "-t",
+                        "kcat")
+                .orFail();
+        assertThat(run(
+                        "kcat",
+                        "-F",
+                        cluster.certified("kcat") + "/kcat.conf",
+                        "-b",
+                        kafka,
+                        "-G",
+                        "kcat",
+                        "-o",
+                        "beginning",
+                        "-c",
+                        "1",
+                        "kcat"))
+                .isEqualTo("meow\n");
     }
 
     @Test
     void pythonByKafkasProtocolAndGrpc() throws Exception {
         assumeTrue(isBuilt("python"));
-        String python = run("clients-examples/python-with", "confluent_kafka", "kafka", "grpc").strip();
-        assertThat(signIn("python", python, "sign_in.py")).containsExactly("kafka-python PLAIN", "kafka-python SCRAM-SHA-512", "confluent-kafka", "grpcio Basic", "grpcio Bearer");
+        String python = run("clients-examples/python-with", "confluent_kafka", "kafka", "grpc")
+                .strip();
+        assertThat(signIn("python", python, "sign_in.py"))
+                .containsExactly(
+                        "kafka-python PLAIN",
+                        "kafka-python SCRAM-SHA-512",
+                        "confluent-kafka",
+                        "grpcio Basic",
+                        "grpcio Bearer");
     }
 
     @Test
     void nodeByKafkasProtocolAndGrpc() throws Exception {
         assumeTrue(isBuilt("node"));
-        assertThat(signIn("node", "node", "sign-in.mjs")).containsExactly("kafkajs plain", "kafkajs scram-sha-256", "kafkajs oauthbearer", "grpc-js");
+        assertThat(signIn("node", "node", "sign-in.mjs"))
+                .containsExactly("kafkajs plain", "kafkajs scram-sha-256", "kafkajs oauthbearer", "grpc-js");
     }
 
     /** False where the machine lacks the language. */
@@ -118,15 +217,27 @@ abstract class OtherClientCases {
     }
 
     private List<String> signIn(String user, String interpreter, String script) throws Exception {
-        run(interpreter, "it-tests/src/test/sign-in/" + script, "localhost:" + cluster.brokers.grpcPort(1), kafka, cluster.userWithTopic(user).toString(), cluster.token(user, Duration.ofHours(1)));
+        run(
+                interpreter,
+                "it-tests/src/test/sign-in/" + script,
+                "localhost:" + cluster.brokers.grpcPort(1),
+                kafka,
+                cluster.userWithTopic(user).toString(),
+                cluster.token(user, Duration.ofHours(1)));
         return written(user);
     }
 
     private List<String> written(String topic) {
-        return cluster.operator.runs("consume " + topic + " --from-beginning --until-end").lines().toList();
+        return cluster.operator
+                .runs("consume " + topic + " --from-beginning --until-end")
+                .lines()
+                .toList();
     }
 
     private static String run(String... command) throws Exception {
-        return Shell.inRoot().with("PYTHONPATH", "clients-examples/target/python").run(Operator.WAIT, command).orFail();
+        return Shell.inRoot()
+                .with("PYTHONPATH", "clients-examples/target/python")
+                .run(Operator.WAIT, command)
+                .orFail();
     }
 }

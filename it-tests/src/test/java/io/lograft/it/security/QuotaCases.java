@@ -1,44 +1,37 @@
 package io.lograft.it.security;
 
-import java.util.List;
-import io.lograft.client.Lograft;
-import io.lograft.client.OffsetReset;
-import java.io.IOException;
-import io.lograft.proto.v1.LogServiceGrpc;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.ManagedChannel;
+import io.lograft.access.AccessRule;
 import io.lograft.access.Operation;
 import io.lograft.client.Consumer;
+import io.lograft.client.ConsumerOptions;
+import io.lograft.client.Credentials;
+import io.lograft.client.Lograft;
+import io.lograft.client.OffsetReset;
+import io.lograft.client.ProducerRecord;
+import io.lograft.it.Operator;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.AdminServiceGrpc;
-import io.lograft.proto.v1.NewRecord;
-import java.nio.file.Path;
-import io.grpc.ManagedChannel;
-import java.util.concurrent.Executors;
-import io.lograft.it.Operator;
 import io.lograft.proto.v1.CreateTopicsRequest;
-import io.lograft.client.ProducerRecord;
-import java.util.concurrent.Callable;
-import java.util.Map;
-import io.lograft.client.Credentials;
-import org.junit.jupiter.api.AfterEach;
-import io.lograft.client.ConsumerOptions;
-import java.util.concurrent.ExecutorService;
+import io.lograft.proto.v1.LogServiceGrpc;
+import io.lograft.proto.v1.NewRecord;
 import io.lograft.proto.v1.PublishOneRequest;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
-import io.lograft.access.AccessRule;
-import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.serialization.StringSerializer;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.clients.consumer.CloseOptions;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 /** A quota so small that its debt outlasts the test holds the next work back, on any protocol, until it is lifted. */
 abstract class QuotaCases {
@@ -54,19 +47,32 @@ abstract class QuotaCases {
     void bytesWrittenByOneProtocolHoldBackAll() throws Exception {
         Path user = cluster.userWithTopic("loud");
         Map<String, Object> settings = cluster.kafkaSettings(user);
-        int leader = cluster.admin().admin().describeTopic("loud").partitions().getFirst().leader();
+        int leader = cluster.admin()
+                .admin()
+                .describeTopic("loud")
+                .partitions()
+                .getFirst()
+                .leader();
         ManagedChannel simple = SecureCluster.channel(cluster.brokers.address(leader), cluster.certified("loud"));
         limit("--user loud producer_byte_rate=100");
         try (Lograft client = cluster.connect(Credentials.of(user))) {
             OneRecordMain.write(settings, "loud", "x".repeat(100_000));
 
-            waitFor("--user loud producer_byte_rate", List.of(
-                    () -> client.producer().send(ProducerRecord.of("loud", "sdk")).join(),
-                    () -> LogServiceGrpc.newBlockingStub(simple).publishOne(PublishOneRequest.newBuilder().setTopic("loud").setRecord(NewRecord.getDefaultInstance()).build()),
-                    () -> {
-                        OneRecordMain.write(settings, "loud", "kafka");
-                        return "";
-                    }));
+            waitFor(
+                    "--user loud producer_byte_rate",
+                    List.of(
+                            () -> client.producer()
+                                    .send(ProducerRecord.of("loud", "sdk"))
+                                    .join(),
+                            () -> LogServiceGrpc.newBlockingStub(simple)
+                                    .publishOne(PublishOneRequest.newBuilder()
+                                            .setTopic("loud")
+                                            .setRecord(NewRecord.getDefaultInstance())
+                                            .build()),
+                            () -> {
+                                OneRecordMain.write(settings, "loud", "kafka");
+                                return "";
+                            }));
         } finally {
             simple.shutdownNow();
         }
@@ -75,12 +81,17 @@ abstract class QuotaCases {
     @Test
     void bytesReadCountForTheirClientIdAlone() throws Exception {
         Path user = cluster.userWithTopic("greedy");
-        cluster.admin().producer().send(ProducerRecord.of("greedy", new byte[100_000])).join();
+        cluster.admin()
+                .producer()
+                .send(ProducerRecord.of("greedy", new byte[100_000]))
+                .join();
         limit("--user greedy --client-id * consumer_byte_rate=100");
         readBySdk(user, "one");
         readByKafka(user, "two");
 
-        waitFor("--user greedy --client-id * consumer_byte_rate", List.of(() -> readByKafka(user, "one"), () -> readBySdk(user, "two")));
+        waitFor(
+                "--user greedy --client-id * consumer_byte_rate",
+                List.of(() -> readByKafka(user, "one"), () -> readBySdk(user, "two")));
     }
 
     @Test
@@ -89,7 +100,8 @@ abstract class QuotaCases {
         ManagedChannel channel = SecureCluster.channel(cluster.brokers.address(1), cluster.certified("busy"));
         CreateTopicsRequest.Builder request = CreateTopicsRequest.newBuilder();
         request.addTopicsBuilder().setName("busy-1").setPartitionCount(2);
-        Callable<Object> create = () -> AdminServiceGrpc.newBlockingStub(channel).createTopics(request.build());
+        Callable<Object> create =
+                () -> AdminServiceGrpc.newBlockingStub(channel).createTopics(request.build());
         try {
             for (String quota : List.of("controller_mutation_rate", "request_percentage")) {
                 limit("--user busy " + quota + "=0.000001");
@@ -119,7 +131,8 @@ abstract class QuotaCases {
 
     private Object readBySdk(Path user, String clientId) {
         try (Lograft client = cluster.connect(Credentials.of(user).withClientId(clientId))) {
-            Consumer consumer = client.consumer(ConsumerOptions.builder().offsetReset(OffsetReset.EARLIEST).build());
+            Consumer consumer = client.consumer(
+                    ConsumerOptions.builder().offsetReset(OffsetReset.EARLIEST).build());
             consumer.assign(new TopicPartition("greedy", 0));
             return consumer.poll(Operator.WAIT).iterator().next();
         }
@@ -128,7 +141,8 @@ abstract class QuotaCases {
     private Object readByKafka(Path user, String clientId) throws IOException {
         Map<String, Object> settings = cluster.kafkaSettings(user);
         settings.putAll(Map.of("client.id", clientId, "auto.offset.reset", "earliest"));
-        KafkaConsumer<String, String> consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+        KafkaConsumer<String, String> consumer =
+                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
         try {
             consumer.assign(List.of(new org.apache.kafka.common.TopicPartition("greedy", 0)));
             return consumer.poll(Operator.WAIT).iterator().next();

@@ -1,49 +1,42 @@
 package io.lograft.it.security;
 
-import java.util.List;
-import io.lograft.client.Lograft;
-import io.lograft.client.OffsetReset;
-import io.lograft.proto.v1.LogServiceGrpc;
-import io.lograft.access.Operation;
-import io.lograft.wire.CallHeaders;
-import java.util.concurrent.TimeUnit;
-import io.lograft.client.Consumer;
-import io.lograft.model.TopicPartition;
-import io.grpc.ManagedChannel;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.lograft.it.Operator;
-import io.lograft.client.ProducerRecord;
-import java.util.Map;
-import io.lograft.client.ProducerOptions;
-import io.lograft.client.Credentials;
-import io.lograft.it.Eventually;
-import io.lograft.client.Producer;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.lograft.proto.v1.SubscribeRequest;
-import io.lograft.client.ConsumerOptions;
-import io.lograft.proto.v1.SubscribeResponse;
-import java.nio.charset.StandardCharsets;
-import io.grpc.stub.MetadataUtils;
-import java.time.Duration;
-import io.lograft.access.AccessRule;
-import java.util.Base64;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.serialization.StringSerializer;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.AuthenticationException;
+
+import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.stub.BlockingClientCall;
+import io.grpc.stub.MetadataUtils;
+import io.lograft.access.AccessRule;
+import io.lograft.access.Operation;
+import io.lograft.client.Consumer;
+import io.lograft.client.ConsumerOptions;
+import io.lograft.client.Credentials;
+import io.lograft.client.Lograft;
+import io.lograft.client.OffsetReset;
+import io.lograft.client.Producer;
+import io.lograft.client.ProducerOptions;
+import io.lograft.client.ProducerRecord;
+import io.lograft.it.Eventually;
+import io.lograft.it.Operator;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.LogServiceGrpc;
+import io.lograft.proto.v1.SubscribeRequest;
+import io.lograft.proto.v1.SubscribeResponse;
+import io.lograft.wire.CallHeaders;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What becomes of open streams and connections when rights change. */
 abstract class RevocationCases {
@@ -53,20 +46,32 @@ abstract class RevocationCases {
     private final SecureCluster cluster = SecureClusterTest.cluster();
 
     @ParameterizedTest
-    @CsvSource({"revoked, revoke revoked read revoked, TOPIC_AUTHORIZATION_FAILED", "blocked, block blocked, is blocked", "renewed, user add renewed --generate, password is wrong"})
-    void readersOfEveryProtocolGetNothingThatIsWrittenASecondLater(String user, String change, String complaint) throws Exception {
+    @CsvSource({
+        "revoked, 'revoke revoked read,write revoked', TOPIC_AUTHORIZATION_FAILED",
+        "blocked, block blocked, is blocked",
+        "renewed, user add renewed --generate, password is wrong"
+    })
+    void readersOfEveryProtocolGetNothingThatIsWrittenASecondLater(String user, String change, String complaint)
+            throws Exception {
         Map<String, Object> settings = cluster.kafkaSettings(cluster.userWithTopic(user));
         // The fetch waits at the broker while the right goes.
-        settings.putAll(Map.of("auto.offset.reset", "earliest", "fetch.max.wait.ms", 20_000));
+        settings.putAll(Map.of("auto.offset.reset", "earliest", "fetch.max.wait.ms", 3_000));
         write(user, "before");
-        try (Lograft client = cluster.connect(Credentials.of(cluster.stranger()).withPassword(user, SecureCluster.PASSWORD));
-                KafkaConsumer<String, String> kafka = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+        try (Lograft client =
+                        cluster.connect(Credentials.of(cluster.stranger()).withPassword(user, SecureCluster.PASSWORD));
+                KafkaConsumer<String, String> kafka =
+                        new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
                 Subscription simple = new Subscription(basic(user), fromStart(user))) {
-            Consumer sdk = client.consumer(ConsumerOptions.builder().offsetReset(OffsetReset.EARLIEST).build());
+            Consumer sdk = client.consumer(
+                    ConsumerOptions.builder().offsetReset(OffsetReset.EARLIEST).build());
             sdk.assign(new TopicPartition(user, 0));
             kafka.assign(List.of(new org.apache.kafka.common.TopicPartition(user, 0)));
-            Eventually.holds(Operator.WAIT, "the SDK reads", () -> !sdk.poll(POLL).isEmpty());
-            Eventually.holds(Operator.WAIT, "Kafka's client reads", () -> !kafka.poll(POLL).isEmpty());
+            Eventually.holds(
+                    Operator.WAIT, "the SDK reads", () -> !sdk.poll(POLL).isEmpty());
+            Eventually.holds(
+                    Operator.WAIT,
+                    "Kafka's client reads",
+                    () -> !kafka.poll(POLL).isEmpty());
             assertThat(simple.next()).isEqualTo("before");
 
             cluster.operator.runs("security " + change);
@@ -75,15 +80,22 @@ abstract class RevocationCases {
             write(user, "after");
 
             assertThatThrownBy(() -> sdk.poll(Operator.WAIT)).hasMessageContaining(complaint);
-            assertThatThrownBy(() -> kafka.poll(Operator.WAIT)).isInstanceOfAny(AuthorizationException.class, AuthenticationException.class);
+            assertThatThrownBy(() -> kafka.poll(Operator.WAIT))
+                    .isInstanceOfAny(AuthorizationException.class, AuthenticationException.class);
             assertThatThrownBy(simple::next).hasMessageContaining("the call was ended");
+            if (user.equals("revoked")) {
+                cluster.put(AccessRule.allow(user, Operation.READ, user));
+                Eventually.holds(
+                        Operator.WAIT, "the SDK reads on", () -> !sdk.poll(POLL).isEmpty());
+            }
         }
     }
 
     @Test
     void aStreamEndsWithItsToken() throws Exception {
         cluster.userWithTopic("brief");
-        try (Subscription simple = new Subscription("Bearer " + cluster.token("brief", Duration.ofSeconds(3)), fromStart("brief"))) {
+        try (Subscription simple =
+                new Subscription("Bearer " + cluster.token("brief", Duration.ofSeconds(3)), fromStart("brief"))) {
             assertThatThrownBy(simple::next).hasMessageContaining("the token of User:brief expired");
         }
     }
@@ -98,7 +110,8 @@ abstract class RevocationCases {
             for (String operations : List.of("write", "write,read")) {
                 cluster.operator.runs("security revoke writer " + operations + " writer");
                 cluster.settle();
-                assertThatThrownBy(() -> producer.send(record).join()).hasMessageContaining("may no");
+                assertThatThrownBy(() -> producer.send(record).join())
+                        .hasMessageContaining("may not write topic:writer");
                 cluster.operator.runs("security grant writer " + operations + " writer");
                 cluster.settle();
                 producer.send(record).join();
@@ -113,7 +126,9 @@ abstract class RevocationCases {
         cluster.operator.runs("topic create pattern-later");
         write("pattern-later", "later");
         write("pattern", "first");
-        try (Subscription simple = new Subscription(basic("pattern"), SubscribeRequest.Start.newBuilder().setGroup("pattern").setTopicPattern(".*"))) {
+        try (Subscription simple = new Subscription(
+                basic("pattern"),
+                SubscribeRequest.Start.newBuilder().setGroup("pattern").setTopicPattern(".*"))) {
             assertThat(simple.next()).isEqualTo("first");
             assertThat(cluster.operator.runs("group describe pattern")).doesNotContain("pattern-later");
             cluster.put(AccessRule.allow("pattern", Operation.READ, "pattern-*"));
@@ -124,10 +139,19 @@ abstract class RevocationCases {
     @Test
     void aRuleReservesAProducersName() throws Exception {
         try (Lograft client = cluster.connect(Credentials.of(cluster.userWithTopic("named")))) {
-            cluster.put(AccessRule.allow("named", Operation.WRITE, "transactional-id:own"), AccessRule.allow("other", Operation.WRITE, "transactional-id:theirs"));
+            cluster.put(
+                    AccessRule.allow("named", Operation.WRITE, "transactional-id:own"),
+                    AccessRule.allow("other", Operation.WRITE, "transactional-id:theirs"));
             ProducerRecord record = ProducerRecord.of("named", "x");
-            assertThatThrownBy(() -> client.namedProducer("theirs", ProducerOptions.defaults()).send(record, 1).join()).hasMessageContaining("may not write transactional-id:theirs");
-            assertThat(client.namedProducer("own", ProducerOptions.defaults()).send(record, 1).join().offset()).isZero();
+            assertThatThrownBy(() -> client.namedProducer("theirs", ProducerOptions.defaults())
+                            .send(record, 1)
+                            .join())
+                    .hasMessageContaining("may not write transactional-id:theirs");
+            assertThat(client.namedProducer("own", ProducerOptions.defaults())
+                            .send(record, 1)
+                            .join()
+                            .offset())
+                    .isZero();
         }
     }
 
@@ -138,11 +162,14 @@ abstract class RevocationCases {
     }
 
     private static String basic(String user) {
-        return "Basic " + Base64.getEncoder().encodeToString((user + ":" + SecureCluster.PASSWORD).getBytes(StandardCharsets.UTF_8));
+        return "Basic "
+                + Base64.getEncoder()
+                        .encodeToString((user + ":" + SecureCluster.PASSWORD).getBytes(StandardCharsets.UTF_8));
     }
 
     private static SubscribeRequest.Start.Builder fromStart(String topic) {
-        return SubscribeRequest.Start.newBuilder().addPositions(SubscribeRequest.Position.newBuilder().setTopic(topic));
+        return SubscribeRequest.Start.newBuilder()
+                .addPositions(SubscribeRequest.Position.newBuilder().setTopic(topic));
     }
 
     /** A stream of the simple API. */
@@ -153,13 +180,19 @@ abstract class RevocationCases {
         Subscription(String authorization, SubscribeRequest.Start.Builder start) throws Exception {
             Metadata headers = new Metadata();
             headers.put(CallHeaders.AUTHORIZATION, authorization);
-            call = LogServiceGrpc.newBlockingV2Stub(channel).withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers)).subscribe();
-            call.write(SubscribeRequest.newBuilder().setStart(start.setCreditBytes(1 << 20)).build());
+            call = LogServiceGrpc.newBlockingV2Stub(channel)
+                    .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                    .subscribe();
+            call.write(SubscribeRequest.newBuilder()
+                    .setStart(start.setCreditBytes(1 << 20))
+                    .build());
         }
 
         String next() throws Exception {
             SubscribeResponse answer = call.read(1, TimeUnit.MINUTES);
-            return answer.getRecordsCount() == 0 ? next() : answer.getRecords(0).getValue().toStringUtf8();
+            return answer.getRecordsCount() == 0
+                    ? next()
+                    : answer.getRecords(0).getValue().toStringUtf8();
         }
 
         @Override

@@ -1,56 +1,51 @@
 package io.lograft.it.security;
 
-import java.util.List;
-import io.lograft.wire.GrpcErrors;
-import java.io.IOException;
-import java.util.ArrayList;
-import io.grpc.ClientCall;
-import io.lograft.proto.v1.DeleteTopicsRequest;
-import io.lograft.access.Operation;
-import io.lograft.wire.CallHeaders;
-import java.util.concurrent.TimeUnit;
-import io.lograft.proto.v1.AdminServiceGrpc;
-import io.grpc.MethodDescriptor;
-import io.lograft.access.AccessRule;
-import java.util.concurrent.CompletableFuture;
-import java.nio.file.Path;
-import io.grpc.ManagedChannel;
-import java.util.EnumMap;
-import io.grpc.ServiceDescriptor;
-import java.util.Map;
-import java.util.stream.Stream;
-import io.grpc.CallOptions;
-import org.junit.jupiter.api.AfterEach;
-import io.lograft.proto.v1.ReplicationServiceGrpc;
-import java.util.TreeMap;
-import java.io.InputStream;
-import io.lograft.wire.WireBytes;
-import io.lograft.proto.v1.DeleteTopicsResponse;
-import io.lograft.proto.v1.ControllerServiceGrpc;
-import io.grpc.netty.NettyChannelBuilder;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import io.grpc.Channel;
-import io.grpc.Metadata;
-import io.grpc.Status;
+
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServiceDescriptor;
+import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
-import java.util.regex.Pattern;
+import io.lograft.access.AccessRule;
+import io.lograft.access.Operation;
+import io.lograft.proto.v1.AdminServiceGrpc;
+import io.lograft.proto.v1.ControllerServiceGrpc;
+import io.lograft.proto.v1.DeleteTopicsRequest;
+import io.lograft.proto.v1.DeleteTopicsResponse;
+import io.lograft.proto.v1.ReplicationServiceGrpc;
+import io.lograft.wire.CallHeaders;
+import io.lograft.wire.GrpcErrors;
+import io.lograft.wire.WireBytes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 /** Every method of every gRPC service, directly and relayed. Requests that are let in change nothing, mostly by being invalid. */
 abstract class RpcMatrix {
     private static final List<Matrix.Row> ROWS = Matrix.Row.of("""
-            Check Watch | anybody
+            Check | anybody
             ServerReflectionInfo | | list_services: ""
-            AllocateProducerId DescribeCluster
+            Watch AllocateProducerId DescribeCluster
             Produce | write matrix | batches { topic_id: ID }
             AppendAtOffset | write matrix, alter matrix | topic_id: ID
             Fetch | read matrix | assign { topic_id: ID offset: -1 } credit_bytes: 100
@@ -66,6 +61,7 @@ abstract class RpcMatrix {
             ListOffsets | describe matrix | queries { topic_id: ID earliest: true }
             FindCoordinator FetchOffsets | describe group:g | group_id: "g"
             FetchOffsets | describe group:matrix-group, describe matrix | group_id: "matrix-group" | offset: 1
+            FetchOffsets | describe group:g, describe matrix | group_id: "g" needed_topic_ids: ID
             ConsumerHeartbeat | read group:g, describe matrix | group_id: "g" topics: "matrix"
             JoinGroup SyncGroup Heartbeat LeaveGroup | read group:g | group_id: "g"
             CommitOffsets | read group:g, read matrix | group_id: "g" offsets { topic_id: ID offset: -5 }
@@ -90,7 +86,8 @@ abstract class RpcMatrix {
             AlterAccess | alter-configs cluster | remove { quota { user: "nobody" kind: "producer_byte_rate" value: 1 } }
             Session Submit Barrier FindController Probe DescribeVoter ChangeVoters PrepareVoter Replicate | brokers
             """);
-    private static final Pattern RELAYED = Pattern.compile("lograft.v1.(Produce|Fetch|Metadata|Admin|Group|Log)Service");
+    private static final Pattern RELAYED =
+            Pattern.compile("lograft.v1.(Produce|Fetch|Metadata|Admin|Group|Log)Service");
 
     private final SecureCluster cluster = SecureClusterTest.cluster();
     private final List<ManagedChannel> channels = new ArrayList<>();
@@ -106,24 +103,39 @@ abstract class RpcMatrix {
         Map<Matrix.Who, Path> holders = Matrix.holders(cluster);
         Map<Matrix.Who, List<Channel>> ways = new EnumMap<>(Matrix.Who.class);
         for (Matrix.Who who : Matrix.Who.values()) {
-            ways.put(who, List.of(channel(cluster.brokers.address(1), holders.get(who)), channel(cluster.brokers.address(2), holders.get(who))));
+            ways.put(
+                    who,
+                    List.of(
+                            channel(cluster.brokers.address(1), holders.get(who)),
+                            channel(cluster.brokers.address(2), holders.get(who))));
         }
-        List<MethodDescriptor<?, ?>> methods = served(ways.get(Matrix.Who.SUPER_USER).getFirst());
-        assertThat(methods.stream().map(MethodDescriptor::getBareMethodName)).hasSameElementsAs(ROWS.stream().map(Matrix.Row::name).toList());
+        List<MethodDescriptor<?, ?>> methods =
+                served(ways.get(Matrix.Who.SUPER_USER).getFirst());
+        assertThat(methods.stream().map(MethodDescriptor::getBareMethodName))
+                .hasSameElementsAs(ROWS.stream().map(Matrix.Row::name).toList());
 
         new Matrix(cluster, (who, row) -> {
-            Map<String, String> answers = new TreeMap<>();
-            String request = row.request().replace("ID", id);
-            for (MethodDescriptor<?, ?> method : methods) {
-                if (row.name().equals(method.getBareMethodName())) {
-                    answers.put("of " + method.getServiceName(), call(ways.get(who).getFirst(), method, request, new Metadata()));
-                    if (RELAYED.matcher(method.getServiceName()).matches()) {
-                        answers.put("relayed", call(ways.get(who).getLast(), named("relay.1." + method.getFullMethodName(), method), request, new Metadata()));
+                    Map<String, String> answers = new TreeMap<>();
+                    String request = row.request().replace("ID", id);
+                    for (MethodDescriptor<?, ?> method : methods) {
+                        if (row.name().equals(method.getBareMethodName())) {
+                            answers.put(
+                                    "of " + method.getServiceName(),
+                                    call(ways.get(who).getFirst(), method, request, new Metadata()));
+                            if (RELAYED.matcher(method.getServiceName()).matches()) {
+                                answers.put(
+                                        "relayed",
+                                        call(
+                                                ways.get(who).getLast(),
+                                                named("relay.1." + method.getFullMethodName(), method),
+                                                request,
+                                                new Metadata()));
+                            }
+                        }
                     }
-                }
-            }
-            return answers;
-        }).run(ROWS);
+                    return answers;
+                })
+                .run(ROWS);
     }
 
     @Test
@@ -131,11 +143,18 @@ abstract class RpcMatrix {
         Stream.of("batch-a", "batch-b", "batch-c").forEach(topic -> cluster.operator.runs("topic create " + topic));
         cluster.put(AccessRule.allow("batcher", Operation.DELETE, "batch-b"));
 
-        DeleteTopicsResponse answer = AdminServiceGrpc.newBlockingStub(channel(cluster.brokers.address(1), cluster.certified("batcher")))
-                .deleteTopics(DeleteTopicsRequest.newBuilder().addAllNames(List.of("batch-a", "batch-b", "batch-c")).build());
+        DeleteTopicsResponse answer = AdminServiceGrpc.newBlockingStub(
+                        channel(cluster.brokers.address(1), cluster.certified("batcher")))
+                .deleteTopics(DeleteTopicsRequest.newBuilder()
+                        .addAllNames(List.of("batch-a", "batch-b", "batch-c"))
+                        .build());
 
-        assertThat(answer.getResultsList()).extracting(result -> result.getName() + " " + result.hasFailure()).containsExactly("batch-a true", "batch-b false", "batch-c true");
-        assertThat(cluster.operator.runs("topic list")).contains("batch-a", "batch-c").doesNotContain("batch-b");
+        assertThat(answer.getResultsList())
+                .extracting(result -> result.getName() + " " + result.hasFailure())
+                .containsExactly("batch-a true", "batch-b false", "batch-c true");
+        assertThat(cluster.operator.runs("topic list"))
+                .contains("batch-a", "batch-c")
+                .doesNotContain("batch-b");
     }
 
     @Test
@@ -147,38 +166,56 @@ abstract class RpcMatrix {
         Channel user = channel(cluster.brokers.address(1), cluster.certified("pretender"));
         Channel second = channel(cluster.brokers.address(1), cluster.files.broker(2));
 
-        assertThat(call(user, AdminServiceGrpc.getDescribeQuorumMethod(), "", asAdmin)).contains("only brokers call on behalf");
-        assertThat(call(user, ControllerServiceGrpc.getProbeMethod(), "", asBroker)).contains("for brokers alone");
-        assertThat(call(channel(cluster.brokers.address(1), null), ControllerServiceGrpc.getProbeMethod(), "", asBroker)).contains("takes no plaintext from broker 2");
-        assertThat(call(second, ReplicationServiceGrpc.getReplicateMethod(), "hello { broker_id: 3 }", new Metadata())).contains("speaks for broker 3");
-        assertThat(call(second, ControllerServiceGrpc.getSessionMethod(), "register { broker_id: 3 }", new Metadata())).contains("speaks for broker 3");
+        assertThat(call(user, AdminServiceGrpc.getDescribeQuorumMethod(), "", asAdmin))
+                .contains("only brokers call on behalf");
+        assertThat(call(user, ControllerServiceGrpc.getProbeMethod(), "", asBroker))
+                .contains("for brokers alone");
+        assertThat(call(
+                        channel(cluster.brokers.address(1), null),
+                        ControllerServiceGrpc.getProbeMethod(),
+                        "",
+                        asBroker))
+                .contains("takes no plaintext from broker 2");
+        assertThat(call(second, ReplicationServiceGrpc.getReplicateMethod(), "hello { broker_id: 3 }", new Metadata()))
+                .contains("speaks for broker 3");
+        assertThat(call(second, ControllerServiceGrpc.getSessionMethod(), "register { broker_id: 3 }", new Metadata()))
+                .contains("speaks for broker 3");
     }
 
     @Test
     void theRaftPortServesRaftToBrokersAndNothingElse() throws Exception {
         String raft = "127.0.0.1:" + (cluster.brokers.grpcPort(1) + 1);
-        MethodDescriptor<?, ?> vote = named("ratis.grpc.RaftServerProtocolService/requestVote", ControllerServiceGrpc.getProbeMethod());
+        MethodDescriptor<?, ?> vote =
+                named("ratis.grpc.RaftServerProtocolService/requestVote", ControllerServiceGrpc.getProbeMethod());
         MethodDescriptor<?, ?> change = named("ratis.grpc.AdminProtocolService/setConfiguration", vote);
         Channel broker = channel(raft, cluster.files.broker(2));
 
-        assertThat(List.of(call(channel(raft, null), vote, "", new Metadata()), call(channel(raft, cluster.files.root()), vote, "", new Metadata()), call(broker, change, "", new Metadata())))
+        assertThat(List.of(
+                        call(channel(raft, null), vote, "", new Metadata()),
+                        call(channel(raft, cluster.files.root()), vote, "", new Metadata()),
+                        call(broker, change, "", new Metadata())))
                 .allMatch(answer -> answer.contains("serves Raft to brokers"));
         assertThat(call(broker, vote, "", new Metadata())).doesNotContain("serves Raft to brokers", "UNAVAILABLE");
     }
 
     /** Plaintext for a holder of null. */
     private Channel channel(String address, Path holder) throws IOException {
-        channels.add(holder == null ? NettyChannelBuilder.forTarget(address).usePlaintext().build() : SecureCluster.channel(address, holder));
+        channels.add(
+                holder == null
+                        ? NettyChannelBuilder.forTarget(address).usePlaintext().build()
+                        : SecureCluster.channel(address, holder));
         return channels.getLast();
     }
 
     /** As the broker itself lists them, so that a new method fails the test until it has its row. */
     private static List<MethodDescriptor<?, ?>> served(Channel channel) throws Exception {
-        String listed = call(channel, ServerReflectionGrpc.getServerReflectionInfoMethod(), "list_services: \"\"", new Metadata());
+        String listed = call(
+                channel, ServerReflectionGrpc.getServerReflectionInfoMethod(), "list_services: \"\"", new Metadata());
         List<MethodDescriptor<?, ?>> methods = new ArrayList<>();
         for (Matcher service = Pattern.compile("name: \"(.+)\"").matcher(listed); service.find(); ) {
             Class<?> stubs = Class.forName("io." + service.group(1).replace("lograft.", "lograft.proto.") + "Grpc");
-            methods.addAll(((ServiceDescriptor) stubs.getMethod("getServiceDescriptor").invoke(null)).getMethods());
+            methods.addAll(
+                    ((ServiceDescriptor) stubs.getMethod("getServiceDescriptor").invoke(null)).getMethods());
         }
         return methods;
     }
@@ -189,22 +226,26 @@ abstract class RpcMatrix {
 
     /** The first answer to one request, or how the call ended. */
     @SuppressWarnings("unchecked")
-    private static <Q, R> String call(Channel channel, MethodDescriptor<Q, R> method, String request, Metadata headers) throws Exception {
+    private static <Q, R> String call(Channel channel, MethodDescriptor<Q, R> method, String request, Metadata headers)
+            throws Exception {
         Message.Builder message = ((Message) method.parseRequest(InputStream.nullInputStream())).toBuilder();
         TextFormat.merge(request, message);
         CompletableFuture<String> first = new CompletableFuture<>();
         ClientCall<Q, R> call = channel.newCall(method, CallOptions.DEFAULT);
-        call.start(new ClientCall.Listener<>() {
-            @Override
-            public void onMessage(R answer) {
-                first.complete(TextFormat.printer().printToString((Message) answer));
-            }
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onMessage(R answer) {
+                        first.complete(TextFormat.printer().printToString((Message) answer));
+                    }
 
-            @Override
-            public void onClose(Status status, Metadata trailers) {
-                first.complete(GrpcErrors.of(status.asRuntimeException(trailers)).toString());
-            }
-        }, headers);
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        first.complete(GrpcErrors.of(status.asRuntimeException(trailers))
+                                .toString());
+                    }
+                },
+                headers);
         call.request(1);
         call.sendMessage((Q) message.build());
         call.halfClose();

@@ -1,43 +1,43 @@
 package io.lograft.it.security;
 
-import java.net.InetAddress;
-import io.lograft.client.Lograft;
-import io.lograft.it.ClusterProcesses;
-import java.io.IOException;
-import com.sun.net.httpserver.Headers;
-import io.lograft.cli.security.HolderFiles;
-import java.net.InetSocketAddress;
-import java.nio.file.Path;
-import io.lograft.client.transport.ChannelSecurity;
-import java.util.Date;
-import io.grpc.ManagedChannel;
-import java.nio.file.Files;
-import java.time.Instant;
-import io.lograft.it.Operator;
-import java.util.Map;
-import io.lograft.client.tls.TlsFiles;
-import java.util.Optional;
-import com.sun.net.httpserver.HttpHandlers;
-import io.lograft.client.Credentials;
-import io.lograft.access.AccessEntry;
-import io.lograft.it.Eventually;
-import com.sun.net.httpserver.HttpServer;
-import io.grpc.netty.NettyChannelBuilder;
-import io.lograft.client.LograftOptions;
-import io.lograft.cli.security.SecurityDirectory;
-import java.time.Duration;
-import java.util.HashMap;
-import org.apache.kafka.common.utils.Utils;
 import com.nimbusds.jose.JOSEException;
-import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.JWSAlgorithm;
-import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.crypto.ECDSASigner;
 import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
-import com.nimbusds.jose.crypto.ECDSASigner;
-import com.nimbusds.jwt.SignedJWT;
 import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpHandlers;
+import com.sun.net.httpserver.HttpServer;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.lograft.access.AccessEntry;
+import io.lograft.cli.security.HolderFiles;
+import io.lograft.cli.security.SecurityDirectory;
+import io.lograft.client.Credentials;
+import io.lograft.client.Lograft;
+import io.lograft.client.LograftOptions;
+import io.lograft.client.tls.TlsFiles;
+import io.lograft.client.transport.ChannelSecurity;
+import io.lograft.it.ClusterProcesses;
+import io.lograft.it.Eventually;
+import io.lograft.it.Operator;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.utils.Utils;
 
 /** Two brokers that require security, their administrator, and an issuer of tokens. */
 final class SecureCluster implements AutoCloseable {
@@ -49,7 +49,10 @@ final class SecureCluster implements AutoCloseable {
     final Operator operator;
 
     private final ECKey tokenKey = new ECKeyGenerator(Curve.P_256).keyID("one").generate();
-    private final HttpServer issuer = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/keys",
+    private final HttpServer issuer = HttpServer.create(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+            0,
+            "/keys",
             HttpHandlers.of(200, new Headers(), new JWKSet(tokenKey).toString()));
     private Lograft admin;
 
@@ -62,10 +65,16 @@ final class SecureCluster implements AutoCloseable {
     void start() throws IOException {
         issuer.start();
         operator.runs("security init");
-        brokers.start(root, "security.dir=" + files.root(), "offsets.topic.num.partitions=1", "offsets.topic.replication.factor=2",
+        brokers.start(
+                root,
+                "security.dir=" + files.root(),
+                "offsets.topic.num.partitions=1",
+                "offsets.topic.replication.factor=2",
                 "logging.level=info,io.lograft=debug",
-                "sasl.oauthbearer.jwks.endpoint.url=http://127.0.0.1:" + issuer.getAddress().getPort() + "/keys",
-                "sasl.oauthbearer.expected.issuer=tests", "sasl.oauthbearer.expected.audience=lograft");
+                "sasl.oauthbearer.jwks.endpoint.url=http://127.0.0.1:"
+                        + issuer.getAddress().getPort() + "/keys",
+                "sasl.oauthbearer.expected.issuer=tests",
+                "sasl.oauthbearer.expected.audience=lograft");
         admin = connect(Credentials.of(files.root()));
     }
 
@@ -87,7 +96,10 @@ final class SecureCluster implements AutoCloseable {
     void settle() {
         long index = admin.admin().describeCluster().metadataIndex();
         try (Lograft second = Lograft.connect(LograftOptions.of(brokers.address(2)), Credentials.of(files.root()))) {
-            Eventually.holds(Operator.WAIT, "broker 2 has caught up", () -> second.admin().describeCluster().metadataIndex() >= index);
+            Eventually.holds(
+                    Operator.WAIT,
+                    "broker 2 has caught up",
+                    () -> second.admin().describeCluster().metadataIndex() >= index);
         }
     }
 
@@ -115,8 +127,14 @@ final class SecureCluster implements AutoCloseable {
     }
 
     String token(String user, Duration life) throws JOSEException {
-        SignedJWT token = new SignedJWT(new JWSHeader.Builder(JWSAlgorithm.ES256).keyID("one").build(),
-                new JWTClaimsSet.Builder().subject(user).issuer("tests").audience("lograft").expirationTime(Date.from(Instant.now().plus(life))).build());
+        SignedJWT token = new SignedJWT(
+                new JWSHeader.Builder(JWSAlgorithm.ES256).keyID("one").build(),
+                new JWTClaimsSet.Builder()
+                        .subject(user)
+                        .issuer("tests")
+                        .audience("lograft")
+                        .expirationTime(Date.from(Instant.now().plus(life)))
+                        .build());
         token.sign(new ECDSASigner(tokenKey));
         return token.serialize();
     }
@@ -126,14 +144,17 @@ final class SecureCluster implements AutoCloseable {
     }
 
     static Map<String, Object> kafkaSettings(ClusterProcesses brokers, Path holder) throws IOException {
-        Map<String, Object> settings = new HashMap<>(Utils.propsToMap(Utils.loadProps(holder.resolve(HolderFiles.KAFKA_SETTINGS).toString())));
+        Map<String, Object> settings = new HashMap<>(Utils.propsToMap(
+                Utils.loadProps(holder.resolve(HolderFiles.KAFKA_SETTINGS).toString())));
         settings.put("bootstrap.servers", brokers.kafkaBootstrap());
         return settings;
     }
 
     /** The caller shuts it down. */
     static ManagedChannel channel(String address, Path holder) throws IOException {
-        return NettyChannelBuilder.forTarget(address).sslContext(ChannelSecurity.context(new TlsFiles(holder, any -> {})::content)).build();
+        return NettyChannelBuilder.forTarget(address)
+                .sslContext(ChannelSecurity.context(new TlsFiles(holder, any -> {})::content))
+                .build();
     }
 
     /** Logs and audit lines of both. */

@@ -1,14 +1,13 @@
 package io.lograft.it.security;
 
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.BeforeAll;
+
+import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Subjects that share one cluster, each with users and topics of its own. */
 @Tag("it")
@@ -29,25 +28,26 @@ class SecureClusterTest {
     static void noSecretWasLogged() {
         try (SecureCluster ending = shared) {
             // Every token begins with "eyJ".
-            assertThat(ending.said().lines()).noneMatch(line -> line.matches(".*(all=sorts|eyJ[\\w-]+\\.eyJ|PRIVATE KEY| ERROR ).*"));
+            assertThat(ending.said().lines())
+                    .noneMatch(line -> line.matches(".*(all=sorts|eyJ[\\w-]+\\.eyJ|PRIVATE KEY| ERROR ).*"));
         }
     }
 
-@Nested
-class EveryRpc extends RpcMatrix {}
+    @Nested
+    class EveryRpc extends RpcMatrix {}
 
-@Nested
-class EveryKafkaRequest extends KafkaMatrix {}
+    @Nested
+    class EveryKafkaRequest extends KafkaMatrix {}
 
-@Nested
-class SigningIn extends SignInCases {}
+    @Nested
+    class SigningIn extends SignInCases {}
 
-@Nested
-class OtherClients extends OtherClientCases {}
+    @Nested
+    class OtherClients extends OtherClientCases {}
 
-@Nested
-class Revoking extends RevocationCases {}
+    @Nested
+    class Revoking extends RevocationCases {}
 
-@Nested
-class Throttling extends QuotaCases {}
+    @Nested
+    class Throttling extends QuotaCases {}
 }

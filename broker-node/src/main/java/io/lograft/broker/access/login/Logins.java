@@ -8,7 +8,6 @@ import io.lograft.broker.access.Identity;
 import io.lograft.broker.access.Refusal;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.metadata.control.TopicRules;
-import io.lograft.model.ErrorCode;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -19,7 +18,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
 /**
@@ -29,15 +27,12 @@ import java.util.function.Supplier;
 public final class Logins {
     static final String WRONG = "the user's name or the password is wrong";
 
-    private static final int WAITING_MAX = 256;
     private static final int REMEMBERED_MAX = 10_000;
     private static final long REMEMBERED_MS = 300_000;
     private static final int SECRET_BYTES = 32;
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private record Passed(Identity who, long untilMs) {}
-
-    private record Desk(Executor worker, Semaphore places) {}
 
     private final Gatekeeper gatekeeper;
     private final Optional<Tokens> tokens;
@@ -51,8 +46,8 @@ public final class Logins {
     public Logins(Gatekeeper gatekeeper, Optional<Tokens> tokens, Executor passwordWorker, Executor tokenWorker) {
         this.gatekeeper = gatekeeper;
         this.tokens = tokens;
-        this.forPasswords = new Desk(passwordWorker, new Semaphore(WAITING_MAX));
-        this.forTokens = new Desk(tokenWorker, new Semaphore(WAITING_MAX));
+        this.forPasswords = new Desk(passwordWorker);
+        this.forTokens = new Desk(tokenWorker);
     }
 
     /** That nobody can guess. */
@@ -179,12 +174,7 @@ public final class Logins {
         if (known.isPresent()) {
             return CompletableFuture.completedFuture(known.get());
         }
-        if (!desk.places().tryAcquire()) {
-            throw new RefusedException(new Refusal(ErrorCode.BUSY, WAITING_MAX + " sign-ins wait at this broker"));
-        }
-        return CompletableFuture.supplyAsync(
-                        () -> remembered(key, host).orElseGet(() -> remember(key, slowly.get())), desk.worker())
-                .whenComplete((who, failure) -> desk.places().release());
+        return desk.check(key, host, () -> remember(key, slowly.get())).thenApply(who -> who.at(host));
     }
 
     private Optional<Identity> remembered(String key, String host) {

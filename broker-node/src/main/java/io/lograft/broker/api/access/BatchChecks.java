@@ -25,6 +25,8 @@ import io.lograft.proto.v1.DescribeGroupsRequest;
 import io.lograft.proto.v1.DescribeGroupsResponse;
 import io.lograft.proto.v1.DescribeTopicsRequest;
 import io.lograft.proto.v1.DescribeTopicsResponse;
+import io.lograft.proto.v1.FetchOffsetsRequest;
+import io.lograft.proto.v1.FetchOffsetsResponse;
 import io.lograft.proto.v1.GroupDescription;
 import io.lograft.proto.v1.ListOffsetsRequest;
 import io.lograft.proto.v1.ListOffsetsResponse;
@@ -36,8 +38,10 @@ import io.lograft.proto.v1.RecordDeletionResult;
 import io.lograft.proto.v1.TopicDescription;
 import io.lograft.proto.v1.TopicResult;
 import io.lograft.wire.WireBytes;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Requests about several things, of which each is allowed or refused by itself. */
 final class BatchChecks {
@@ -163,6 +167,24 @@ final class BatchChecks {
                 results ->
                         DeleteGroupsResponse.newBuilder().addAllResults(results).build());
         return request.toBuilder().clearGroupIds().addAllGroupIds(allowed).build();
+    }
+
+    /** What is needed and was allowed is shown even if the right goes meanwhile, or its reader would start anew. */
+    static void fetchOffsets(Judging<FetchOffsetsResponse> call, FetchOffsetsRequest request) {
+        Set<ByteString> allowed = new HashSet<>();
+        for (ByteString topic : request.getNeededTopicIdsList()) {
+            Optional<Refusal> refusal = refusal(call, DESCRIBE, topic);
+            refusal.filter(why -> why.code().isDenial()).ifPresent(Refusal::raise);
+            if (refusal.isEmpty()) {
+                allowed.add(topic);
+            }
+        }
+        call.completeBy(all -> FetchOffsetsResponse.newBuilder()
+                .addAllOffsets(all.getOffsetsList().stream()
+                        .filter(offset -> allowed.contains(offset.getTopicId())
+                                || call.caller().maySee(WireBytes.topicId(offset.getTopicId())))
+                        .toList())
+                .build());
     }
 
     static Optional<Refusal> refusal(Judging<?> call, Operation operation, ByteString topicId) {

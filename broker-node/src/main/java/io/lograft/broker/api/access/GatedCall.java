@@ -1,6 +1,8 @@
 package io.lograft.broker.api.access;
 
+import com.google.protobuf.Message;
 import io.grpc.Context;
+import io.grpc.Deadline;
 import io.grpc.ForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -19,6 +21,7 @@ import io.lograft.wire.GrpcErrors;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -34,6 +37,8 @@ import org.slf4j.LoggerFactory;
  */
 final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerCall<Q, R> {
     private static final Logger LOG = LoggerFactory.getLogger(GatedCall.class);
+    /** About what a call takes beside its request. */
+    private static final int CALL_BYTES = 4 << 10;
 
     private final RpcRule<Q, R> rule;
     private final EventLoop timers;
@@ -46,6 +51,7 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
     private ServerCall.Listener<Q> service;
     private boolean isHalfCloseWaiting;
     private boolean isGone;
+    private int heldBytes;
     private boolean hasSentHeaders;
     private volatile Judging<R> judging;
     /** The gate has ended the call. */
@@ -118,14 +124,50 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
         return service != null && !isEnded && !isGone;
     }
 
+    /** Relayed bytes wait at the broker that they are for. */
+    private boolean mustWait(Q request) {
+        return request instanceof Message && isHeldBack(rule.quotaOfRequests(getMethodDescriptor()));
+    }
+
     private void passOn() {
-        while (isServed() && !waiting.isEmpty() && !isHeldBack(rule.quotaOfRequests(getMethodDescriptor()))) {
+        while (isServed() && !waiting.isEmpty() && !mustWait(waiting.element())) {
+            releaseRoom();
             Q judged = rule.judge(judging, waiting.remove());
             tell(listener -> listener.onMessage(judged));
+        }
+        if (isServed() && !waiting.isEmpty()) {
+            hold(waiting.element());
         }
         if (isServed() && waiting.isEmpty() && isHalfCloseWaiting) {
             isHalfCloseWaiting = false;
             tell(ServerCall.Listener::onHalfClose);
+        }
+    }
+
+    /** BUSY where the request cannot wait: unlike a timeout it says that nothing was done. */
+    private void hold(Q request) {
+        int bytes = CALL_BYTES + ((Message) request).getSerializedSize();
+        if (heldBytes == 0 && judging.caller().gatekeeper().heldBytes().tryAcquire(bytes)) {
+            heldBytes = bytes;
+        }
+        if (super.isReady()) {
+            rule.notice().ifPresent(this::answerItself);
+        }
+        Deadline deadline = context.getDeadline();
+        if (heldBytes == 0
+                || (deadline != null && deadline.timeRemaining(TimeUnit.MILLISECONDS) < 2 * Gatekeeper.LOOK_MS)) {
+            Quota.Kind kind = rule.quotaOfRequests(getMethodDescriptor());
+            end(new Refusal(
+                    ErrorCode.BUSY,
+                    "a quota of " + judging.caller().identity().principal() + " is used up for "
+                            + judging.caller().delayMs(kind) + " ms"));
+        }
+    }
+
+    private void releaseRoom() {
+        if (heldBytes > 0) {
+            judging.caller().gatekeeper().heldBytes().release(heldBytes);
+            heldBytes = 0;
         }
     }
 
@@ -140,6 +182,7 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
     private void gone(Consumer<ServerCall.Listener<Q>> last) {
         isGone = true;
         waiting.clear();
+        releaseRoom();
         over.accept(this);
         if (service != null) {
             context.run(() -> last.accept(service));

@@ -1,6 +1,7 @@
 package io.lograft.broker.api.access;
 
 import io.grpc.Attributes;
+import io.grpc.ForwardingServerCall;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -17,9 +18,11 @@ import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.login.BrokerCertificates;
 import io.lograft.broker.access.login.Logins;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.Lazy;
 import io.lograft.broker.transport.Origins;
 import io.lograft.model.ErrorCode;
 import io.lograft.wire.CallHeaders;
+import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,8 +38,8 @@ import javax.net.ssl.SSLSession;
 public final class GrpcGate extends ServerTransportFilter implements ServerInterceptor {
     private static final Attributes.Key<Peer> PEER = Attributes.Key.create("peer");
 
-    /** What a connection has shown; {@code certified} has failed for a certificate that is refused. */
-    private record Peer(String host, boolean isEncrypted, CompletableFuture<Identity> certified) {}
+    /** What a connection has shown. A refused certificate is judged anew at each call, as its authority may have come since. */
+    private record Peer(String host, boolean isEncrypted, Lazy<Identity> certified) {}
 
     private final Gatekeeper gatekeeper;
     private final Logins logins;
@@ -75,11 +78,9 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
                         (InetSocketAddress) connection.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR))
                 .host();
         SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-        CompletableFuture<Identity> certified = CompletableFuture.supplyAsync(
-                () -> session == null
-                        ? Identity.anonymous(host)
-                        : certificates.orElseThrow().identify(session, host),
-                Runnable::run);
+        Lazy<Identity> certified = new Lazy<>(() -> session == null
+                ? Identity.anonymous(host)
+                : certificates.orElseThrow().identify(session, host));
         return connection.toBuilder()
                 .set(PEER, new Peer(host, session != null, certified))
                 .build();
@@ -90,8 +91,10 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         MethodDescriptor<Q, R> method = call.getMethodDescriptor();
         RpcRule<Q, R> rule = RpcRules.of(method);
-        if (rule.audience() == RpcRule.Audience.ANYBODY
-                || (rule.audience() == RpcRule.Audience.BROKERS && !gatekeeper.isEnforcing())) {
+        if (rule.audience() == RpcRule.Audience.ANYBODY) {
+            return gatekeeper.isEnforcing() ? answerUnread(call, headers, next) : next.startCall(call, headers);
+        }
+        if (rule.audience() == RpcRule.Audience.BROKERS && !gatekeeper.isEnforcing()) {
             return next.startCall(call, headers);
         }
         Peer peer = call.getAttributes().get(PEER);
@@ -125,6 +128,20 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
         return gated.listener();
     }
 
+    /** Serves the empty request in the place of a stranger's, which could take megabytes. All services are as healthy as their broker. */
+    private static <Q, R> ServerCall.Listener<Q> answerUnread(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        ServerCall.Listener<Q> service = next.startCall(
+                new ForwardingServerCall.SimpleForwardingServerCall<>(call) {
+                    @Override
+                    public void request(int messages) {}
+                },
+                headers);
+        service.onMessage(call.getMethodDescriptor().parseRequest(InputStream.nullInputStream()));
+        service.onHalfClose();
+        return new ServerCall.Listener<>() {};
+    }
+
     private static OptionalInt claimedBroker(Metadata headers) {
         String id = Objects.toString(headers.get(CallHeaders.PLAINTEXT_BROKER), "");
         boolean isId = !id.isEmpty() && id.matches("[0-9]{1,10}") && Long.parseLong(id) <= Integer.MAX_VALUE;
@@ -136,10 +153,10 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
             return CompletableFuture.completedFuture(Identity.broker(claimed.getAsInt(), peer.host()));
         }
         String authorization = headers.get(CallHeaders.AUTHORIZATION);
-        if (!logins.isMeant(authorization, peer.isEncrypted())) {
-            return peer.certified();
-        }
-        return peer.certified().thenCompose(any -> logins.byHeader(authorization, peer.isEncrypted(), peer.host()));
+        Identity certified = peer.certified().value();
+        return logins.isMeant(authorization, peer.isEncrypted())
+                ? logins.byHeader(authorization, peer.isEncrypted(), peer.host())
+                : CompletableFuture.completedFuture(certified);
     }
 
     private static Identity actedFor(Identity who, Metadata headers) {

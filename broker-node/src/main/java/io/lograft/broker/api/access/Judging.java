@@ -80,7 +80,11 @@ final class Judging<R> {
         return allowed;
     }
 
-    /** The service's answer with the results of the refused items. */
+    void completeBy(UnaryOperator<R> change) {
+        completion = change;
+    }
+
+    /** The service's answer as the judging of its request has it changed. */
     R completed(R served) {
         return completion.apply(served);
     }

@@ -14,6 +14,7 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -35,6 +36,7 @@ final class RpcRule<Q, R> {
     private final Audience audience;
     private final List<BiFunction<Judging<R>, Q, Q>> steps = new ArrayList<>();
     private BiFunction<Caller, R, R> visible = (caller, answer) -> answer;
+    private Optional<R> notice = Optional.empty();
     private Quota.Kind quota = Quota.Kind.REQUEST_PERCENTAGE;
     private ToIntBiFunction<ClusterImage, Q> cost = (image, request) -> 0;
 
@@ -71,6 +73,16 @@ final class RpcRule<Q, R> {
     RpcRule<Q, R> shows(BiFunction<Caller, R, R> part) {
         visible = part;
         return this;
+    }
+
+    /** An answer that tells the client of a stream why no other comes. */
+    RpcRule<Q, R> saysWhileHeld(R answer) {
+        notice = Optional.of(answer);
+        return this;
+    }
+
+    Optional<R> notice() {
+        return notice;
     }
 
     RpcRule<Q, R> writesRecords() {

@@ -31,6 +31,7 @@ import io.lograft.proto.v1.LogDirectoryServiceGrpc;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.MetadataServiceGrpc;
 import io.lograft.proto.v1.OperationsServiceGrpc;
+import io.lograft.proto.v1.ProduceResponse;
 import io.lograft.proto.v1.ProduceServiceGrpc;
 import io.lograft.proto.v1.PublishOneRequest;
 import io.lograft.proto.v1.PublishRequest;
@@ -64,10 +65,12 @@ final class RpcRules {
         if (rule != null) {
             return rule;
         }
-        if (name.startsWith("grpc.health.v1.Health/")) {
+        if (name.equals("grpc.health.v1.Health/Check")) {
             return new RpcRule<>(RpcRule.Audience.ANYBODY);
         }
-        boolean needsNoRight = name.startsWith("grpc.reflection.") || name.startsWith(RelayRegistry.PREFIX);
+        boolean needsNoRight = name.startsWith("grpc.reflection.")
+                || name.startsWith("grpc.health.")
+                || name.startsWith(RelayRegistry.PREFIX);
         return new RpcRule<>(needsNoRight ? RpcRule.Audience.SIGNED_IN : RpcRule.Audience.NOBODY);
     }
 
@@ -76,6 +79,7 @@ final class RpcRules {
         users(ProduceServiceGrpc.getAllocateProducerIdMethod());
         users(ProduceServiceGrpc.getProduceMethod())
                 .passes(StreamChecks::produce)
+                .saysWhileHeld(ProduceResponse.newBuilder().setThrottled(true).build())
                 .writesRecords();
         users(ProduceServiceGrpc.getAppendAtOffsetMethod())
                 .checks(StreamChecks::append)
@@ -120,7 +124,7 @@ final class RpcRules {
                 .passes(BatchChecks::commitOffsets);
         users(GroupServiceGrpc.getFetchOffsetsMethod())
                 .onGroup(DESCRIBE, FetchOffsetsRequest::getGroupId)
-                .shows(Visible::offsets);
+                .checks(BatchChecks::fetchOffsets);
         users(GroupServiceGrpc.getListGroupsMethod()).shows(Visible::groupList);
         users(GroupServiceGrpc.getDescribeGroupsMethod())
                 .passes(BatchChecks::describeGroups)
@@ -132,7 +136,9 @@ final class RpcRules {
         users(AdminServiceGrpc.getCreateTopicsMethod())
                 .passes(BatchChecks::createTopics)
                 .changesMetadata((image, request) -> request.getTopicsList().stream()
-                        .mapToInt(topic -> Mutations.toCreate(topic.getPartitionCount()))
+                        .mapToInt(topic -> Mutations.toCreate(
+                                image.topic(topic.getName()),
+                                request.getValidateOnly() ? 1 : topic.getPartitionCount()))
                         .sum());
         users(AdminServiceGrpc.getDeleteTopicsMethod())
                 .passes(BatchChecks::deleteTopics)

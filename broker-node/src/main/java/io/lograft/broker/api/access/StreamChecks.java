@@ -98,7 +98,7 @@ final class StreamChecks {
         read(call, Resource.topic(request.getTopic()));
     }
 
-    /** A pattern is read on the caller's behalf, and so is judged where it is matched and fetched. */
+    /** A group is read on the caller's behalf, so a pattern is judged where it is matched and fetched. */
     static void subscribe(Judging<SubscribeResponse> call, SubscribeRequest request) {
         SubscribeRequest.Start start = request.getStart();
         if (!start.getGroup().isEmpty()) {

@@ -10,7 +10,6 @@ import io.lograft.proto.v1.DescribeClusterResponse;
 import io.lograft.proto.v1.DescribeGroupsResponse;
 import io.lograft.proto.v1.DescribeLoadResponse;
 import io.lograft.proto.v1.DescribeTopicsResponse;
-import io.lograft.proto.v1.FetchOffsetsResponse;
 import io.lograft.proto.v1.GroupDescription;
 import io.lograft.proto.v1.ListGroupsResponse;
 import io.lograft.proto.v1.ListTopicsResponse;
@@ -20,7 +19,9 @@ import io.lograft.proto.v1.TopicDescription;
 import io.lograft.proto.v1.WatchMetadataResponse;
 import io.lograft.wire.WireBytes;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** The part of an answer that its caller may see. */
 final class Visible {
@@ -52,9 +53,16 @@ final class Visible {
     }
 
     static WatchMetadataResponse news(Caller caller, WatchMetadataResponse all) {
+        List<TopicDescription> shown = described(caller, all.getTopicsList());
+        Set<String> names = shown.stream().map(TopicDescription::getName).collect(Collectors.toSet());
+        List<TopicDescription> hidden =
+                only(all.getTopicsList(), topic -> all.getFull() && !names.contains(topic.getName()));
         return all.toBuilder()
+                .addAllHiddenTopicMarks(hidden.stream()
+                        .map(topic -> WireBytes.topicId(topic.getTopicId()).mark())
+                        .toList())
                 .clearTopics()
-                .addAllTopics(described(caller, all.getTopicsList()))
+                .addAllTopics(shown)
                 .clearRemovedTopics()
                 .addAllRemovedTopics(only(all.getRemovedTopicsList(), caller::maySee))
                 .build();
@@ -74,14 +82,6 @@ final class Visible {
         return all.toBuilder()
                 .clearPartitions()
                 .addAllPartitions(only(all.getPartitionsList(), load -> caller.maySee(load.getTopic())))
-                .build();
-    }
-
-    static FetchOffsetsResponse offsets(Caller caller, FetchOffsetsResponse all) {
-        return all.toBuilder()
-                .clearOffsets()
-                .addAllOffsets(
-                        only(all.getOffsetsList(), offset -> caller.maySee(WireBytes.topicId(offset.getTopicId()))))
                 .build();
     }
 

@@ -42,8 +42,7 @@ final class MetadataWatch {
             return;
         }
         int controller = state.controller().map(id -> id.value()).orElse(-1);
-        // A change of rights may show or hide any topic.
-        if (sent == null || !sent.sharesAccessWith(now)) {
+        if (sent == null) {
             client.onNext(full(now, controller));
         } else if (sent.index() != now.index() || controller != sentController) {
             WatchMetadataResponse.Builder change = change(now, controller);
@@ -53,6 +52,11 @@ final class MetadataWatch {
         }
         sent = now;
         sentController = controller;
+    }
+
+    /** The next update has everything. */
+    void startOver() {
+        sent = null;
     }
 
     private WatchMetadataResponse full(ClusterImage now, int controller) {

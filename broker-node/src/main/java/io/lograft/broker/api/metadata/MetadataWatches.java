@@ -1,13 +1,20 @@
 package io.lograft.broker.api.metadata;
 
 import io.grpc.stub.ServerCallStreamObserver;
+import io.lograft.access.AccessEntry;
+import io.lograft.access.Quota;
+import io.lograft.access.StoredPassword;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.service.ClusterState;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.WatchMetadataRequest;
 import io.lograft.proto.v1.WatchMetadataResponse;
 import io.lograft.wire.GrpcErrors;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** All clients that are told of changes. {@link #changed} is called on the metadata loop, the rest by any thread. */
@@ -47,5 +54,26 @@ public final class MetadataWatches {
         if (!isTaken) {
             client.onError(GrpcErrors.exception(ErrorCode.BUSY, "the metadata loop has too much to do"));
         }
+    }
+
+    /** A rule or a role may show or hide any topic. On the loop, before {@link #changed}. */
+    public void followRights(ClusterImage before, ClusterImage now, Optional<List<MetadataRecord>> records) {
+        if (!before.sharesAccessWith(now)
+                && records.map(all -> all.stream().anyMatch(MetadataWatches::isRight))
+                        .orElse(true)) {
+            watches.forEach(MetadataWatch::startOver);
+        }
+    }
+
+    private static boolean isRight(MetadataRecord record) {
+        return switch (record) {
+            case MetadataRecord.AccessRecord(AccessEntry entry) -> isRight(entry);
+            case MetadataRecord.RemoveAccessRecord(AccessEntry entry) -> isRight(entry);
+            default -> false;
+        };
+    }
+
+    private static boolean isRight(AccessEntry entry) {
+        return !(entry instanceof StoredPassword || entry instanceof Quota);
     }
 }

@@ -10,6 +10,7 @@ import java.util.Set;
  * Who is let in.
  *
  * @param isChosen false where the broker is open because nobody has said anything
+ * @param isPlaintextMeant the settings are from a file of Kafka, whose listeners say PLAINTEXT
  * @param directory with its certificates; empty for an open broker
  * @param superUsers their names
  * @param auditFile empty for standard output
@@ -17,6 +18,7 @@ import java.util.Set;
 public record SecurityConfig(
         SecurityMode mode,
         boolean isChosen,
+        boolean isPlaintextMeant,
         Optional<Path> directory,
         Set<String> superUsers,
         Optional<Path> auditFile,

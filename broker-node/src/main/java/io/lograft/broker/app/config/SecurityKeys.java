@@ -35,11 +35,7 @@ final class SecurityKeys {
 
     private SecurityKeys() {}
 
-    /**
-     * What the keys say together.
-     *
-     * @param isPlaintextMeant the settings are from a file of Kafka, whose listeners say PLAINTEXT
-     */
+    /** What the keys say together. */
     static SecurityConfig read(ConfigLoader settings, boolean isPlaintextMeant) throws ConfigException {
         Optional<Path> directory = settings.optional(DIRECTORY);
         Optional<SecurityMode> said = settings.optional(MODE);
@@ -50,7 +46,8 @@ final class SecurityKeys {
                 "open without security.dir; optional or required with a security.dir from \"lograft security init\"");
         return new SecurityConfig(
                 mode,
-                said.isPresent() || directory.isPresent() || isPlaintextMeant,
+                said.isPresent() || directory.isPresent(),
+                isPlaintextMeant,
                 directory,
                 settings.value(SUPER_USERS),
                 settings.optional(AUDIT_FILE),

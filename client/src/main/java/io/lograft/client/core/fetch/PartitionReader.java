@@ -18,6 +18,9 @@ import java.util.List;
  * <p>Owned by: client loop.
  */
 public final class PartitionReader {
+    /** A denied partition is read again once it may be; until then the application is told this often. */
+    public static final long DENIAL_AGAIN_MS = 5_000;
+
     private static final int NO_LEADER = -1;
     private static final int FAILURES_TO_SUSPECT = 4;
 
@@ -37,6 +40,7 @@ public final class PartitionReader {
     private int lastReadEpoch = -1;
     private long number;
     private int failures;
+    private long nextDenialMs = Long.MIN_VALUE;
     private long blockedUntilMs = Long.MIN_VALUE;
 
     /**
@@ -77,6 +81,10 @@ public final class PartitionReader {
             startAt(resume.offset(), lastReadEpoch, effects);
         }
         assignIfPossible(nowMs, effects);
+    }
+
+    public boolean readsAt(int broker) {
+        return state == State.READING && assignedTo == broker;
     }
 
     private void onLeader(ReaderEvent.LeaderIs now, List<ReaderEffect> effects) {
@@ -128,7 +136,11 @@ public final class PartitionReader {
         ErrorCode code = refused.failure().code();
         if (code == ErrorCode.OFFSET_OUT_OF_RANGE && outOfRange != null) {
             lookUp(LogPlace.at(outOfRange), effects);
-        } else if (code.isRetriable()) {
+        } else if (code.isRetriable() || code.isDenial()) {
+            if (code.isDenial() && nowMs >= nextDenialMs) {
+                nextDenialMs = nowMs + DENIAL_AGAIN_MS;
+                effects.add(new ReaderEffect.Report(refused.failure()));
+            }
             state = State.WAITING;
             backOff(nowMs, effects);
         } else {
@@ -138,7 +150,7 @@ public final class PartitionReader {
     }
 
     private void onStreamBroken(ReaderEvent.StreamBroken broken, long nowMs, List<ReaderEffect> effects) {
-        if (state == State.READING && assignedTo == broken.broker()) {
+        if (readsAt(broken.broker())) {
             assignedTo = NO_LEADER;
             state = State.WAITING;
             backOff(nowMs, effects);

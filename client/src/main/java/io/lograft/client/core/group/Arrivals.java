@@ -8,6 +8,7 @@ import io.lograft.model.TopicPartition;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -140,5 +141,10 @@ public final class Arrivals {
         });
         ready.values().forEach(start -> arriving.remove(start.id()));
         return ready;
+    }
+
+    /** Of the fetch that has begun. */
+    public List<TopicId> askedTopics() {
+        return asked.stream().map(PartitionId::topic).distinct().toList();
     }
 }

@@ -44,6 +44,7 @@ public final class PartitionSender {
     private boolean isIdentityAsked;
     private int nextSequence;
     private int failures;
+    private long throttledMs = Long.MIN_VALUE;
     private long blockedUntilMs = Long.MIN_VALUE;
     private long armedMs = Long.MAX_VALUE;
     private long correlationCount;
@@ -70,6 +71,8 @@ public final class PartitionSender {
             onAcknowledged(acknowledged, effects);
         } else if (event instanceof SenderEvent.Refused refused) {
             onRefused(refused, nowMs, effects);
+        } else if (event instanceof SenderEvent.Throttled throttled && throttled.broker() == leader) {
+            throttledMs = nowMs;
         } else if (event instanceof SenderEvent.TakesGaps) {
             takesGaps = true;
         } else if (event instanceof SenderEvent.StreamBroken broken) {
@@ -289,6 +292,9 @@ public final class PartitionSender {
 
     private void expire(long nowMs, List<SenderEffect> effects) {
         long cutoffMs = nowMs - config.deliveryTimeoutMs();
+        if (throttledMs > cutoffMs) {
+            return;
+        }
         if (config.isNamed()) {
             ProducerBatch head = unacknowledged.peek();
             if ((head == null ? source.oldestMs() : head.createdMs()) <= cutoffMs) {
@@ -404,16 +410,18 @@ public final class PartitionSender {
         if (head == null && sourceMs == BatchSource.NONE) {
             return;
         }
-        wakeMs = Math.min(wakeMs, (head == null ? sourceMs : head.createdMs()) + config.deliveryTimeoutMs());
+        wakeMs = Math.min(
+                wakeMs, Math.max(throttledMs, head == null ? sourceMs : head.createdMs()) + config.deliveryTimeoutMs());
         if (leader != NO_LEADER && nowMs < blockedUntilMs) {
             wakeMs = Math.min(wakeMs, blockedUntilMs);
         }
         if (head != null && head.isOutstanding) {
-            if (nowMs - head.sentMs >= config.suspectAfterMs()) {
+            long heardMs = Math.max(throttledMs, head.sentMs);
+            if (nowMs - heardMs >= config.suspectAfterMs()) {
                 effects.add(new SenderEffect.SuspectBroker(leader));
                 wakeMs = Math.min(wakeMs, nowMs + config.suspectAfterMs());
             } else {
-                wakeMs = Math.min(wakeMs, head.sentMs + config.suspectAfterMs());
+                wakeMs = Math.min(wakeMs, heardMs + config.suspectAfterMs());
             }
             if (sourceMs != BatchSource.NONE && unacknowledged.size() < inFlightMax()) {
                 wakeMs = Math.min(wakeMs, sourceMs + config.lingerMs());

@@ -35,4 +35,7 @@ public sealed interface SenderEvent {
 
     /** The producer is closed: what is not acknowledged fails. */
     record Aborted(Failure failure) implements SenderEvent {}
+
+    /** The broker holds batches back for a quota. Timeouts count from the last time that it said so. */
+    record Throttled(int broker) implements SenderEvent {}
 }

@@ -25,6 +25,7 @@ import io.lograft.proto.v1.ConsumerHeartbeatRequest;
 import io.lograft.proto.v1.FetchOffsetsRequest;
 import io.lograft.proto.v1.FetchOffsetsResponse;
 import io.lograft.proto.v1.GroupServiceGrpc;
+import io.lograft.wire.WireBytes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -240,7 +241,7 @@ public final class GroupRuntime {
     }
 
     private void fetchCommitted(long deadlineMs, int failures, CompletableFuture<Calls.Reply<Progress>> done) {
-        fetchOffsets(reply -> {
+        fetchOffsets(List.of(), reply -> {
             long delayMs = RetryPolicy.REQUESTS.delayMs(failures + 1);
             if (reply.failure() == null) {
                 done.complete(new Calls.Reply<>(
@@ -256,9 +257,11 @@ public final class GroupRuntime {
         });
     }
 
-    private void fetchOffsets(Consumer<Calls.Reply<FetchOffsetsResponse>> done) {
-        FetchOffsetsRequest request =
-                FetchOffsetsRequest.newBuilder().setGroupId(settings.groupId()).build();
+    private void fetchOffsets(List<TopicId> needed, Consumer<Calls.Reply<FetchOffsetsResponse>> done) {
+        FetchOffsetsRequest request = FetchOffsetsRequest.newBuilder()
+                .addAllNeededTopicIds(needed.stream().map(WireBytes::topicId).toList())
+                .setGroupId(settings.groupId())
+                .build();
         coordinator.call(GroupServiceGrpc.getFetchOffsetsMethod(), request, CALL_MS, done);
     }
 
@@ -383,7 +386,7 @@ public final class GroupRuntime {
         if (isClosed || !arrivals.beginFetch()) {
             return;
         }
-        fetchOffsets(reply -> {
+        fetchOffsets(arrivals.askedTopics(), reply -> {
             if (reply.failure() != null) {
                 arrivals.notFetched();
                 if (!isClosed) {

@@ -1,0 +1,43 @@
+package io.lograft.broker.access.login;
+
+import io.lograft.broker.access.Identity;
+import io.lograft.broker.access.Refusal;
+import io.lograft.broker.access.RefusedException;
+import io.lograft.model.ErrorCode;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/** The queue in front of a slow check. One host cannot fill it, and calls that show the same share a place. Safe for use by several threads. */
+final class Desk {
+    static final int OF_HOST_MAX = 32;
+
+    private static final int WAITING_MAX = 256;
+
+    private record Waiting(String host, CompletableFuture<Identity> outcome) {}
+
+    private final Executor worker;
+    private final Map<String, Waiting> waiting = new HashMap<>();
+
+    Desk(Executor worker) {
+        this.worker = worker;
+    }
+
+    /** Throws {@link RefusedException} with BUSY where there is no place. */
+    synchronized CompletableFuture<Identity> check(String key, String host, Supplier<Identity> slowly) {
+        waiting.values().removeIf(each -> each.outcome().isDone());
+        if (!waiting.containsKey(key)) {
+            if (waiting.size() >= WAITING_MAX
+                    || waiting.values().stream()
+                                    .filter(each -> each.host().equals(host))
+                                    .count()
+                            >= OF_HOST_MAX) {
+                throw new RefusedException(new Refusal(ErrorCode.BUSY, "too many sign-ins wait at this broker"));
+            }
+            waiting.put(key, new Waiting(host, CompletableFuture.supplyAsync(slowly, worker)));
+        }
+        return waiting.get(key).outcome();
+    }
+}
