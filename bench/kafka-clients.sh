@@ -8,7 +8,7 @@
 #   SIZES       record sizes and counts ("200:3000000 1024:1000000")
 #   BATCHES     batch.size of the producer ("16384 131072"); the first is its default, as are all other settings
 #   WIRES       "plaintext", the default, "TLS" or both
-#   SYSTEMS     ("Kafka Lograft")
+#   SYSTEMS     ("Kafka Lograft"); "SDK" is Lograft with its own client, by "lograft perf"
 #   BENCH_DIR   where data and results go (target/bench); data are deleted in the end
 set -euo pipefail
 
@@ -42,13 +42,20 @@ produce() {
 }
 consume() { tool ConsumerPerformance --num-records "$count" --hide-header --timeout 30000 | awk -F', *' 'END { print $5, $10 }'; }
 
+# by_sdk produce|consume: the same by Lograft's own client.
+by_sdk() {
+  local options=(--records "$count" --security "$security")
+  [[ $1 == consume ]] || options+=(--size "$size" --batch-bytes "$batch")
+  perf "$1" "$topic" "${options[@]}" | sed -E 's/.*"records":([0-9]+).*"recordsPerSecond":([0-9.]+).*/\1 \2/'
+}
+
 # measure produce|consume
 measure() {
   local before records rate cpu config="$size B, batches of $((batch / 1024)) KiB, $wire"
   # What Kafka has left in the page cache would else be written during the next test.
   sync
   before=$(cpu_seconds)
-  read -r records rate <<< "$("$1")"
+  read -r records rate <<< "$(if [[ $system == SDK ]]; then by_sdk "$1"; else "$1"; fi)"
   if [[ $records != "$count" ]]; then
     note "error: $system: $1 got ${records:-none} of $count records through; see $dir/tools.log"
     exit 1
@@ -66,7 +73,8 @@ start_both() {
   echo log.segment.delete.delay.ms=1000 > "$properties"
   if [[ $wire == TLS ]]; then
     start --secure
-    client=(--command-config "$data/security/client.properties")
+    security=$data/security
+    client=(--command-config "$security/client.properties")
     cat "$own/tls.key" "$own/tls.crt" > "$own/both.pem"
     printf '%s\n' listener.security.protocol.map=PLAINTEXT:SSL,CONTROLLER:SSL ssl.client.auth=required \
       ssl.keystore.type=PEM "ssl.keystore.location=$own/both.pem" ssl.truststore.type=PEM "ssl.truststore.location=$own/ca.crt" \
@@ -74,10 +82,12 @@ start_both() {
       'super.users=User:CN=admin;User:CN=broker-1' >> "$properties"
   else
     start
+    security=
     client=()
   fi
   address[Lograft]=127.0.0.1:$((port + 3))
   pids[Lograft]=$(pgrep -f "BrokerMain.*$data/")
+  address[SDK]=${address[Lograft]} pids[SDK]=${pids[Lograft]}
   if [[ $systems == *Kafka* ]]; then
     EXTRA_PROPS=$properties "$peer/cluster.sh" start 3 >&2
     address[Kafka]=$("$peer/cluster.sh" bootstrap)

@@ -83,6 +83,9 @@ final class ClientArchitectureTest {
                     "io.lograft.wire",
                     "io.lograft.proto.v1",
                     "io.grpc..",
+                    "io.lograft.client.tls",
+                    "javax.net.ssl",
+                    "org.slf4j",
                     "io.netty..",
                     "com.google.protobuf",
                     "java..");
@@ -126,6 +129,8 @@ final class ClientArchitectureTest {
                     "io.lograft.client.serde",
                     "io.lograft.client.core..",
                     "io.lograft.client.transport..",
+                    "io.lograft.client.tls",
+                    "io.lograft.access",
                     "io.lograft.model",
                     "io.lograft.record",
                     "io.lograft.wire",
@@ -185,7 +190,8 @@ final class ClientArchitectureTest {
             .resideInAPackage("io.lograft.cli.kafka")
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage("io.lograft.cli", "io.lograft.cli.kafka", "com.google.gson", "java..");
+            .resideInAnyPackage(
+                    "io.lograft.cli", "io.lograft.cli.kafka", "io.lograft.cli.security", "com.google.gson", "java..");
 
     @ArchTest
     static final ArchRule KAFKA_FILES_KNOW_NO_CLUSTER = classes()
@@ -216,4 +222,12 @@ final class ClientArchitectureTest {
                     "io.lograft.record",
                     "picocli",
                     "java..");
+
+    @ArchTest
+    static final ArchRule BOUNCY_CASTLE_IS_OPTIONAL = noClasses()
+            .that()
+            .doNotHaveSimpleName("Issuer")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("org.bouncycastle..");
 }

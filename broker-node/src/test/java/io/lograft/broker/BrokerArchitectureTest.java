@@ -147,13 +147,30 @@ final class BrokerArchitectureTest {
             LOGGER);
 
     @ArchTest
-    static final ArchRule TRANSPORT = mayUseOnly("transport", WIRE, MESSAGES, GRPC, "io.netty..");
+    static final ArchRule TRANSPORT = mayUseOnly(
+            "transport",
+            ROOT + "access",
+            ROOT + "access.login",
+            "io.lograft.client.tls",
+            "io.lograft.client.transport",
+            "javax.net.ssl",
+            WIRE,
+            MESSAGES,
+            GRPC,
+            "io.netty..");
 
     @ArchTest
     static final ArchRule METRICS = mayUseOnly("metrics", GRPC, "io.micrometer..");
 
     @ArchTest
-    static final ArchRule HTTP = mayUseOnly("http", "com.sun.net.httpserver");
+    static final ArchRule HTTP = mayUseOnly(
+            "http",
+            ROOT + "access",
+            ROOT + "access.login",
+            ROOT + "concurrent",
+            ROOT + "transport",
+            "io.lograft.access",
+            "com.sun.net.httpserver");
 
     @ArchTest
     static final ArchRule CLUSTER = mayUseOnly(
@@ -260,8 +277,16 @@ final class BrokerArchitectureTest {
                     "java.util.stream");
 
     @ArchTest
-    static final ArchRule CONFIGURATION =
-            mayUseOnly("app.config", ROOT + "group", ROOT + "log.config", ROOT + "produce", RECORD, METADATA);
+    static final ArchRule CONFIGURATION = mayUseOnly(
+            "app.config",
+            ROOT + "access",
+            ROOT + "access.login",
+            "io.lograft.access",
+            ROOT + "group",
+            ROOT + "log.config",
+            ROOT + "produce",
+            RECORD,
+            METADATA);
 
     @ArchTest
     static final ArchRule RATIS_AND_ROCKSDB_STAY_IN_THEIR_MODULE =

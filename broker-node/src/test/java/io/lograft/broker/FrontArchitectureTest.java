@@ -23,6 +23,8 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule MEANINGS_OF_REQUESTS = mayUseOnly(
             "service",
+            ROOT + "access",
+            "io.lograft.access",
             ROOT + "concurrent",
             ROOT + "group",
             ROOT + "group.runtime",
@@ -49,7 +51,8 @@ final class FrontArchitectureTest {
     static final ArchRule THE_QUORUM_AS_CLIENTS_SEE_IT = mayUseOnly("service.quorum", METADATA);
 
     @ArchTest
-    static final ArchRule WHAT_ALL_SERVICES_SHARE = mayUseOnly("api", ROOT + "service", METADATA, WIRE, MESSAGES);
+    static final ArchRule WHAT_ALL_SERVICES_SHARE =
+            mayUseOnly("api", ROOT + "access", ROOT + "service", METADATA, WIRE, MESSAGES);
 
     @ArchTest
     static final ArchRule PRODUCED_BATCHES = mayUseOnly(
@@ -83,7 +86,15 @@ final class FrontArchitectureTest {
 
     @ArchTest
     static final ArchRule METADATA_FOR_CLIENTS = mayUseOnly(
-            "api.metadata", ROOT + "api", ROOT + "concurrent", ROOT + "service", METADATA, WIRE, MESSAGES, GRPC);
+            "api.metadata",
+            "io.lograft.access",
+            ROOT + "api",
+            ROOT + "concurrent",
+            ROOT + "service",
+            METADATA,
+            WIRE,
+            MESSAGES,
+            GRPC);
 
     @ArchTest
     static final ArchRule ADMINISTRATION = mayUseOnly(
@@ -147,6 +158,8 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule GROUP_SERVICE = mayUseOnly(
             "api.group",
+            ROOT + "access",
+            ROOT + "transport",
             ROOT + "api",
             ROOT + "service",
             ROOT + "group",
@@ -160,6 +173,16 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule KAFKAS_PROTOCOL = mayUseOnly(
             "kafka",
+            ROOT + "access",
+            ROOT + "access.login",
+            ROOT + "transport",
+            "io.lograft.access",
+            "javax.net.ssl",
+            "org.apache.kafka.common.acl",
+            "org.apache.kafka.common.errors",
+            "org.apache.kafka.common.quota",
+            "org.apache.kafka.common.requests",
+            "org.apache.kafka.common.resource",
             ROOT + "concurrent",
             ROOT + "group",
             ROOT + "group.runtime",
@@ -192,6 +215,8 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule THE_GATEWAY_IS_A_CLIENT = mayUseOnly(
             "gateway",
+            ROOT + "access",
+            ROOT + "transport",
             ROOT + "concurrent",
             "io.lograft.client",
             "com.google.re2j",
@@ -204,8 +229,14 @@ final class FrontArchitectureTest {
             LOGGER);
 
     @ArchTest
-    static final ArchRule INSIGHT =
-            mayUseOnly("insight", ROOT + "group", ROOT + "log", ROOT + "metrics", ROOT + "replica.runtime", METADATA);
+    static final ArchRule INSIGHT = mayUseOnly(
+            "insight",
+            "io.lograft.access",
+            ROOT + "group",
+            ROOT + "log",
+            ROOT + "metrics",
+            ROOT + "replica.runtime",
+            METADATA);
 
     @ArchTest
     static final ArchRule OPERATIONS = mayUseOnly(
@@ -226,6 +257,11 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule THE_CONSOLE_IS_A_CLIENT = mayUseOnly(
             "console",
+            ROOT + "access",
+            ROOT + "gateway",
+            ROOT + "http",
+            ROOT + "transport",
+            "io.lograft.access",
             ROOT + "concurrent",
             "io.lograft.cli",
             "io.lograft.cli.group",
@@ -236,5 +272,40 @@ final class FrontArchitectureTest {
             "com.sun.net.httpserver",
             METADATA,
             RECORD,
+            LOGGER);
+
+    @ArchTest
+    static final ArchRule RIGHTS_KNOW_NO_PROTOCOL =
+            mayUseOnly("access", ROOT + "concurrent", "io.lograft.access", "com.google.gson", METADATA, RECORD);
+
+    @ArchTest
+    static final ArchRule SIGN_INS = mayUseOnly(
+            "access.login",
+            ROOT + "access",
+            ROOT + "concurrent",
+            "io.lograft.access",
+            "io.lograft.client.tls",
+            "com.google.re2j",
+            "com.nimbusds..",
+            "javax..",
+            METADATA,
+            LOGGER);
+
+    @ArchTest
+    static final ArchRule THE_GATE = mayUseOnly(
+            "api.access",
+            ROOT + "access",
+            ROOT + "access.login",
+            ROOT + "api",
+            ROOT + "concurrent",
+            ROOT + "service",
+            ROOT + "transport",
+            "io.lograft.access",
+            METADATA,
+            WIRE,
+            RECORD,
+            MESSAGES,
+            GRPC,
+            PROTOBUF,
             LOGGER);
 }

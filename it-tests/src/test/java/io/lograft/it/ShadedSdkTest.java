@@ -29,6 +29,9 @@ class ShadedSdkTest {
     @RegisterExtension
     final ClusterProcesses cluster = new ClusterProcesses(1);
 
+    @TempDir
+    Path directory;
+
     @BeforeAll
     static void isBuilt() {
         assertThat(SDK).as("made by: mvn package -pl sdk -am").exists();
@@ -42,7 +45,7 @@ class ShadedSdkTest {
                     .map(ZipEntry::getName)
                     .toList();
             assertThat(names)
-                    .filteredOn(name -> !name.matches("io/lograft/(client|model|record|wire|shaded)/.*"))
+                    .filteredOn(name -> !name.matches("io/lograft/(access|client|model|record|wire|shaded)/.*"))
                     .filteredOn(name -> !name.matches("META-INF/(maven/|services/io.lograft|native/libio_lograft).*"))
                     .containsExactlyInAnyOrder("META-INF/MANIFEST.MF", "META-INF/LICENSE", "META-INF/NOTICE");
             assertThat(names)
@@ -52,8 +55,9 @@ class ShadedSdkTest {
     }
 
     @Test
-    void writesAndReadsWhateverLibrariesTheApplicationHas(@TempDir Path directory) throws Exception {
-        cluster.start(directory);
+    void writesAndReadsWhateverLibrariesTheApplicationHas() throws Exception {
+        new Operator(cluster).runs("security init --dir " + directory.resolve("security"));
+        cluster.start(directory, "security.dir=" + directory.resolve("security"));
         String springs =
                 Path.of("target/application-libraries/*").toAbsolutePath().toString();
         String exchange = "two coffees\nwritten 1.0\nread 1.0\n";
@@ -75,6 +79,7 @@ class ShadedSdkTest {
         String java = Path.of(System.getProperty("java.home"), "bin/java").toString();
         String source = "it-tests/src/test/applications/" + application + ".java";
         return Shell.inRoot()
+                .with("LOGRAFT_SECURITY", directory.resolve("security").toString())
                 .run(
                         Duration.ofMinutes(3),
                         java,

@@ -15,7 +15,7 @@ final class MetadataArchitectureTest {
     // What the compiler generates for switches and records is in java.lang.
     private static final String JAVA = "java.lang..";
     private static final String COLLECTIONS = "java.util..";
-    private static final String MODEL = "io.lograft.model..";
+    private static final String MODEL = "io.lograft.[model|access]";
     private static final String COMMAND = "io.lograft.metadata.command..";
     private static final String IMAGE = "io.lograft.metadata.image..";
     private static final String CONTROL = "io.lograft.metadata.control..";

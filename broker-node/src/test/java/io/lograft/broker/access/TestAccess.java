@@ -1,22 +1,65 @@
 package io.lograft.broker.access;
 
+import io.lograft.access.AccessEntry;
 import io.lograft.broker.access.login.Logins;
 import io.lograft.broker.concurrent.Clock;
+import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** Sign-ins and rights over some metadata, without threads. */
-public final class TestAccess {
-    private TestAccess() {}
+/** A gatekeeper whose entries and time a test sets. The user admin is the super user. */
+public final class TestAccess implements Clock {
+    public final List<String> audited = new ArrayList<>();
+    public final Gatekeeper gatekeeper;
 
-    /** The user admin is the super user. */
+    private ClusterImage image = ClusterImage.empty();
+    private long passedMs;
+
+    public TestAccess(SecurityMode mode) {
+        gatekeeper = new Gatekeeper(mode, Set.of("admin"), () -> image, audited::add, this);
+    }
+
+    /** Over other metadata, without threads. */
     public static Logins logins(SecurityMode mode, Supplier<ClusterImage> image) {
         return new Logins(
                 new Gatekeeper(mode, Set.of("admin"), image, line -> {}, Clock.SYSTEM),
                 Optional.empty(),
                 Runnable::run,
                 Runnable::run);
+    }
+
+    public static Identity user(String name) {
+        return new Identity(name, Identity.Proof.CERTIFICATE, "10.0.0.1");
+    }
+
+    public void put(AccessEntry... entries) {
+        image = image.apply(
+                image.index() + 1,
+                Stream.of(entries)
+                        .<MetadataRecord>map(MetadataRecord.AccessRecord::new)
+                        .toList());
+    }
+
+    public Caller caller(String name, String clientId) {
+        return new Caller(gatekeeper, user(name), clientId, "Test", false);
+    }
+
+    public void pass(long ms) {
+        passedMs += ms;
+    }
+
+    @Override
+    public long nowMs() {
+        return passedMs;
+    }
+
+    @Override
+    public long wallMs() {
+        return System.currentTimeMillis() + passedMs;
     }
 }

@@ -150,7 +150,7 @@ class TranslationTest {
                 "kafka-topics --delete | kafka-topics.sh needs --topic",
                 "kafka-topics --describe --topic 'x.*' | no topic matches",
                 "kafka-topics --create --topic a --replica-assignment 1:2 | by kafka-reassign-partitions.sh",
-                "kafka-topics --list --command-config f | --command-config here: there is no access control",
+                "kafka-topics --list --command-config f | f is not read",
                 "kafka-configs --alter --entity-type brokers --entity-name 1 --add-config a=b | stand in its file",
                 "kafka-configs --alter --topic orders --add-config retention.ms | is not KEY=VALUE",
                 "kafka-console-producer --topic orders --producer-property transactional.id=x | there are no transactions",

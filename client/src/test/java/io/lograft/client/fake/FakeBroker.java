@@ -74,6 +74,7 @@ final class FakeBroker {
                 new FakeAdminService(cluster).bindService(),
                 new FakeDirectoryService().bindService(),
                 new FakeOperationsService().bindService(),
+                new FakeSecurityService().bindService(),
                 produce.bindService(),
                 fetch.bindService(),
                 new FakeGroupService(cluster, id).bindService());

@@ -5,6 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
+import io.lograft.access.AccessRule;
+import io.lograft.access.BlockedUser;
+import io.lograft.access.Operation;
+import io.lograft.access.Quota;
+import io.lograft.access.RoleMember;
+import io.lograft.access.Scram;
+import io.lograft.access.StoredPassword;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.BrokerRef;
@@ -247,6 +254,18 @@ final class CodecGoldenTest {
                 new MetadataCommand.PlacePartitions(
                         new MetadataCommand.AddPartitions("orders", 2, 0),
                         List.of(List.of(new BrokerId(0), new BrokerId(2)))),
+                new MetadataCommand.AlterAccess(
+                        List.of(
+                                AccessRule.allow("alice", Operation.READ, "orders-*")
+                                        .from("10.0.0.1")
+                                        .denying(),
+                                new RoleMember("viewer", "alice"),
+                                new StoredPassword("alice", Scram.SHA_512, 8_192, "AQ==", "Ag==", "Aw=="),
+                                new Quota(
+                                        new Quota.Owner("alice", Quota.Owner.EACH),
+                                        Quota.Kind.REQUEST_PERCENTAGE,
+                                        12.5)),
+                        List.of(new BlockedUser("bob"))),
                 new MetadataCommand.AlterSettings(
                         SettingsOwner.ALL_BROKERS,
                         new TreeMap<>(Map.of("log.retention.ms", "5")),
@@ -285,6 +304,8 @@ final class CodecGoldenTest {
                         Optional.empty()),
                 new MetadataRecord.RemoveTopicRecord(TOPIC, 6),
                 new MetadataRecord.RemoveBrokerRecord(new BrokerId(1)),
+                new MetadataRecord.AccessRecord(new RoleMember("viewer", "alice")),
+                new MetadataRecord.RemoveAccessRecord(new BlockedUser("bob")),
                 new MetadataRecord.SettingsRecord(SettingsOwner.group("billing"), configs),
                 new MetadataRecord.RemoveSettingsRecord(SettingsOwner.broker(new BrokerId(1))));
     }

@@ -2,6 +2,10 @@ package io.lograft.metadata.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.access.AccessEntry;
+import io.lograft.access.AccessRule;
+import io.lograft.access.BlockedUser;
+import io.lograft.access.Operation;
 import io.lograft.metadata.codec.CommandCodec;
 import io.lograft.metadata.codec.RecordCodec;
 import io.lograft.metadata.codec.ReplyCodec;
@@ -200,7 +204,10 @@ final class RandomCommandsTest {
         } else if (kind == 116) {
             return placeTopic(random);
         } else if (kind == 117) {
-            return alterSettings(random);
+            return random.nextBoolean()
+                    ? alterSettings(random)
+                    : new MetadataCommand.AlterAccess(
+                            List.of(entry(random), entry(random)), List.of(entry(random), entry(random)));
         }
         return new MetadataCommand.AllocateProducerIds(broker(random, image), random.nextInt(200) - 10);
     }
@@ -402,5 +409,10 @@ final class RandomCommandsTest {
                 partition.leaderEpoch() - (wrong == 2 ? 1 : 0),
                 partition.partitionEpoch() - (wrong == 3 ? 1 : 0),
                 members));
+    }
+
+    private static AccessEntry entry(Random random) {
+        String user = "ü".repeat(1 + random.nextInt(2));
+        return random.nextBoolean() ? new BlockedUser(user) : AccessRule.allow(user, Operation.READ, "orders");
     }
 }

@@ -194,7 +194,7 @@ class KafkaServerFileTest {
                 .hasSize(5)
                 .anyMatch(note -> note.startsWith("passed over replica.selector.class: consumers read from leaders"))
                 .anyMatch(note -> note.startsWith("passed over unclean.leader.election.enable: "))
-                .anyMatch(note -> note.startsWith("passed over ssl.keystore.location: there is no access control"))
+                .anyMatch(note -> note.startsWith("passed over ssl.keystore.location: security.dir turns on TLS"))
                 .contains("passed over, as neither Kafka nor Lograft knows them: my.plugin")
                 .anyMatch(note -> note.endsWith(": num.io.threads"));
         assertThat(ConfigLoader.read(file, Map.of())
@@ -213,7 +213,7 @@ class KafkaServerFileTest {
             value = {
                 "log.retention.hours=week | log.retention.hours=week from FILE is not allowed",
                 "node.id=one | broker.id=one from FILE is not allowed",
-                "listeners=SSL://:9093 | listeners: SSL asks for SSL, and there is no access control and no encryption yet",
+                "listeners=SSL://:9093 | listeners: SSL asks for SSL, which is not set by listener here",
                 "listeners=PLAINTEXT | listeners: \"PLAINTEXT\" is not like PLAINTEXT://HOST:PORT",
                 "authorizer.class.name=A | authorizer.class.name from FILE cannot be kept; leave it out: there is no access",
                 "security.inter.broker.protocol=SSL | security.inter.broker.protocol from FILE cannot be kept",

@@ -40,6 +40,21 @@ class PartitionSenderTest {
     }
 
     @Test
+    void timeoutsCountFromTheLeadersLastWordOfAQuota() {
+        start();
+        add("a");
+        for (int i = 0; i < 5; i++) {
+            nowMs += DELIVERY_MS - 1;
+            assertThat(on(new SenderEvent.Throttled(1))).noneMatch(SenderEffect.SuspectBroker.class::isInstance);
+        }
+        assertThat(outcomes).isEmpty();
+
+        nowMs += DELIVERY_MS;
+        on(new SenderEvent.Throttled(2));
+        assertThat(outcomes).containsExactly("a REQUEST_TIMED_OUT");
+    }
+
+    @Test
     void anOpenBatchLingersOnlySoLong() {
         start();
         add("a");

@@ -1,0 +1,87 @@
+package io.lograft.broker.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonParser;
+import io.lograft.access.AccessRule;
+import io.lograft.access.Operation;
+import io.lograft.access.Quota;
+import io.lograft.access.Resource;
+import io.lograft.model.ErrorCode;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class GatekeeperTest {
+    private static final Resource ORDERS = Resource.topic("orders");
+    private static final Quota.Kind BYTES = Quota.Kind.PRODUCER_BYTE_RATE;
+
+    private final TestAccess access = new TestAccess(SecurityMode.REQUIRED);
+    private final Caller alice = access.caller("alice", "one");
+
+    @Test
+    void withoutMetadataUsersTryAgainAndASuperUserMayOnlyLook() {
+        Caller admin = access.caller("admin", "");
+        assertThat(access.gatekeeper.refusalOf(alice.identity()).map(Refusal::code))
+                .contains(ErrorCode.UNAVAILABLE);
+        assertThat(admin.refusal(Operation.DESCRIBE, Resource.CLUSTER)).isEmpty();
+        assertThat(admin.refusal(Operation.ALTER, Resource.CLUSTER).map(Refusal::code))
+                .contains(ErrorCode.UNAVAILABLE);
+    }
+
+    @Test
+    void readsAreAuditedOnceAMinuteAndChangesEachTime() {
+        access.put(AccessRule.allow("alice", Operation.ALL, "orders"));
+        for (int second = 0; second < 90; second++) {
+            alice.refusal(Operation.READ, ORDERS);
+            alice.refusal(Operation.ALTER, ORDERS);
+            access.pass(1_000);
+        }
+        assertThat(access.audited).filteredOn(line -> line.contains("\"used\"")).hasSize(2);
+        assertThat(access.audited)
+                .filteredOn(line -> line.contains("\"change\""))
+                .hasSize(90);
+    }
+
+    @Test
+    void aFloodOfDenialsIsCountedAndEachLineIsOneDocument() {
+        access.put();
+        IntStream.range(0, 1_000).forEach(number -> alice.refusal(Operation.READ, Resource.group("\"}\n" + number)));
+        access.gatekeeper.tidy();
+
+        assertThat(access.audited).hasSize(21).noneMatch(line -> line.contains("\n"));
+        assertThat(JsonParser.parseString(access.audited.getFirst())
+                        .getAsJsonObject()
+                        .get("resource")
+                        .getAsString())
+                .isEqualTo("group:\"}\n0");
+        assertThat(access.audited.getLast()).contains("\"refusals\":\"980\"");
+    }
+
+    @Test
+    void clientsThatWaitAsToldGetTheirUsersRateTogether() {
+        access.put(new Quota(new Quota.Owner(Quota.Owner.EACH, ""), BYTES, 10_000));
+        for (int batch = 0; batch < 1_000; batch++) {
+            Caller client = access.caller("alice", "client-" + batch % 3);
+            access.pass(client.delayMs(BYTES));
+            client.charge(BYTES, 1_000);
+            access.gatekeeper.tidy();
+        }
+        // A million bytes, less the second that was saved up and the last batch.
+        assertThat(access.nowMs()).isEqualTo(98_900);
+        assertThat(access.caller("bob", "client-0").delayMs(BYTES)).isZero();
+    }
+
+    @Test
+    void plaintextIsTakenFromABrokerOnlyWhileItSaysThatItIsOptional() {
+        PlaintextPeers peers = new PlaintextPeers(access);
+        assertThat(List.of(peers.shouldAsk(), peers.shouldAsk(), peers.admitsAny(), peers.shouldAsk()))
+                .containsExactly(true, false, false, true);
+        peers.heard(2, true);
+        peers.heard(3, true);
+        peers.heard(3, false);
+        assertThat(peers.admitted()).containsExactly(2);
+        access.pass(10_000);
+        assertThat(peers.admits(2)).isFalse();
+    }
+}

@@ -1,0 +1,120 @@
+package io.lograft.broker.access.login;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSSigner;
+import com.nimbusds.jose.crypto.ECDSASigner;
+import com.nimbusds.jose.crypto.MACSigner;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.PlainJWT;
+import com.nimbusds.jwt.SignedJWT;
+import io.lograft.broker.access.RefusedException;
+import io.lograft.model.ErrorCode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TokensTest {
+    private ECKey key;
+    private Path published;
+    private Tokens tokens;
+
+    @BeforeEach
+    void publishKey(@TempDir Path directory) throws Exception {
+        key = new ECKeyGenerator(Curve.P_256).generate();
+        published = Files.writeString(directory.resolve("keys.json"), new JWKSet(key).toString());
+        tokens = new Tokens(new Tokens.Settings(published.toUri().toURL(), "issuer", Set.of("lograft"), "sub"));
+    }
+
+    @Test
+    void aGoodTokenNamesItsUser() throws Exception {
+        assertThat(tokens.identify(signed(good()), "host").name()).isEqualTo("alice");
+    }
+
+    @Test
+    void otherClaimsAreRefusedByName() {
+        Map<JWTClaimsSet.Builder, String> causes = Map.of(
+                good().issuer("other"),
+                "iss",
+                good().audience("other"),
+                "aud",
+                good().audience((String) null),
+                "aud",
+                good().expirationTime(null),
+                "exp",
+                good().expirationTime(inHours(-1)),
+                "Expired",
+                good().notBeforeTime(inHours(1)),
+                "before",
+                good().subject(null),
+                "sub",
+                good().subject("broker-1"),
+                "reserved");
+        causes.forEach((claims, cause) -> assertThatThrownBy(() -> tokens.identify(signed(claims), "host"))
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContaining(cause));
+    }
+
+    @Test
+    void onlyTheIssuersPrivateKeySigns() throws Exception {
+        List<String> forged = List.of(
+                new PlainJWT(good().build()).serialize(),
+                "no token",
+                signed(
+                        good(),
+                        JWSAlgorithm.HS256,
+                        new MACSigner(key.toPublicKey().getEncoded())),
+                signed(good(), JWSAlgorithm.ES256, new ECDSASigner(new ECKeyGenerator(Curve.P_256).generate())));
+        forged.forEach(token -> assertThat(RefusedException.in(catchThrowable(() -> tokens.identify(token, "host")))
+                        .code())
+                .isEqualTo(ErrorCode.UNAUTHENTICATED));
+    }
+
+    @Test
+    void clientsTryAgainWhileTheKeysCannotBeHad() throws Exception {
+        Files.delete(published);
+        assertThat(RefusedException.in(catchThrowable(() -> tokens.identify(signed(good()), "host")))
+                        .code())
+                .isEqualTo(ErrorCode.UNAVAILABLE);
+    }
+
+    private static JWTClaimsSet.Builder good() {
+        return new JWTClaimsSet.Builder()
+                .subject("alice")
+                .issuer("issuer")
+                .audience(List.of("other", "lograft"))
+                .expirationTime(inHours(2));
+    }
+
+    private static Date inHours(int hours) {
+        return Date.from(Instant.now().plus(Duration.ofHours(hours)));
+    }
+
+    private String signed(JWTClaimsSet.Builder claims) throws JOSEException {
+        return signed(claims, JWSAlgorithm.ES256, new ECDSASigner(key));
+    }
+
+    private static String signed(JWTClaimsSet.Builder claims, JWSAlgorithm algorithm, JWSSigner signer)
+            throws JOSEException {
+        SignedJWT token = new SignedJWT(new JWSHeader(algorithm), claims.build());
+        token.sign(signer);
+        return token.serialize();
+    }
+}

@@ -1,0 +1,94 @@
+package io.lograft.cli.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lograft.client.Credentials;
+import io.lograft.client.tls.Certificates;
+import io.lograft.client.tls.Pem;
+import io.lograft.client.tls.TlsFiles;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SecurityFilesTest {
+    @TempDir
+    Path root;
+
+    @Test
+    void secretsAreTheOwnersAloneAndARenewalKeepsWhatWasOpenedUp() throws IOException {
+        SecurityDirectory files = created();
+        for (String secret : List.of("ca.key", "admin.key", "client.properties", "kcat.conf", "broker-1/tls.key")) {
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(root.resolve(secret))))
+                    .isEqualTo("rw-------");
+        }
+        Path key = Files.setPosixFilePermissions(
+                root.resolve("broker-1/tls.key"), PosixFilePermissions.fromString("rw-r-----"));
+        files.renew(Optional.empty(), false);
+
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(key)))
+                .isEqualTo("rw-r-----");
+        assertThat(Certificates.hosts(
+                        Pem.certificates(root.resolve("broker-1/tls.crt")).get(0)))
+                .contains("host1", "fd00:0:0:0:0:0:0:1", "localhost");
+    }
+
+    @Test
+    void stepsOutOfOrderWouldLockEverybodyOutAndAreRefused() throws IOException {
+        SecurityDirectory files = created();
+        assertThatThrownBy(this::created).hasMessageContaining("has an authority already");
+        assertThatThrownBy(() -> files.switchAuthority(Optional.empty(), false)).hasMessageContaining("--ca begin");
+        files.addAuthority();
+        assertThatThrownBy(files::addAuthority).hasMessageContaining("--ca switch");
+        assertThatThrownBy(files::dropAuthority).hasMessageContaining("--ca switch");
+        assertThatThrownBy(() -> files.user("../broker-1")).hasMessageContaining("cannot name a directory");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "rsa:2048, -traditional, UTF-8",
+        "rsa:2048, '', UTF-16",
+        "ec -pkeyopt ec_paramgen_curve:P-256, -traditional, UTF-8",
+        "ec -pkeyopt ec_paramgen_curve:P-384, -traditional, UTF-8"
+    })
+    void keysAreReadAsOpensslAndEditorsSaveThem(String kind, String form, Charset encoding) throws Exception {
+        openssl("req -x509 -nodes -text -subj /O=shop/CN=alice -keyout made.key -out tls.crt -newkey " + kind);
+        openssl("pkey -in made.key -out tls.key " + form);
+        Path key = root.resolve("tls.key");
+        Files.writeString(key, Files.readString(key).replace("\n", "\r\n"), encoding);
+
+        assertThat(Certificates.commonName(
+                        TlsFiles.read(root.resolve("tls.crt"), key).certificate()))
+                .isEqualTo("alice");
+
+        openssl("pkey -in made.key -out tls.key -aes128 -passout pass:secret " + form);
+        assertThatThrownBy(() -> TlsFiles.read(root.resolve("tls.crt"), key)).hasMessageContaining("has a password");
+        openssl("x509 -in tls.crt -outform DER -out ca.crt");
+        assertThatThrownBy(() -> Credentials.of(root)).hasMessageContaining("openssl turns DER");
+    }
+
+    private void openssl(String line) throws Exception {
+        Process process = new ProcessBuilder(("openssl " + line).strip().split(" ", -1))
+                .directory(root.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(said).isZero();
+    }
+
+    private SecurityDirectory created() throws IOException {
+        SecurityDirectory files = new SecurityDirectory(root);
+        files.create(
+                CertificateCommands.hostsByBroker(List.of("1@host1:7401", " 1@[fd00::1]")), SecurityDirectory.LIFE);
+        return files;
+    }
+}
