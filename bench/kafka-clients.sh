@@ -44,9 +44,10 @@ consume() { tool ConsumerPerformance --num-records "$count" --hide-header --time
 
 # by_sdk produce|consume: the same by Lograft's own client.
 by_sdk() {
-  local options=(--records "$count" --security "$security")
+  local json options=(--records "$count" --security "$security")
   [[ $1 == consume ]] || options+=(--size "$size" --batch-bytes "$batch")
-  perf "$1" "$topic" "${options[@]}" | sed -E 's/.*"records":([0-9]+).*"recordsPerSecond":([0-9.]+).*/\1 \2/'
+  json=$(perf "$1" "$topic" "${options[@]}")
+  echo "$(field records <<< "$json") $(field recordsPerSecond <<< "$json")"
 }
 
 # measure produce|consume

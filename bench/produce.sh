@@ -19,12 +19,6 @@ modes=${MODES:-commit os}
 warm=${WARM:-1}
 trap stop EXIT
 
-# The heap that Kafka's tools have by default.
-perf() { LOGRAFT_JAVA_OPTS="${LOGRAFT_JAVA_OPTS:-} -Xmx512m" lograft --output json perf "$@" 2>> "$dir/perf.log"; }
-
-# field NAME: a number out of the JSON document on stdin.
-field() { sed -n "s/.*\"$1\":\(-\{0,1\}[0-9.E]*\).*/\1/p"; }
-
 # rows TEST CONFIG JSON: the figures of one run.
 rows() {
   row Lograft "$1" "$2" records/s "$(field recordsPerSecond <<< "$3")"

@@ -36,3 +36,9 @@ table() {
         { v[++n] = $5 }
         END { flush() }'
 }
+
+# The heap that Kafka's tools have by default.
+perf() { LOGRAFT_JAVA_OPTS="${LOGRAFT_JAVA_OPTS:-} -Xmx512m" lograft --output json perf "$@" 2>> "$dir/perf.log"; }
+
+# field NAME: a number out of the JSON document on stdin.
+field() { sed -n "s/.*\"$1\":\(-\{0,1\}[0-9.E]*\).*/\1/p"; }

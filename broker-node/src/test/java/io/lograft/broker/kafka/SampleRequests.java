@@ -5,7 +5,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
@@ -39,7 +41,11 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.AlterClientQuotasRequest;
+import org.apache.kafka.common.requests.DescribeAclsRequest;
 
 /** Ordinary requests about the topic and the groups of a {@link FuzzedBroker}. */
 final class SampleRequests {
@@ -215,6 +221,18 @@ final class SampleRequests {
                         .setRebalanceTimeoutMs(10_000)
                         .setSubscribedTopicNames(List.of(TOPIC))
                         .setTopicPartitions(List.of());
+            case DESCRIBE_ACLS ->
+                new DescribeAclsRequest.Builder(AclBindingFilter.ANY)
+                        .build(version)
+                        .data();
+            case ALTER_CLIENT_QUOTAS ->
+                new AlterClientQuotasRequest.Builder(
+                                List.of(new ClientQuotaAlteration(
+                                        new ClientQuotaEntity(Map.of("client-id", "other")),
+                                        List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1e6)))),
+                                false)
+                        .build(version)
+                        .data();
             default -> api.messageType.newRequest();
         };
     }

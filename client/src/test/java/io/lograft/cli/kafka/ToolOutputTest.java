@@ -274,7 +274,7 @@ class ToolOutputTest {
         assertThat(run("kafka-get-offsets.sh", "--help")).isZero();
         assertThat(out)
                 .isEqualTo(
-                        "kafka-get-offsets.sh takes --bootstrap-server, --exclude-internal-topics, --help, --partitions,"
+                        "kafka-get-offsets.sh takes --bootstrap-server, --command-config, --exclude-internal-topics, --help, --partitions,"
                                 + " --time, --topic, --topic-partitions, --zookeeper\n");
         assertThat(run("kafka-topics.sh", "--version")).isZero();
         assertThat(out).startsWith("lograft ");

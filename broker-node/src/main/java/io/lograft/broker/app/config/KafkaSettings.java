@@ -224,7 +224,8 @@ final class KafkaSettings {
     static Optional<Row> find(String name, String value) {
         String asked = value.replace(" ", "").toLowerCase(Locale.ROOT);
         return ROWS.stream()
-                .filter(row -> row.covers(name))
+                .filter(row -> row.covers(name)
+                        && ConfigKeys.ALL.stream().noneMatch(own -> own.name().equals(name)))
                 .findFirst()
                 .map(row -> row.held().contains(asked) ? new Row(List.of(name), "", "", Set.of()) : row);
     }

@@ -215,7 +215,7 @@ class KafkaServerFileTest {
                 "node.id=one | broker.id=one from FILE is not allowed",
                 "listeners=SSL://:9093 | listeners: SSL asks for SSL, which is not set by listener here",
                 "listeners=PLAINTEXT | listeners: \"PLAINTEXT\" is not like PLAINTEXT://HOST:PORT",
-                "authorizer.class.name=A | authorizer.class.name from FILE cannot be kept; leave it out: there is no access",
+                "authorizer.class.name=A | authorizer.class.name from FILE cannot be kept; leave it out: security.dir",
                 "security.inter.broker.protocol=SSL | security.inter.broker.protocol from FILE cannot be kept",
                 "zookeeper.connect=zk1:2181/kafka | write controller.quorum.voters=1@HOST:9093 instead",
                 "controller.quorum.voters=1@a:9093,2@b:9093 | metadata.voters=1@a:9093/7400,2@b:9093/7400 from FILE is not allowed",

@@ -364,6 +364,9 @@ final class CoordinatorShardTest {
         PartitionConfiguration.Member self = new PartitionConfiguration.Member(SELF, 7, true, false, true);
         PartitionConfiguration.Member other = new PartitionConfiguration.Member(new BrokerId(2), 3, true, false, true);
         configure(1, 1, true, List.of(self, other));
+        while (registry.find(OFFSETS).orElseThrow().view().leaderEpoch() < 1) {
+            Thread.onSpinWait();
+        }
         // Not committed without the other replica, so that loading waits for it from the next epoch on.
         CompletableFuture<GroupReply> waiting = untilTaken(shard, commit(2));
         configure(2, 2, true, List.of(self, other));
