@@ -101,10 +101,12 @@ services:
       - sh
       - -ec
       - |
+        # First: should the rest fail, the brokers refuse to start rather than start open.
+        mkdir -p /1/security /2/security /3/security
         [ -d security ] || lograft security init --brokers "1@broker-1,2@broker-2,3@broker-3,1@$$OUTSIDE,2@$$OUTSIDE,3@$$OUTSIDE"
         for id in 1 2 3; do
-          install -d -o 10001 -g 10001 /$$id /$$id/security
-          install -m 600 -o 10001 -g 10001 security/broker-$$id/* /$$id/security
+          cp security/broker-$$id/* /$$id/security
+          chown 10001:10001 /$$id /$$id/security /$$id/security/*
         done
     volumes: ["certificates:/var/lib/lograft", "broker-1:/1", "broker-2:/2", "broker-3:/3"]
 
