@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -157,7 +158,10 @@ public final class BrokerMain {
         }
         KafkaServerFile file = KafkaServerFile.read(kafka.file(), kafka.overrides(), OwnMachine.real());
         ConfigReading reading = ConfigLoader.read(file, environment);
-        List<String> sets = reading.changes().entrySet().stream()
+        Map<String, String> read = new TreeMap<>(reading.changes());
+        // The process in the background sees no listener that says PLAINTEXT; this one checks whether that is enough.
+        read.putIfAbsent("security.mode", reading.config().security().mode().word());
+        List<String> sets = read.entrySet().stream()
                 .map(setting -> setting.getKey() + "=" + setting.getValue())
                 .toList();
         return start(
