@@ -192,11 +192,9 @@ final class Fetch {
         if (isEnded || unjudged > 0) {
             return;
         }
-        for (Position position : positions) {
-            if (position.answer.errorCode() == 0) {
-                read(position);
-            }
-        }
+        long startNs = System.nanoTime();
+for (Position position : positions) { if (position.answer.errorCode() == 0) { read(position); } }
+call.caller().chargeTime(System.nanoTime() - startNs);
         if (bytesRead >= request.minBytes() || isFull || hasFailure || isTimeOver || request.maxWaitMs() <= 0) {
             answer();
         } else if (timer == null) {

@@ -1,5 +1,7 @@
 package io.lograft.broker.kafka;
 
+import io.lograft.access.Quota;
+import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.Gatekeeper;
 import io.lograft.broker.service.ProduceIntake;
 import io.netty.buffer.ByteBuf;
@@ -50,6 +52,9 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
     private long callBytes;
     private boolean isBeginning;
     private boolean isPaused;
+    /** A call was served on credit, and nothing more is read until it is paid for. */
+    private boolean isMuted;
+
     private ProduceIntake intake;
 
     KafkaConnection(RequestHandler handler, FrameMemory memory, FrameDecoder decoder, int listener, SignIn signIn) {
@@ -134,7 +139,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
 
     private void holdBackOrRead() {
         decoder.holdBack(
-                isPaused || calls.size() >= (signIn.isAwaited() ? 1 : CALLS_MAX) || callBytes >= CALL_BYTES_MAX);
+                isPaused || isMuted || calls.size() >= (signIn.isAwaited() ? 1 : CALLS_MAX) || callBytes >= CALL_BYTES_MAX);
     }
 
     private void begin() {
@@ -159,7 +164,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
         long waitMs = isPaused ? 0 : Math.min(RequestCosts.delayMs(call), Gatekeeper.LOOK_MS);
         Gatekeeper gatekeeper = call.caller().gatekeeper();
         int bytes = (int) callBytes + decoder.unfinishedBytes();
-        // Without room the call is served at once, as Kafka serves all; its answer tells the client to wait.
+        
         if (waitMs > 0 && gatekeeper.heldBytes().tryAcquire(bytes)) {
             isPaused = true;
             holdBackOrRead();
@@ -171,8 +176,20 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
                 holdBackOrRead();
             };
             context.executor().schedule(resumption, waitMs, TimeUnit.MILLISECONDS);
+        } else if (waitMs > 0 && !isMuted && decoder.unfinishedBytes() == 0) {
+            muteUntilPaid(call.caller(), RequestCosts.kind(call.api()));
         }
         return isPaused;
+    }
+
+    /** A call without room to wait is served at once, as Kafka serves all, and its connection waits in its place. */
+    private void muteUntilPaid(Caller caller, Quota.Kind kind) {
+        long waitMs = Math.min(caller.delayMs(kind), Gatekeeper.LOOK_MS);
+        isMuted = waitMs > 0 && context.channel().isActive();
+        holdBackOrRead();
+        if (isMuted) {
+            context.executor().schedule(() -> muteUntilPaid(caller, kind), waitMs, TimeUnit.MILLISECONDS);
+        }
     }
 
     /** Null where the next one, if there is any, has to wait. */
@@ -265,7 +282,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
         calls.clear();
         begun = 0;
         try {
-            unbegun.forEach(handler::handle);
+            unbegun.stream().filter(call -> !RequestCosts.isUnpaidWrite(call)).forEach(handler::handle);
         } catch (RuntimeException failed) {
             exceptionCaught(ended, failed);
         }

@@ -24,7 +24,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 final class RequestCosts {
     private RequestCosts() {}
 
-    private static Quota.Kind kind(ApiKeys api) {
+    static Quota.Kind kind(ApiKeys api) {
         return switch (api) {
             case PRODUCE -> Quota.Kind.PRODUCER_BYTE_RATE;
             case FETCH -> Quota.Kind.CONSUMER_BYTE_RATE;
@@ -43,6 +43,14 @@ final class RequestCosts {
         return RequestRules.BEFORE_SIGN_IN.contains(call.api())
                 ? 0
                 : Math.clamp(call.caller().delayMs(kind(call.api())), 0, Integer.MAX_VALUE);
+    }
+
+    /**
+     * True for records that wait for their quota and want an answer. A client that leaves without the answer sends them
+     * again, so to write them would let it pass its quota by reconnecting.
+     */
+    static boolean isUnpaidWrite(Call call) {
+        return call.<ApiMessage>request() instanceof ProduceRequestData produce && produce.acks() != 0 && delayMs(call) > 0;
     }
 
     /** For a request that is about to be served. A fetch charges its records itself. */

@@ -1,5 +1,8 @@
 package io.lograft.broker.kafka;
 
+import io.lograft.access.Quota;
+import java.util.Optional;
+import io.lograft.broker.access.login.Logins;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.access.SecurityMode;
@@ -252,5 +255,37 @@ final class KafkaConnectionTest {
 
     private static SignIn anybody() {
         return new SignIn(TestAccess.logins(SecurityMode.OPEN, ClusterImage::empty), new EmbeddedChannel());
+    }
+
+    @Test
+    void aProducerDoesNotPassItsQuotaByReconnecting() {
+        EmbeddedChannel channel = connectInDebt(new TestAccess(SecurityMode.OPEN));
+        channel.writeInbound(produce(1), heartbeat(2));
+        channel.close();
+        assertThat(begun).extracting(Call::correlationId).containsExactly(2);
+    }
+
+    @Test
+    void withoutRoomToWaitACallIsServedAndItsConnectionWaits() {
+        TestAccess access = new TestAccess(SecurityMode.OPEN);
+        access.gatekeeper.heldBytes().drainPermits();
+        EmbeddedChannel channel = connectInDebt(access);
+        channel.writeInbound(produce(1));
+        begun.getFirst().answer(new ProduceResponseData());
+        assertThat(answered(channel)).containsExactly(1);
+        assertThat(channel.config().isAutoRead()).isFalse();
+
+        access.pass(60_000);
+        channel.advanceTimeBy(1, TimeUnit.SECONDS);
+        channel.runPendingTasks();
+        assertThat(channel.config().isAutoRead()).isTrue();
+    }
+
+    private EmbeddedChannel connectInDebt(TestAccess access) {
+        access.put(new Quota(new Quota.Owner("", "test"), Quota.Kind.PRODUCER_BYTE_RATE, 100));
+        access.caller("any", "test").charge(Quota.Kind.PRODUCER_BYTE_RATE, 1_000);
+        FrameDecoder decoder = new FrameDecoder(memory, () -> FRAME_BYTES_MAX);
+        SignIn signIn = new SignIn(new Logins(access.gatekeeper, Optional.empty(), Runnable::run, Runnable::run), new EmbeddedChannel());
+        return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, memory, decoder, 0, signIn));
     }
 }

@@ -1,5 +1,7 @@
 package io.lograft.it.security;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -24,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An open cluster under load becomes secure, and then gets new certificates and a new authority; no record fails. */
+/** An open cluster under load becomes secure, gets new certificates and a new authority, and loses a broker; no record fails. */
 @Tag("it")
 class BecomingSecureTest {
     private static final int RATE = 5_000;
@@ -68,7 +70,10 @@ class BecomingSecureTest {
             admin.sees("cluster health", "note: broker 2: the certificate expires within 20 days");
             assertThat(brokers.said(1))
                     .contains("WARN  BrokerCertificates: the certificate expires", "\"audit\":\"would_deny\"");
-            replaceCertificates(own, load);
+            try (GeneratedClientLoad generated = generatedClients()) {
+                replaceCertificates(own, load, generated);
+            }
+            killLeader(own, load);
             load.finish(Operator.WAIT);
             load.audit(shop);
             System.out.println(load.latencies());
@@ -77,7 +82,22 @@ class BecomingSecureTest {
         admin.sees("cluster health", "^healthy.*\n$");
     }
 
-    private void replaceCertificates(Lograft own, RecordLoad load) throws Exception {
+    private GeneratedClientLoad generatedClients() throws IOException {
+        Path password = Files.writeString(root.resolve("password"), SecureCluster.PASSWORD);
+        Path holder = files.resolve("users/streamer");
+        admin.runs("security user add streamer --password-file " + password + " --out " + holder);
+        admin.runs("security grant streamer write topic:open -b " + brokers.address(1));
+        return new GeneratedClientLoad(brokers.address(1), "open", files, holder);
+    }
+
+    private void killLeader(Lograft own, RecordLoad load) {
+        List<Integer> leader = List.of(own.admin().describeTopic("secure").partitions().getFirst().leader());
+        brokers.kill(leader);
+        load.awaitAcknowledged(load.acknowledgedCount() + RATE, Operator.WAIT);
+        brokers.restart(leader);
+    }
+
+    private void replaceCertificates(Lograft own, RecordLoad load, GeneratedClientLoad generated) throws Exception {
         renew("--keep-keys");
         HolderFiles former = new HolderFiles(root.resolve("former"));
         admin.runs("security user add admin --certificate --out " + former.directory());
@@ -90,6 +110,7 @@ class BecomingSecureTest {
                         KafkaLoad.start(own, SecureCluster.kafkaSettings(brokers, files.resolve("users/kafka")));
                 Lograft old = connect(former.directory())) {
             renew("--ca switch");
+generated.reloadCertificate();
             assertThat(old.admin().listTopics()).isNotEmpty();
             renew("--ca finish");
             Eventually.holds(
@@ -97,7 +118,8 @@ class BecomingSecureTest {
                     "the connection with the former certificate is ended",
                     () -> String.valueOf(catchThrowable(old.admin()::listTopics))
                             .contains("authority that is not trusted"));
-            load.awaitAcknowledged(load.acknowledgedCount() + 3 * RATE, Operator.WAIT);
+            // Until the streams between brokers that began under the former authority have been cut.
+load.awaitAcknowledged(load.acknowledgedCount() + 7 * RATE, Operator.WAIT);
             Audit.Report report = kafka.finish(Operator.WAIT);
             report.assertClean();
             assertThat(report.failed()).isZero();

@@ -1,5 +1,7 @@
 package io.lograft.it.security;
 
+import java.util.Collections;
+import com.google.protobuf.ByteString;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
@@ -79,6 +81,28 @@ abstract class QuotaCases {
     }
 
     @Test
+    void moreRequestsThanTheBrokerCanHoldAreSlowedAndNotRefused() throws Exception {
+        cluster.userWithTopic("crowd");
+        ManagedChannel channel = SecureCluster.channel(cluster.brokers.address(1), cluster.certified("crowd"));
+        PublishOneRequest large = PublishOneRequest.newBuilder().setTopic("crowd")
+                .setRecord(NewRecord.newBuilder().setValue(ByteString.copyFrom(new byte[900_000]))).build();
+        Callable<Object> publish = () -> LogServiceGrpc.newBlockingStub(channel).publishOne(large);
+        limit("--user crowd producer_byte_rate=100");
+        try {
+            publish.call();
+            List<Future<Object>> waiting = Collections.nCopies(30, publish).stream().map(threads::submit).toList();
+            try (Consumer reader = cluster.admin().consumer(ConsumerOptions.builder().offsetReset(OffsetReset.EARLIEST).build())) {
+                reader.assign(new TopicPartition("crowd", 0));
+                reader.seek(new TopicPartition("crowd", 0), 1);
+                assertThat(reader.poll(Operator.WAIT)).as("served on credit").isNotEmpty();
+            }
+            assertHeldUntilLifted("--user crowd producer_byte_rate", waiting);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    @Test
     void bytesReadCountForTheirClientIdAlone() throws Exception {
         Path user = cluster.userWithTopic("greedy");
         cluster.admin()
@@ -122,7 +146,10 @@ abstract class QuotaCases {
     }
 
     private void waitFor(String quota, List<Callable<Object>> work) throws Exception {
-        List<Future<Object>> waiting = work.stream().map(threads::submit).toList();
+        assertHeldUntilLifted(quota, work.stream().map(threads::submit).toList());
+    }
+
+    private void assertHeldUntilLifted(String quota, List<Future<Object>> waiting) throws Exception {
         Thread.sleep(Duration.ofSeconds(2));
         assertThat(waiting).noneMatch(Future::isDone);
         cluster.operator.runs("security quota remove " + quota);

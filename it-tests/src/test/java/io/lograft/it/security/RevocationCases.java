@@ -61,7 +61,7 @@ abstract class RevocationCases {
                         cluster.connect(Credentials.of(cluster.stranger()).withPassword(user, SecureCluster.PASSWORD));
                 KafkaConsumer<String, String> kafka =
                         new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
-                Subscription simple = new Subscription(basic(user), fromStart(user))) {
+                Subscription simple = new Subscription(SecureCluster.basic(user), fromStart(user))) {
             Consumer sdk = client.consumer(
                     ConsumerOptions.builder().offsetReset(OffsetReset.EARLIEST).build());
             sdk.assign(new TopicPartition(user, 0));
@@ -127,7 +127,7 @@ abstract class RevocationCases {
         write("pattern-later", "later");
         write("pattern", "first");
         try (Subscription simple = new Subscription(
-                basic("pattern"),
+                SecureCluster.basic("pattern"),
                 SubscribeRequest.Start.newBuilder().setGroup("pattern").setTopicPattern(".*"))) {
             assertThat(simple.next()).isEqualTo("first");
             assertThat(cluster.operator.runs("group describe pattern")).doesNotContain("pattern-later");
@@ -161,11 +161,6 @@ abstract class RevocationCases {
         }
     }
 
-    private static String basic(String user) {
-        return "Basic "
-                + Base64.getEncoder()
-                        .encodeToString((user + ":" + SecureCluster.PASSWORD).getBytes(StandardCharsets.UTF_8));
-    }
 
     private static SubscribeRequest.Start.Builder fromStart(String topic) {
         return SubscribeRequest.Start.newBuilder()

@@ -1,5 +1,7 @@
 package io.lograft.it.security;
 
+import java.util.Base64;
+import java.nio.charset.StandardCharsets;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
@@ -158,6 +160,10 @@ final class SecureCluster implements AutoCloseable {
     }
 
     /** Logs and audit lines of both. */
+    static String basic(String user) {
+        return "Basic " + Base64.getEncoder().encodeToString((user + ":" + PASSWORD).getBytes(StandardCharsets.UTF_8));
+    }
+
     String said() {
         return brokers.said(1) + brokers.said(2);
     }

@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One call as its service sees it. What the client sends waits here for the sign-in and for the quota, and is judged before
- * it is passed on. A service asks for the next message only after that, which holds the client back.
+ * it is passed on. A service asks for the next message only after that, which holds the client back. A request
+ * that finds no room to wait is served on credit; then the next request, or the end of the call, waits in its place.
  *
  * <p>Events of the network, of sign-ins and of timers run one at a time. Sending and ending exclude each other.
  */
@@ -53,6 +54,10 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
     private boolean isGone;
     private int heldBytes;
     private boolean hasSentHeaders;
+    /** Steps of the service that wait until a request served on credit is paid for. */
+    private final Queue<Runnable> deferred = new ArrayDeque<>();
+
+    private volatile boolean isOnCredit;
     private volatile Judging<R> judging;
     /** The gate has ended the call. */
     private volatile boolean isEnded;
@@ -126,42 +131,87 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
 
     /** Relayed bytes wait at the broker that they are for. */
     private boolean mustWait(Q request) {
-        return request instanceof Message && isHeldBack(rule.quotaOfRequests(getMethodDescriptor()));
+        return request instanceof Message && isHeldBack(quota());
     }
 
     private void passOn() {
-        while (isServed() && !waiting.isEmpty() && !mustWait(waiting.element())) {
+        while (isServed() && !waiting.isEmpty()) {
+            if (mustWait(waiting.element())) {
+                if (takeRoom(waiting.element())) {
+                    hold();
+                    return;
+                }
+                isOnCredit = true;
+            }
             releaseRoom();
             Q judged = rule.judge(judging, waiting.remove());
             tell(listener -> listener.onMessage(judged));
         }
-        if (isServed() && !waiting.isEmpty()) {
-            hold(waiting.element());
-        }
-        if (isServed() && waiting.isEmpty() && isHalfCloseWaiting) {
+        if (isServed() && isHalfCloseWaiting) {
             isHalfCloseWaiting = false;
             tell(ServerCall.Listener::onHalfClose);
         }
     }
 
-    /** BUSY where the request cannot wait: unlike a timeout it says that nothing was done. */
-    private void hold(Q request) {
+    private Quota.Kind quota() {
+        return rule.quotaOfRequests(getMethodDescriptor());
+    }
+
+    private boolean takeRoom(Q request) {
         int bytes = CALL_BYTES + ((Message) request).getSerializedSize();
         if (heldBytes == 0 && judging.caller().gatekeeper().heldBytes().tryAcquire(bytes)) {
             heldBytes = bytes;
         }
-        if (super.isReady()) {
-            rule.notice().ifPresent(this::answerItself);
-        }
-        Deadline deadline = context.getDeadline();
-        if (heldBytes == 0
-                || (deadline != null && deadline.timeRemaining(TimeUnit.MILLISECONDS) < 2 * Gatekeeper.LOOK_MS)) {
-            Quota.Kind kind = rule.quotaOfRequests(getMethodDescriptor());
+        return heldBytes > 0;
+    }
+
+    /** A call whose own deadline comes first gets BUSY: unlike a timeout, that says that nothing was done. */
+    private void hold() {
+        sendNotice();
+        if (isDeadlineNear()) {
             end(new Refusal(
                     ErrorCode.BUSY,
                     "a quota of " + judging.caller().identity().principal() + " is used up for "
-                            + judging.caller().delayMs(kind) + " ms"));
+                            + judging.caller().delayMs(quota()) + " ms"));
         }
+    }
+
+    private void sendNotice() {
+        if (super.isReady()) {
+            rule.notice().ifPresent(this::answerItself);
+        }
+    }
+
+    private boolean isDeadlineNear() {
+        Deadline deadline = context.getDeadline();
+        return deadline != null && deadline.timeRemaining(TimeUnit.MILLISECONDS) < 2 * Gatekeeper.LOOK_MS;
+    }
+
+    private void whenPaid(Runnable step) {
+        if (isOnCredit) {
+            events.execute(() -> {
+                deferred.add(step);
+                settleCredit();
+            });
+        } else {
+            step.run();
+        }
+    }
+
+    private void settleCredit() {
+        if (isOnCredit && !isDeadlineNear() && isHeldBack(quota())) {
+            sendNotice();
+            return;
+        }
+        isOnCredit = false;
+        while (isServed() && !deferred.isEmpty()) {
+            deferred.remove().run();
+        }
+    }
+
+    @Override
+    public void request(int messages) {
+        whenPaid(() -> super.request(messages));
     }
 
     private void releaseRoom() {
@@ -190,6 +240,7 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
     }
 
     private void resume() {
+ settleCredit();
         passOn();
         if (isReady()) {
             tell(ServerCall.Listener::onReady);
@@ -269,7 +320,11 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
     }
 
     @Override
-    public synchronized void close(Status status, Metadata trailers) {
+    public void close(Status status, Metadata trailers) {
+        whenPaid(() -> closeNow(status, trailers));
+    }
+
+    private synchronized void closeNow(Status status, Metadata trailers) {
         if (!isEnded) {
             isClosed = true;
             super.close(status, trailers);

@@ -1,5 +1,7 @@
 package io.lograft.broker.api.fetch;
 
+import io.lograft.broker.transport.Callers;
+import io.lograft.broker.access.Caller;
 import com.google.protobuf.ByteString;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -50,7 +52,8 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
     private final Environment environment;
     private final EventLoop loop;
     private final ServerCallStreamObserver<FetchResponse> observer;
-    private final AtomicBoolean isPumpQueued = new AtomicBoolean();
+    private final Optional<Caller> caller = Callers.current();
+private final AtomicBoolean isPumpQueued = new AtomicBoolean();
     // Owned by the loop.
     private final Map<PartitionId, FetchPositionState> positions = new HashMap<>();
     private final Deque<FetchPositionState> turns = new ArrayDeque<>();
@@ -256,13 +259,15 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
     /** Pushes until credit, stream or data end. Each partition has its turn, so a busy one does not starve others. */
     private void pump() {
         isPumpQueued.set(false);
-        int idle = 0;
+        long startNs = System.nanoTime();
+int idle = 0;
         while (!isClosed && creditBytes > 0 && idle < turns.size() && observer.isReady()) {
             FetchPositionState state = turns.pollFirst();
             turns.addLast(state);
             idle = push(state) ? 0 : idle + 1;
         }
-        if (isClosed || creditBytes > 0) {
+        caller.ifPresent(reader -> reader.chargeTime(System.nanoTime() - startNs));
+if (isClosed || creditBytes > 0) {
             return;
         }
         // Without credit nothing is read, but a lost leadership is still to be told.
