@@ -87,6 +87,12 @@ public record BatchHeader(
                 buffer.getInt(position + RECORD_COUNT_POSITION));
     }
 
+    /** The header that the batch has after {@link RecordBatch#assign}. */
+    public BatchHeader assigned(long newBaseOffset, int newLeaderEpoch) {
+        return new BatchHeader(newBaseOffset, sizeBytes, newLeaderEpoch, crc, attributes, lastOffsetDelta,
+                baseTimestampMs, maxTimestampMs, producerId, producerEpoch, baseSequence, recordCount);
+    }
+
     /** Offset of the last record. */
     public long lastOffset() {
         return baseOffset + lastOffsetDelta;

@@ -63,23 +63,22 @@ public final class BatchValidator {
     }
 
     /** Checks that the buffer has exactly one batch between position and limit, and that it is sound. */
-    public Optional<BatchFault> checkSingle(ByteBuffer buffer) {
+    public BatchVerdict checkSingle(ByteBuffer buffer) {
         Optional<BatchFault> tooLarge = checkSize(buffer.remaining());
         if (tooLarge.isPresent()) {
-            return tooLarge;
+            return BatchVerdict.refused(tooLarge.get());
         }
         BatchReader reader = BatchReader.over(buffer);
         if (!reader.advance()) {
-            return reader.fault().isPresent()
-                    ? reader.fault()
-                    : Optional.of(new BatchFault(ErrorCode.INVALID_REQUEST, "there is no batch in 0 bytes"));
+            return BatchVerdict.refused(reader.fault()
+                    .orElseGet(() -> new BatchFault(ErrorCode.INVALID_REQUEST, "there is no batch in 0 bytes")));
         }
         Optional<BatchFault> fault = check(reader.batch());
         if (fault.isEmpty() && reader.position() != buffer.limit()) {
-            return refused((buffer.limit() - reader.position()) + " bytes follow the batch of "
+            fault = refused((buffer.limit() - reader.position()) + " bytes follow the batch of "
                     + reader.batch().sizeBytes() + " bytes; exactly one batch is expected");
         }
-        return fault;
+        return fault.isPresent() ? BatchVerdict.refused(fault.get()) : BatchVerdict.accepted(reader.batch());
     }
 
     /** Checks all batches between position and limit; the first fault found is the answer. */

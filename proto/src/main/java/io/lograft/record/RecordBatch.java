@@ -11,6 +11,8 @@ import java.util.zip.CRC32C;
 public final class RecordBatch {
 
     private final ByteBuffer buffer;
+    /** Null until it is asked for, and after each write through this view. */
+    private BatchHeader header;
 
     private RecordBatch(ByteBuffer buffer) {
         this.buffer = buffer;
@@ -38,9 +40,12 @@ public final class RecordBatch {
         return at(ByteBuffer.wrap(bytes), 0);
     }
 
-    /** The fixed part, decoded anew at each call. */
+    /** The fixed part, decoded once. Writes through this view show in it; later writes directly to the buffer do not. */
     public BatchHeader header() {
-        return BatchHeader.read(buffer, 0);
+        if (header == null) {
+            header = BatchHeader.read(buffer, 0);
+        }
+        return header;
     }
 
     public int sizeBytes() {
@@ -99,6 +104,7 @@ public final class RecordBatch {
     public void assign(long baseOffset, int leaderEpoch) {
         buffer.putLong(BatchHeader.BASE_OFFSET_POSITION, baseOffset);
         buffer.putInt(BatchHeader.LEADER_EPOCH_POSITION, leaderEpoch);
+        header = null;
     }
 
     /**
@@ -111,7 +117,7 @@ public final class RecordBatch {
             buffer.putShort(BatchHeader.PRODUCER_EPOCH_POSITION, (short) -1);
             buffer.putInt(BatchHeader.BASE_SEQUENCE_POSITION, -1);
         }
-        buffer.putInt(BatchHeader.CRC_POSITION, crcOfContent());
+        renewCrc();
     }
 
     /**
@@ -124,7 +130,7 @@ public final class RecordBatch {
         buffer.putLong(BatchHeader.PRODUCER_ID_POSITION, -1);
         buffer.putShort(BatchHeader.PRODUCER_EPOCH_POSITION, (short) -1);
         buffer.putInt(BatchHeader.BASE_SEQUENCE_POSITION, -1);
-        buffer.putInt(BatchHeader.CRC_POSITION, crcOfContent());
+        renewCrc();
     }
 
     /** Gives all records the time of their appending, in milliseconds since the epoch, and renews the checksum. */
@@ -132,6 +138,11 @@ public final class RecordBatch {
         short attributes = buffer.getShort(BatchHeader.ATTRIBUTES_POSITION);
         buffer.putShort(BatchHeader.ATTRIBUTES_POSITION, (short) (attributes | BatchHeader.LOG_APPEND_TIME_ATTRIBUTE));
         buffer.putLong(BatchHeader.MAX_TIMESTAMP_POSITION, appendTimeMs);
+        renewCrc();
+    }
+
+    private void renewCrc() {
         buffer.putInt(BatchHeader.CRC_POSITION, crcOfContent());
+        header = null;
     }
 }

@@ -35,7 +35,7 @@ class BatchValidatorTest {
     }
 
     private static void refuses(BatchValidator validator, ByteBuffer bytes, ErrorCode code, String words) {
-        assertThat(validator.checkSingle(bytes)).hasValueSatisfying(fault -> {
+        assertThat(validator.checkSingle(bytes).fault()).hasValueSatisfying(fault -> {
             assertThat(fault.message()).contains(words);
             assertThat(fault.code()).isEqualTo(code);
         });
@@ -43,8 +43,8 @@ class BatchValidatorTest {
 
     @Test
     void soundBatchesPass() {
-        assertThat(CLIENTS.checkSingle(batch(bytes -> {}))).isEmpty();
-        assertThat(LEADERS.checkSingle(appended(bytes -> {}))).isEmpty();
+        assertThat(CLIENTS.checkSingle(batch(bytes -> {})).fault()).isEmpty();
+        assertThat(LEADERS.checkSingle(appended(bytes -> {})).fault()).isEmpty();
         assertThat(CLIENTS.checkAll(ByteBuffer.allocate(0))).isEmpty();
     }
 
@@ -64,11 +64,11 @@ class BatchValidatorTest {
                         .putLong(BatchHeader.MAX_TIMESTAMP_POSITION, 5));
         RecordBatch batch = RecordBatch.at(taken, 0);
         batch.forgetProducer();
-        assertThat(others.checkSingle(taken)).isEmpty();
+        assertThat(others.checkSingle(taken).fault()).isEmpty();
         assertThat(others.checkRecords(batch, 1000)).isEmpty();
         assertThat(batch.header().maxTimestampMs()).isEqualTo(20);
         assertThat(batch.verifyCrc()).isTrue();
-        assertThat(others.checkSingle(BatchRewriter.filler(7, 7_000_000, 0))).isEmpty();
+        assertThat(others.checkSingle(BatchRewriter.filler(7, 7_000_000, 0)).fault()).isEmpty();
     }
 
     @Test
@@ -108,7 +108,7 @@ class BatchValidatorTest {
         refuses(CLIENTS, withAttributes(0x05), ErrorCode.UNSUPPORTED_COMPRESSION, "codec 5");
         refuses(LEADERS, appendedWithAttributes(0x80), ErrorCode.INVALID_REQUEST, "bits in 80");
         refuses(LEADERS, appendedWithAttributes(0x07), ErrorCode.UNSUPPORTED_COMPRESSION, "codec 7");
-        assertThat(LEADERS.checkSingle(appendedWithAttributes(0x78))).isEmpty();
+        assertThat(LEADERS.checkSingle(appendedWithAttributes(0x78)).fault()).isEmpty();
     }
 
     @Test
@@ -128,7 +128,7 @@ class BatchValidatorTest {
                 appended(b -> b.putInt(BatchHeader.RECORD_COUNT_POSITION, 3)),
                 ErrorCode.CORRUPT_BATCH,
                 "record count is 3 for 2 offsets");
-        assertThat(LEADERS.checkSingle(appended(b -> b.putInt(BatchHeader.LAST_OFFSET_DELTA_POSITION, 50))))
+        assertThat(LEADERS.checkSingle(appended(b -> b.putInt(BatchHeader.LAST_OFFSET_DELTA_POSITION, 50))).fault())
                 .as("compaction leaves gaps")
                 .isEmpty();
     }
@@ -152,7 +152,7 @@ class BatchValidatorTest {
             b.putInt(BatchHeader.BASE_SEQUENCE_POSITION, 0);
             b.putLong(BatchHeader.MAX_TIMESTAMP_POSITION, 19);
         });
-        assertThat(CLIENTS.checkSingle(sent)).isEmpty();
+        assertThat(CLIENTS.checkSingle(sent).fault()).isEmpty();
         RecordBatch batch = RecordBatch.at(sent, 0);
         assertThat(CLIENTS.checkRecords(batch, 1000)).isEmpty();
         assertThat(batch.header().producerEpoch()).isEqualTo((short) -1);

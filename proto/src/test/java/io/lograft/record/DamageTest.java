@@ -36,7 +36,7 @@ class DamageTest {
 
     private static BatchFault faultOf(byte[] bytes) {
         return BatchValidator.forClients(1 << 20)
-                .checkSingle(ByteBuffer.wrap(bytes))
+                .checkSingle(ByteBuffer.wrap(bytes)).fault()
                 .orElse(null);
     }
 

@@ -14,11 +14,15 @@ public sealed interface AppendResult {
      * @param lastOffset offset of the last record
      * @param maxTimestampMs greatest timestamp of the last batch, the append time where the log stamps by that
      * @param sizeBytes bytes appended
+     * @param logAppendTimeMs the time that a broker gave the last batch, -1 if it has its producer's times
      */
-    record Appended(long firstOffset, long lastOffset, long maxTimestampMs, int sizeBytes) implements AppendResult {
+    record Appended(long firstOffset, long lastOffset, long maxTimestampMs, int sizeBytes, long logAppendTimeMs)
+            implements AppendResult {
         static Appended of(List<BatchHeader> batches, int sizeBytes) {
             BatchHeader last = batches.getLast();
-            return new Appended(batches.getFirst().baseOffset(), last.lastOffset(), last.maxTimestampMs(), sizeBytes);
+            long appendTimeMs = last.isLogAppendTime() ? last.maxTimestampMs() : -1;
+            return new Appended(
+                    batches.getFirst().baseOffset(), last.lastOffset(), last.maxTimestampMs(), sizeBytes, appendTimeMs);
         }
     }
 

@@ -82,34 +82,46 @@ public final class PartitionLog {
     }
 
     /**
-     * Appends one batch, validated and with its sequence checked. Sets its base offset, leader epoch and, where the log
-     * stamps, its time in place. Takes the buffer over: readers get its bytes. If the disk is full the log is as it was.
+     * Appends one batch, validated and with its sequence checked. Sets its base offset, leader epoch and, if the topic
+     * uses log append time, its time in place. Takes the buffer over: readers get its bytes. A full disk leaves the log
+     * unchanged.
+     *
+     * @param header decoded from the batch as it is now
      */
-    public AppendResult.Appended appendAsLeader(ByteBuffer batch, int leaderEpoch, long nowMs) throws IOException {
-        if (config.timestamps() == LogConfig.Timestamps.LOG_APPEND_TIME) {
-            RecordBatch.at(batch, batch.position()).assignLogAppendTime(nowMs);
+    public AppendResult.Appended appendAsLeader(ByteBuffer batch, BatchHeader header, int leaderEpoch, long nowMs)
+            throws IOException {
+        if (config.timestamps() != LogConfig.Timestamps.LOG_APPEND_TIME) {
+            return appendWithItsTimes(batch, header, leaderEpoch, nowMs);
         }
-        return appendWithItsTimes(batch, leaderEpoch, nowMs);
+        RecordBatch stamped = RecordBatch.at(batch, batch.position());
+        stamped.assignLogAppendTime(nowMs);
+        return appendWithItsTimes(batch, stamped.header(), leaderEpoch, nowMs);
     }
 
-    /** The same for a batch that was in another log before, whose times stay. */
-    public AppendResult.Appended appendWithItsTimes(ByteBuffer batch, int leaderEpoch, long nowMs) throws IOException {
-        int at = batch.position();
+    /** The same for a caller that has not decoded the header. */
+    public AppendResult.Appended appendAsLeader(ByteBuffer batch, int leaderEpoch, long nowMs) throws IOException {
+        return appendAsLeader(batch, BatchHeader.read(batch, batch.position()), leaderEpoch, nowMs);
+    }
+
+    /** Appends as leader a batch that comes from another log, and keeps its times. */
+    public AppendResult.Appended appendWithItsTimes(ByteBuffer batch, BatchHeader header, int leaderEpoch, long nowMs)
+            throws IOException {
         int size = batch.remaining();
-        int lastOffsetDelta = batch.getInt(at + BatchHeader.LAST_OFFSET_DELTA_POSITION);
-        Check.that(
-                batch.getInt(at + BatchHeader.LENGTH_POSITION) == size - BatchHeader.LOG_OVERHEAD_BYTES,
-                "the buffer does not hold exactly one batch");
+        Check.that(header.sizeBytes() == size, "the buffer does not hold exactly one batch");
         Check.atMost(epochs.lastEpoch(), leaderEpoch, "the leader epoch falls");
-        long base = active().nextOffset();
-        makeRoomFor(size, base + lastOffsetDelta, nowMs);
-        RecordBatch.at(batch, at).assign(base, leaderEpoch);
-        BatchHeader header = BatchHeader.read(batch, at);
+        BatchHeader placed = header.assigned(active().nextOffset(), leaderEpoch);
+        makeRoomFor(size, placed.lastOffset(), nowMs);
+        RecordBatch.at(batch, batch.position()).assign(placed.baseOffset(), leaderEpoch);
         active().write(batch.duplicate(), nowMs);
-        note(header, nowMs);
-        tail.append(new Tail.Entry(base, header.nextOffset(), batch.slice(), nowMs));
+        note(placed, nowMs);
+        tail.append(new Tail.Entry(placed.baseOffset(), placed.nextOffset(), batch.slice(), nowMs));
         publish();
-        return new AppendResult.Appended(base, header.lastOffset(), header.maxTimestampMs(), size);
+        return AppendResult.Appended.of(List.of(placed), size);
+    }
+
+    /** The same for a caller that has not decoded the header. */
+    public AppendResult.Appended appendWithItsTimes(ByteBuffer batch, int leaderEpoch, long nowMs) throws IOException {
+        return appendWithItsTimes(batch, BatchHeader.read(batch, batch.position()), leaderEpoch, nowMs);
     }
 
     /**

@@ -6,6 +6,7 @@ import io.lograft.record.BatchFault;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchRecoder;
 import io.lograft.record.BatchValidator;
+import io.lograft.record.BatchVerdict;
 import io.lograft.record.Compression;
 import io.lograft.record.RecordBatch;
 import io.lograft.record.RecordCursor;
@@ -41,7 +42,7 @@ public final class ProduceCheck {
     }
 
     /** Checks that the bytes are one batch, by its header and checksum. */
-    public Optional<BatchFault> checkFrame(ByteBuffer batch) {
+    public BatchVerdict checkFrame(ByteBuffer batch) {
         return validator.checkSingle(batch);
     }
 
@@ -50,33 +51,33 @@ public final class ProduceCheck {
         return header.codecBits() != Compression.NONE.bits() || changesCodec(header);
     }
 
-    /** The batch as it is to be appended, or why it is not. */
-    public record Verdict(ByteBuffer batch, Optional<BatchFault> fault) {}
-
     /** Checks the records of a batch in which {@link #checkFrame} found nothing, and gives it the topic's codec. */
-    public Verdict finish(ByteBuffer bytes, long wallMs) {
-        RecordBatch batch = RecordBatch.at(bytes, bytes.position());
+    public BatchVerdict finish(RecordBatch batch, long wallMs) {
         TimestampRules times = rules.timestamps();
         Optional<BatchFault> fault =
                 validator.checkRecords(batch, PLAIN_BYTES_MAX, times.earliestMs(wallMs), times.latestMs(wallMs));
         if (fault.isEmpty() && rules.areKeysNeeded()) {
             fault = checkKeys(batch);
         }
-        if (fault.isPresent() || !changesCodec(batch.header())) {
-            return new Verdict(bytes, fault);
+        if (fault.isPresent()) {
+            return BatchVerdict.refused(fault.get());
         }
+        return changesCodec(batch.header()) ? recode(batch) : BatchVerdict.accepted(batch);
+    }
+
+    private BatchVerdict recode(RecordBatch batch) {
         BatchRecoder.Recoded recoded = recoder.recode(batch, PLAIN_BYTES_MAX);
-        if (recoded.fault().isEmpty() && recoded.batch().remaining() > rules.batchBytesMax()) {
-            return new Verdict(
-                    bytes,
-                    Optional.of(new BatchFault(
-                            ErrorCode.RECORD_TOO_LARGE,
-                            "the batch of " + bytes.remaining() + " bytes has "
-                                    + recoded.batch().remaining() + " with the topic's codec "
-                                    + recoder.compression().label() + ", more than the limit of "
-                                    + rules.batchBytesMax())));
+        if (recoded.fault().isPresent()) {
+            return BatchVerdict.refused(recoded.fault().get());
         }
-        return new Verdict(recoded.batch(), recoded.fault());
+        ByteBuffer bytes = recoded.batch();
+        if (bytes.remaining() > rules.batchBytesMax()) {
+            return BatchVerdict.refused(new BatchFault(
+                    ErrorCode.RECORD_TOO_LARGE,
+                    "the batch of " + batch.sizeBytes() + " bytes has " + bytes.remaining() + " with the topic's codec "
+                            + recoder.compression().label() + ", more than the limit of " + rules.batchBytesMax()));
+        }
+        return BatchVerdict.accepted(RecordBatch.at(bytes, bytes.position()));
     }
 
     /**

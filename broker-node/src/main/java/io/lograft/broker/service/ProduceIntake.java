@@ -16,6 +16,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.record.BatchFault;
 import io.lograft.record.BatchHeader;
+import io.lograft.record.BatchVerdict;
 import io.lograft.record.SentSequences;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -99,21 +100,21 @@ public final class ProduceIntake {
             return;
         }
         ProduceCheck check = partition.produceCheck();
-        Optional<BatchFault> fault = check.checkFrame(batch.bytes());
-        if (fault.isPresent()) {
+        BatchVerdict frame = check.checkFrame(batch.bytes());
+        if (frame.fault().isPresent()) {
             rewinds.refusedUnread(batch.partition());
-            refuse(reply, partition, fault.get());
+            refuse(reply, partition, frame.fault().get());
             return;
         }
         long arrivedNs = System.nanoTime();
-        BatchHeader header = BatchHeader.read(batch.bytes(), batch.bytes().position());
+        BatchHeader header = frame.batch().header();
         Batch placed = rewinds.isRewind(batch.partition(), header) ? batch.asOldestPending() : batch;
         if (!isForCodec(check.isCostly(header))) {
-            append(placed, partition, check, arrivedNs, reply);
+            append(placed, partition, finish(check, frame), arrivedNs, reply);
             return;
         }
         boolean isTaken = codec.tryExecute(() -> {
-            append(placed, partition, check, arrivedNs, reply);
+            append(placed, partition, finish(check, frame), arrivedNs, reply);
             leftCodec();
             answers.flush();
         });
@@ -134,17 +135,19 @@ public final class ProduceIntake {
         codecBatches--;
     }
 
+    private BatchVerdict finish(ProduceCheck check, BatchVerdict frame) {
+        return check.finish(frame.batch(), codec.clock().wallMs());
+    }
+
     private void append(
-            Batch batch, PartitionRuntime partition, ProduceCheck check, long arrivedNs, ProduceWork.Reply reply) {
-        ProduceCheck.Verdict verdict = check.finish(batch.bytes(), codec.clock().wallMs());
+            Batch batch, PartitionRuntime partition, BatchVerdict verdict, long arrivedNs, ProduceWork.Reply reply) {
         if (verdict.fault().isPresent()) {
             refuse(reply, partition, verdict.fault().get());
             return;
         }
-        ByteBuffer bytes = verdict.batch();
         ProduceWork work = new ProduceWork(
-                bytes,
-                BatchHeader.read(bytes, bytes.position()),
+                verdict.batch().bytes(),
+                verdict.batch().header(),
                 batch.acks(),
                 arrivedNs,
                 batch.timeoutMs(),

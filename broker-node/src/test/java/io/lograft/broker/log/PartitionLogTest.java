@@ -36,7 +36,7 @@ final class PartitionLogTest {
     void theLeaderGivesOffsetsAndEpochWithoutTouchingTheChecksum() throws IOException {
         LogHarness harness = harness(LogHarness.SMALL);
         assertThat(harness.append(Batches.of(500, "a", "b"), 4, 900))
-                .isEqualTo(new AppendResult.Appended(0, 1, 500, 77));
+                .isEqualTo(new AppendResult.Appended(0, 1, 500, 77, -1));
         ByteBuffer second = Batches.of(400, "c");
         assertThat(harness.append(second, 6, 900).firstOffset()).isEqualTo(2);
         RecordBatch batch = RecordBatch.at(second, 0);
@@ -50,7 +50,7 @@ final class PartitionLogTest {
     void appendTimeReplacesTheProducersTimeWhereTheTopicSaysSo() throws IOException {
         LogHarness harness = harness(LogHarness.SMALL.withTimestamps(LogConfig.Timestamps.LOG_APPEND_TIME));
         ByteBuffer batch = Batches.of(500, "a", "b");
-        assertThat(harness.append(batch, 4, 900).maxTimestampMs()).isEqualTo(900);
+        assertThat(harness.append(batch, 4, 900)).isEqualTo(new AppendResult.Appended(0, 1, 900, 77, 900));
         assertThat(BatchHeader.read(batch, 0).isLogAppendTime()).isTrue();
         assertThat(RecordBatch.at(batch, 0).verifyCrc()).isTrue();
     }
@@ -85,7 +85,7 @@ final class PartitionLogTest {
         RecordBatch.at(large, 0).assign(100, 4);
         all.put(large).put(placed(101, 5));
         assertThat(harness.log.appendAsFollower(all.flip(), 900))
-                .isEqualTo(new AppendResult.Appended(0, 101, 500, all.limit()));
+                .isEqualTo(new AppendResult.Appended(0, 101, 500, all.limit(), -1));
         assertThat(harness.log.segments().size()).isGreaterThan(7);
         assertThat(harness.log.segments())
                 .allMatch(segment -> segment.sizeBytes() <= 1024 || segment.baseOffset() == 100);

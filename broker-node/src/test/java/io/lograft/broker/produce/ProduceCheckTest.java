@@ -10,6 +10,7 @@ import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchFault;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
+import io.lograft.record.BatchVerdict;
 import io.lograft.record.Compression;
 import io.lograft.record.RecordBatch;
 import io.lograft.record.RecordCursor;
@@ -58,13 +59,13 @@ class ProduceCheckTest {
         builder.append(NOW, "key".getBytes(UTF_8), null);
         builder.append(NOW, null, "value".getBytes(UTF_8));
         ByteBuffer batch = ByteBuffer.wrap(builder.build(BatchOptions.plain(codec)));
-        assertThat(new ProduceCheck(BROKER).finish(batch, NOW).fault()).isEmpty();
+        assertThat(new ProduceCheck(BROKER).finish(RecordBatch.at(batch, 0), NOW).fault()).isEmpty();
         ProduceCheck check = new ProduceCheck(BROKER.requiringKeys());
-        assertThat(check.finish(batch, NOW).fault()).hasValueSatisfying(fault -> {
+        assertThat(check.finish(RecordBatch.at(batch, 0), NOW).fault()).hasValueSatisfying(fault -> {
             assertThat(fault.code()).isEqualTo(ErrorCode.INVALID_REQUEST);
             assertThat(fault.message()).contains("record 1 of the batch has no key");
         });
-        assertThat(check.finish(batch(codec, NOW), NOW).fault()).isEmpty();
+        assertThat(check.finish(RecordBatch.at(batch(codec, NOW), 0), NOW).fault()).isEmpty();
     }
 
     private static List<String> values(ByteBuffer batch) {
@@ -82,10 +83,11 @@ class ProduceCheckTest {
     @EnumSource
     void byDefaultABatchKeepsItsCodecAndItsBytes(Compression codec) {
         ByteBuffer batch = batch(codec, NOW);
-        ProduceCheck.Verdict verdict = check().finish(batch, NOW);
+        RecordBatch sent = RecordBatch.at(batch, 0);
+        BatchVerdict verdict = check().finish(sent, NOW);
 
         assertThat(verdict.fault()).isEmpty();
-        assertThat(verdict.batch()).isSameAs(batch);
+        assertThat(verdict.batch()).isSameAs(sent);
         assertThat(check().isCostly(BatchHeader.read(batch, 0))).isEqualTo(codec != Compression.NONE);
     }
 
@@ -95,20 +97,20 @@ class ProduceCheckTest {
         ProduceCheck check = check("compression.type", type);
         for (Compression codec : Compression.values()) {
             ByteBuffer batch = batch(codec, NOW);
-            ProduceCheck.Verdict verdict = check.finish(batch, NOW);
+            RecordBatch sent = RecordBatch.at(batch, 0);
+        BatchVerdict verdict = check.finish(sent, NOW);
 
             assertThat(verdict.fault()).isEmpty();
-            BatchHeader header =
-                    BatchHeader.read(verdict.batch(), verdict.batch().position());
+            BatchHeader header = verdict.batch().header();
             assertThat(header.codecBits()).isEqualTo(expected.bits());
             assertThat(header.baseSequence()).isEqualTo(7);
-            assertThat(values(verdict.batch())).isEqualTo(values(batch));
+            assertThat(values(verdict.batch().bytes())).isEqualTo(values(batch));
             if (codec == expected) {
-                assertThat(verdict.batch()).isSameAs(batch);
+                assertThat(verdict.batch()).isSameAs(sent);
             } else {
-                assertThat(verdict.batch()).isNotSameAs(batch);
+                assertThat(verdict.batch()).isNotSameAs(sent);
             }
-            assertThat(check.checkFrame(verdict.batch())).isEmpty();
+            assertThat(check.checkFrame(verdict.batch().bytes()).fault()).isEmpty();
             assertThat(check.isCostly(BatchHeader.read(batch, 0)))
                     .isEqualTo(codec != Compression.NONE || expected != Compression.NONE);
         }
@@ -145,8 +147,8 @@ class ProduceCheckTest {
         ByteBuffer batch = batch(Compression.ZSTD, NOW);
         ProduceCheck check = check("compression.type", "uncompressed", "max.message.bytes", "4000");
 
-        assertThat(check.checkFrame(batch)).isEmpty();
-        assertThat(check.finish(batch, NOW).fault()).hasValueSatisfying(fault -> {
+        assertThat(check.checkFrame(batch).fault()).isEmpty();
+        assertThat(check.finish(RecordBatch.at(batch, 0), NOW).fault()).hasValueSatisfying(fault -> {
             assertThat(fault.code()).isEqualTo(ErrorCode.RECORD_TOO_LARGE);
             assertThat(fault.message()).contains("the topic's codec none", "limit of 4000");
         });
@@ -160,8 +162,8 @@ class ProduceCheckTest {
         assertThat(bomb.remaining()).isLessThan(1 << 20);
 
         for (ProduceCheck check : List.of(check(), check("compression.type", "lz4"))) {
-            assertThat(check.checkFrame(bomb)).isEmpty();
-            assertThat(check.finish(bomb, NOW).fault()).hasValueSatisfying(fault -> {
+            assertThat(check.checkFrame(bomb).fault()).isEmpty();
+            assertThat(check.finish(RecordBatch.at(bomb, 0), NOW).fault()).hasValueSatisfying(fault -> {
                 assertThat(fault.code()).isEqualTo(ErrorCode.RECORD_TOO_LARGE);
                 assertThat(fault.message()).contains("expands to more than the bound of 67108864 bytes");
             });
@@ -177,7 +179,7 @@ class ProduceCheckTest {
         "86400000, INVALID_TIMESTAMP",
     })
     void aTimestampFarAheadIsRefusedByDefaultAndAnOldOneIsNot(long offMs, String code) {
-        Optional<String> fault = check().finish(batch(Compression.LZ4, NOW + offMs), NOW)
+        Optional<String> fault = check().finish(RecordBatch.at(batch(Compression.LZ4, NOW + offMs), 0), NOW)
                 .fault()
                 .map(found -> found.code().name());
         assertThat(fault.orElse("")).isEqualTo(code);
@@ -186,16 +188,16 @@ class ProduceCheckTest {
     @Test
     void aTopicSaysHowFarItsTimestampsMayBeOff() {
         ProduceCheck check = check("message.timestamp.before.max.ms", "1000", "message.timestamp.after.max.ms", "50");
-        assertThat(check.finish(batch(Compression.NONE, NOW - 1000), NOW).fault())
+        assertThat(check.finish(RecordBatch.at(batch(Compression.NONE, NOW - 1000), 0), NOW).fault())
                 .isEmpty();
-        assertThat(check.finish(batch(Compression.NONE, NOW + 31), NOW).fault()).isEmpty();
+        assertThat(check.finish(RecordBatch.at(batch(Compression.NONE, NOW + 31), 0), NOW).fault()).isEmpty();
         for (long outside : new long[] {NOW - 1001, NOW + 32}) {
-            assertThat(check.finish(batch(Compression.NONE, outside), NOW).fault())
+            assertThat(check.finish(RecordBatch.at(batch(Compression.NONE, outside), 0), NOW).fault())
                     .hasValueSatisfying(fault -> assertThat(fault.code()).isEqualTo(ErrorCode.INVALID_TIMESTAMP));
         }
         ProduceRules stamped = BROKER.with(Map.of("message.timestamp.before.max.ms", "1000"), true);
         assertThat(new ProduceCheck(stamped)
-                        .finish(batch(Compression.NONE, 5), NOW)
+                        .finish(RecordBatch.at(batch(Compression.NONE, 5), 0), NOW)
                         .fault())
                 .isEmpty();
         assertThatThrownBy(() -> new TimestampRules(-1, 0)).isInstanceOf(IllegalArgumentException.class);
@@ -207,5 +209,25 @@ class ProduceCheckTest {
         assertThat(ProduceCheck.withClock(fault, Optional.of(new BrokerId(2)), "noon")
                         .message())
                 .isEqualTo("allowed is less; the clock of broker 2 says noon");
+    }
+
+    @Test
+    void bothChecksShareOneDecodedHeader() {
+        RecordBatch framed = check().checkFrame(batch(Compression.LZ4, NOW)).batch();
+        BatchHeader header = framed.header();
+
+        assertThat(check().finish(framed, NOW).batch().header()).isSameAs(header);
+    }
+
+    @Test
+    void theDecodedHeaderFollowsWritesToTheBatch() {
+        ByteBuffer bytes = batch(Compression.NONE, NOW);
+        RecordBatch framed = check().checkFrame(bytes).batch();
+        BatchHeader sent = framed.header();
+
+        framed.assign(40, 3);
+        assertThat(framed.header()).isEqualTo(BatchHeader.read(bytes, 0)).isEqualTo(sent.assigned(40, 3));
+        framed.assignLogAppendTime(NOW + 5);
+        assertThat(framed.header()).isEqualTo(BatchHeader.read(bytes, 0));
     }
 }
