@@ -1,15 +1,12 @@
 package io.lograft.broker.log;
 
 import io.lograft.broker.log.compact.BatchCleaner;
-import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.compact.KeyHasher;
 import io.lograft.broker.log.compact.OffsetMap;
 import io.lograft.broker.log.compact.SegmentGroups;
 import io.lograft.broker.log.compact.SegmentShape;
-import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.log.io.Deletion;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.DecodedRecord;
@@ -19,7 +16,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * One compaction of one log: takes note of the newest offset of each key in the dirty part, as far as memory goes, and
@@ -105,6 +101,14 @@ public final class Compaction {
             this.tombstonesGoneBelow = tombstonesGoneBelow;
         }
 
+        List<Segment> old() {
+            return old;
+        }
+
+        long tombstonesGoneBelow() {
+            return tombstonesGoneBelow;
+        }
+
         /**
          * Gives the files their names. The first rename, once durable, is the point of no return: whatever comes then,
          * {@link PartitionFiles#deleteLeftovers} finishes it.
@@ -121,104 +125,6 @@ public final class Compaction {
             files.store().rename(swap, files.path(base, PartitionFiles.LOG_SUFFIX));
             files.nameIndexes(base, PartitionFiles.CLEANED_SUFFIX);
             return opened(files, base, old.getLast().nextOffset(), nowMs, indexIntervalBytes);
-        }
-    }
-
-    /** What a log knows of its compactions. Owned by the partition loop. */
-    static final class Ledger {
-        private final PartitionFiles files;
-        private CompactionCheckpoint checkpoint;
-        private long nextHorizonMs;
-        private long truncationsBefore;
-        /** Names given to a compacted segment are not durable yet. */
-        private boolean isUnsettled;
-
-        /** A damaged checkpoint may have said anything: then no follower that lacks something can be sure. */
-        Ledger(PartitionFiles files, long logEndOffset) throws IOException {
-            this.files = files;
-            this.checkpoint =
-                    files.readCompaction().orElse(CompactionCheckpoint.NOTHING.withTombstonesGoneBelow(logEndOffset));
-            // Compacted logs of the first version do not say it: the next run finds out.
-            this.nextHorizonMs = checkpoint.cleanedTo() == 0 ? Long.MAX_VALUE : files.readTombstoneHorizon();
-        }
-
-        Optional<CompactionPolicy.Plan> plan(
-                List<Segment.View> sealed, long stableEnd, CleanupConfig cleanup, long nowMs) {
-            if (!cleanup.compacts()) {
-                return Optional.empty();
-            }
-            List<SegmentShape> shapes = sealed.stream().map(Compaction::shapeOf).toList();
-            return Optional.of(
-                    CompactionPolicy.plan(shapes, stableEnd, checkpoint.cleanedTo(), cleanup.compaction(), nowMs)
-                            .orOnceTombstonesMayGo(nextHorizonMs, nowMs));
-        }
-
-        /** False, and nothing changes, unless the segments to be replaced are still there. */
-        boolean place(Replacement replacement, List<Segment> segments, List<Deletion> discarded, long nowMs)
-                throws IOException {
-            List<Segment> old = replacement.old;
-            int first = segments.indexOf(old.getFirst());
-            int end = first + old.size();
-            if (first < 0
-                    || end >= segments.size()
-                    || !segments.subList(first, end).equals(old)) {
-                return false;
-            }
-            // That tombstones are gone has to be known before they are.
-            remember(checkpoint.withTombstonesGoneBelow(replacement.tombstonesGoneBelow));
-            Segment placed = replacement.takePlace(nowMs);
-            placed.lastAppendAt(old.getLast().retained().lastAppendMs());
-            isUnsettled = true;
-            for (Segment segment : old) {
-                discarded.add(() -> segment.deleteDiscarded(PartitionFiles.REPLACED_SUFFIX));
-            }
-            segments.subList(first, end).clear();
-            segments.add(first, placed);
-            return true;
-        }
-
-        /** A compaction begins; so many truncations came before. */
-        void begin(long truncations) {
-            truncationsBefore = truncations;
-        }
-
-        /** It came to its end; where the log was truncated meanwhile it may have to be done again. */
-        void compacted(Result result, long truncations) throws IOException {
-            if (result.nextHorizonMs() != nextHorizonMs || checkpoint.cleanedTo() == 0) {
-                files.writeTombstoneHorizon(result.nextHorizonMs());
-                nextHorizonMs = result.nextHorizonMs();
-            }
-            long cleanedTo = result.cleanedTo();
-            remember(checkpoint.cleanedTo(truncations == truncationsBefore ? cleanedTo : 0));
-        }
-
-        CompactionCheckpoint checkpoint() {
-            return checkpoint;
-        }
-
-        /** To be called before other segments come or go: until then a recovery may still put a compacted one in place. */
-        void settle() throws IOException {
-            if (isUnsettled) {
-                files.store().syncDirectory(files.directory());
-                isUnsettled = false;
-            }
-        }
-
-        void beginTruncation(long endOffset) throws IOException {
-            beginTruncation(endOffset, 0);
-        }
-
-        /** The log will end here, and go on with batches of a leader that has lost tombstones below an offset. */
-        void beginTruncation(long endOffset, long tombstonesGoneBelow) throws IOException {
-            settle();
-            remember(checkpoint.truncatedTo(endOffset).withTombstonesGoneBelow(tombstonesGoneBelow));
-        }
-
-        private void remember(CompactionCheckpoint next) throws IOException {
-            if (!next.equals(checkpoint)) {
-                files.writeCompaction(next);
-                checkpoint = next;
-            }
         }
     }
 
@@ -278,7 +184,7 @@ public final class Compaction {
     public Result run() throws IOException {
         long dirtyOffsets = input.plan().end() - input.plan().dirtyFrom();
         OffsetMap newest = new OffsetMap(Math.min(means.mapBytesMax(), OffsetMap.bytesFor(dirtyOffsets)));
-        long end = takeNote(newest);
+        long end = mapKeys(newest);
         BatchCleaner cleaner = new BatchCleaner(
                 new BatchCleaner.Terms(newest, end, input.headers(), hasher, input.nowMs(), input.deleteHorizonMs()));
         List<Source> concerned = input.sources().stream()
@@ -306,7 +212,7 @@ public final class Compaction {
     }
 
     /** Fills the map; returns the offset up to where it has all keys. */
-    private long takeNote(OffsetMap newest) throws IOException {
+    private long mapKeys(OffsetMap newest) throws IOException {
         long from = input.plan().dirtyFrom();
         for (Source source : input.sources()) {
             if (source.view().nextOffset() <= from) {
@@ -318,7 +224,7 @@ public final class Compaction {
             scanner = new BatchScanner(
                     source.view().log(), position, source.view().sizeBytes(), -1);
             while (!isGivenUp && scanner.nextVerified()) {
-                long full = takeNote(newest, scanner.header(), scanner.bytes(), from);
+                long full = mapKeys(newest, scanner.header(), scanner.bytes(), from);
                 if (full >= 0) {
                     return full;
                 }
@@ -332,7 +238,7 @@ public final class Compaction {
     }
 
     /** Returns the offset of the first record that there is no room for; -1 if all have some. */
-    private long takeNote(OffsetMap newest, BatchHeader header, ByteBuffer bytes, long from) {
+    private long mapKeys(OffsetMap newest, BatchHeader header, ByteBuffer bytes, long from) {
         if ((header.attributes() & OPAQUE_ATTRIBUTES) != 0 || header.recordCount() == 0) {
             return -1;
         }

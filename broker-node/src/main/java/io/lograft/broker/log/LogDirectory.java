@@ -1,7 +1,6 @@
 package io.lograft.broker.log;
 
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.log.io.CheckpointFile;
 import io.lograft.broker.log.io.DeletedTrees;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.FileStore;
@@ -12,20 +11,13 @@ import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Properties;
 import java.util.SequencedMap;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 
 /**
  * One log directory of the broker, locked by this process. Used by one thread at a time, except for
@@ -66,8 +58,6 @@ public final class LogDirectory implements AutoCloseable {
     public record Checkpoint(RecoveryPoint recoveryPoint, long highWatermark, long logStartOffset) {}
 
     private static final String LOCK = ".lock";
-    private static final String META = "meta.properties";
-    private static final String CRC_KEY = "crc=";
     private static final String CLEAN = ".clean-shutdown";
     private static final String BOOT_ID = "boot-id";
     private static final String FAILED_BOOT_ID = "failed-boot-id";
@@ -91,12 +81,12 @@ public final class LogDirectory implements AutoCloseable {
         this.store = store;
         this.lock = lock;
         this.bootId = bootId;
-        if (!bootId.isEmpty() && bootId.equals(readText(FAILED_BOOT_ID))) {
+        if (!bootId.isEmpty() && bootId.equals(WholeFile.readText(store, FAILED_BOOT_ID))) {
             throw new IOException(store + ": an fsync failed since the machine was started; it is not to be trusted"
                     + " before the next start of the machine (remove " + FAILED_BOOT_ID + " to override)");
         }
-        this.identity = readIdentity();
-        this.lastStop = new LastStop(store.exists(CLEAN), !bootId.isEmpty() && bootId.equals(readText(BOOT_ID)));
+        this.identity = IdentityFile.read(store);
+        this.lastStop = new LastStop(store.exists(CLEAN), !bootId.isEmpty() && bootId.equals(WholeFile.readText(store, BOOT_ID)));
         this.recoveryPoints = OffsetTable.read(store, RECOVERY_POINTS);
         this.highWatermarks = OffsetTable.read(store, HIGH_WATERMARKS);
         this.logStarts = OffsetTable.read(store, LOG_STARTS);
@@ -129,56 +119,6 @@ public final class LogDirectory implements AutoCloseable {
         return lock.isEmpty();
     }
 
-    private String readText(String name) throws IOException {
-        return store.exists(name) ? new String(WholeFile.read(store, name), StandardCharsets.UTF_8).strip() : "";
-    }
-
-    private void writeText(String name, String text) throws IOException {
-        WholeFile.replace(store, name, (text + "\n").getBytes(StandardCharsets.UTF_8));
-    }
-
-    private Optional<Identity> readIdentity() throws IOException {
-        if (!store.exists(META)) {
-            return Optional.empty();
-        }
-        String text = readText(META);
-        Properties fields = new Properties();
-        fields.load(new StringReader(text));
-        try {
-            requireChecksum(text, fields);
-            return Optional.of(new Identity(
-                    required(fields, "cluster.id"),
-                    required(fields, "directory.id"),
-                    Integer.parseInt(required(fields, "broker.id")),
-                    Long.parseLong(required(fields, "broker.epoch"))));
-        } catch (IllegalArgumentException damaged) {
-            throw new IOException(store + "/" + META + " is damaged: " + damaged.getMessage(), damaged);
-        }
-    }
-
-    /** Files of the first version have none. */
-    private static void requireChecksum(String text, Properties fields) {
-        int end = text.lastIndexOf(CRC_KEY);
-        boolean isOld = end < 0 && "1".equals(fields.getProperty("version"));
-        if (!isOld && (end < 0 || !text.substring(end).equals(crcLine(text.substring(0, end))))) {
-            throw new IllegalArgumentException("its checksum does not match");
-        }
-    }
-
-    private static String crcLine(String text) {
-        CRC32C crc = new CRC32C();
-        crc.update(text.getBytes(StandardCharsets.UTF_8));
-        return String.format(Locale.ROOT, "%s%08x", CRC_KEY, crc.getValue());
-    }
-
-    private static String required(Properties fields, String key) {
-        String value = fields.getProperty(key);
-        if (value == null || value.isEmpty()) {
-            throw new IllegalArgumentException(key + " is missing");
-        }
-        return value;
-    }
-
     /** Empty for a directory that has never been formatted. */
     public Optional<Identity> identity() {
         return identity;
@@ -186,10 +126,7 @@ public final class LogDirectory implements AutoCloseable {
 
     /** Records the identity durably: the first time, and when the broker's epoch is new. */
     public void recordIdentity(Identity newIdentity) throws IOException {
-        String text = "version=2\ncluster.id=" + newIdentity.clusterId() + "\ndirectory.id="
-                + newIdentity.directoryId() + "\nbroker.id=" + newIdentity.brokerId() + "\nbroker.epoch="
-                + newIdentity.brokerEpoch() + "\n";
-        writeText(META, text + crcLine(text));
+        IdentityFile.write(store, newIdentity);
         identity = Optional.of(newIdentity);
     }
 
@@ -201,7 +138,7 @@ public final class LogDirectory implements AutoCloseable {
     public void beginWriting() throws IOException {
         isLossKnown = identity.isEmpty() || lastStop.isClean() || lastStop.isSameBoot();
         if (isLossKnown) {
-            writeText(BOOT_ID, bootId);
+            WholeFile.replaceText(store, BOOT_ID, bootId);
         }
         store.delete(CLEAN);
         for (String name : store.list("")) {
@@ -218,7 +155,7 @@ public final class LogDirectory implements AutoCloseable {
      */
     public void lossesTold() throws IOException {
         if (!isLossKnown) {
-            writeText(BOOT_ID, bootId);
+            WholeFile.replaceText(store, BOOT_ID, bootId);
             isLossKnown = true;
         }
     }
@@ -403,7 +340,7 @@ public final class LogDirectory implements AutoCloseable {
     public void markFailed() {
         hasFailed = true;
         try {
-            writeText(FAILED_BOOT_ID, bootId);
+            WholeFile.replaceText(store, FAILED_BOOT_ID, bootId);
         } catch (IOException alsoFails) {
             // The disk takes nothing any more; the missing mark of a clean stop has to do.
             return;
@@ -417,7 +354,7 @@ public final class LogDirectory implements AutoCloseable {
     public void closeCleanly() throws IOException {
         Check.that(!hasFailed, store + " has failed and cannot be closed cleanly");
         if (isLossKnown) {
-            writeText(CLEAN, bootId);
+            WholeFile.replaceText(store, CLEAN, bootId);
         }
         lock.close();
     }
@@ -436,80 +373,5 @@ public final class LogDirectory implements AutoCloseable {
     @Override
     public String toString() {
         return store.toString();
-    }
-
-    /** One checkpoint file: a number for each partition, 0 where it has none. */
-    private static final class OffsetTable {
-        private final String path;
-        private final Map<TopicPartition, Long> offsets = new TreeMap<>();
-        /** What the file may still have, although it is not in the table any more. */
-        private final Set<TopicPartition> removed = new HashSet<>();
-
-        private boolean isChanged;
-
-        private OffsetTable(String path) {
-            this.path = path;
-        }
-
-        /** A file with a line that is no entry is damaged, and as good as missing. */
-        static OffsetTable read(FileStore store, String path) throws IOException {
-            OffsetTable table = new OffsetTable(path);
-            for (String line : CheckpointFile.read(store, path).orElse(List.of())) {
-                if (!table.take(line)) {
-                    table.offsets.clear();
-                    break;
-                }
-            }
-            return table;
-        }
-
-        private boolean take(String line) {
-            String[] fields = line.split(" ", -1);
-            if (fields.length != 3) {
-                return false;
-            }
-            try {
-                offsets.put(new TopicPartition(fields[0], Integer.parseInt(fields[1])), Long.parseLong(fields[2]));
-                return true;
-            } catch (IllegalArgumentException damaged) {
-                return false;
-            }
-        }
-
-        long offset(TopicPartition name) {
-            return offset(name, 0);
-        }
-
-        long offset(TopicPartition name, long unknown) {
-            return offsets.getOrDefault(name, unknown);
-        }
-
-        void put(TopicPartition name, long offset) {
-            Long before = offsets.put(name, offset);
-            isChanged |= before == null || before != offset;
-        }
-
-        void remove(TopicPartition name) {
-            if (offsets.remove(name) != null) {
-                isChanged = true;
-                removed.add(name);
-            }
-        }
-
-        /** True if the table or its file has something under this name, or may have. */
-        boolean mayHave(TopicPartition name) {
-            return offsets.containsKey(name) || removed.contains(name);
-        }
-
-        void writeIfChanged(FileStore store) throws IOException {
-            if (!isChanged) {
-                return;
-            }
-            List<String> lines = new ArrayList<>(offsets.size());
-            offsets.forEach((name, offset) -> lines.add(name.topic() + " " + name.partition() + " " + offset));
-            CheckpointFile.replace(store, path, lines);
-            removed.clear();
-            isChanged = false;
-        }
     }
 }

@@ -2,8 +2,6 @@ package io.lograft.broker.log;
 
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.DiskFullException;
-import io.lograft.broker.log.io.FileStore.OpenMode;
-import io.lograft.broker.log.io.LogFile;
 import io.lograft.broker.log.io.WholeFile;
 import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.ProducerSnapshot;
@@ -11,16 +9,13 @@ import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.log.state.SegmentSummary;
 import io.lograft.record.BatchHeader;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * Opens the files of a partition and makes everything fit the {@code .log} files again. Segments that were flushed whole
@@ -69,7 +64,7 @@ final class LogRecovery {
     private final Known known;
     private final OptionalLong truncationPoint;
     private final List<Segment> segments = new ArrayList<>();
-    private final Snapshots snapshots;
+    private final SnapshotFiles snapshots;
     /** Segments whose indexes were made anew. */
     private final Set<Segment> rebuilt = new HashSet<>();
 
@@ -83,7 +78,7 @@ final class LogRecovery {
         this.nowMs = nowMs;
         this.truncationPoint = files.readTruncationPoint();
         this.known = truncationPoint.isPresent() ? known.below(truncationPoint.getAsLong()) : known;
-        this.snapshots = Snapshots.list(files);
+        this.snapshots = SnapshotFiles.list(files);
     }
 
     /** The log in a directory that was just made, with an empty segment at offset 0. */
@@ -153,7 +148,7 @@ final class LogRecovery {
 
     /** What lay up to the log start was not flushed, and is lost; the log is empty, and nobody may use its offsets again. */
     private Opened startOver(long end) throws IOException {
-        ProducerStates producers = rebuildProducers(files, segments, end, nowMs);
+        ProducerStates producers = LogReplay.rebuildProducers(files, segments, end, nowMs);
         files.recordLostProducers();
         files.beginStartOver(known.logStartOffset(), producers.entries());
         files.finishStartOver(known.logStartOffset(), segments);
@@ -175,7 +170,7 @@ final class LogRecovery {
         String damage = scan(segment, nextBase, isTrusted);
         boolean isWhole = damage == null && (nextBase < 0 || segment.nextOffset() == nextBase);
         if (isWhole) {
-            summarizeAnew(segment, nextBase);
+            summarizeRebuilt(segment, nextBase);
             return true;
         }
         boolean wasFlushed = isTrusted
@@ -212,7 +207,7 @@ final class LogRecovery {
     }
 
     /** What was read again need not be read again at the next start. */
-    private void summarizeAnew(Segment segment, long nextBase) throws IOException {
+    private void summarizeRebuilt(Segment segment, long nextBase) throws IOException {
         if (nextBase < 0 || !rebuilt.contains(segment)) {
             return;
         }
@@ -322,15 +317,15 @@ final class LogRecovery {
         }
         long start = Math.min(startOf(trusted), end);
         EpochHistory epochs = trusted.isPresent()
-                ? replayEpochs(trusted.get(), trustedTo, end)
-                : replayEpochs(EpochHistory.EMPTY, segments.getFirst().baseOffset(), end);
+                ? LogReplay.replayEpochs(segments, trusted.get(), trustedTo, end)
+                : LogReplay.replayEpochs(segments, EpochHistory.EMPTY, segments.getFirst().baseOffset(), end);
         epochs = epochs.startingAt(start, end);
         EpochHistory inFile = written.orElse(EpochHistory.EMPTY);
         if (!known.isClean() && !epochs.equals(inFile)) {
             files.writeEpochs(epochs);
             inFile = epochs;
         }
-        ProducerStates producers = rebuildProducers(files, segments, end, nowMs);
+        ProducerStates producers = LogReplay.rebuildProducers(files, segments, end, nowMs);
         long recorded = Math.min(Math.min(start, known.logStartOffset()), truncationPoint.orElse(Long.MAX_VALUE));
         return new Opened(segments, start, recorded, epochs, inFile, producers, metadata, truncationPoint.isPresent());
     }
@@ -350,149 +345,7 @@ final class LogRecovery {
         if (offset == segments.getLast().nextOffset() && lastEpoch.isPresent()) {
             return lastEpoch.getAsInt();
         }
-        Segment.View segment = viewOf(segments, offset - 1);
+        Segment.View segment = LogReplay.viewOf(segments, offset - 1);
         return segment.seek(offset - 1).header().leaderEpoch();
-    }
-
-    private EpochHistory replayEpochs(EpochHistory history, long from, long end) throws IOException {
-        EpochHistory[] result = {history};
-        forEachBatch(segments, from, end, (batch, where) -> {
-            if (batch.baseOffset() < from) {
-                return;
-            }
-            int epoch = batch.leaderEpoch();
-            if (epoch < result[0].lastEpoch()) {
-                throw new CorruptLogException(
-                        where.file(),
-                        where.position(),
-                        batch.baseOffset(),
-                        "leader epoch " + epoch + " after " + result[0].lastEpoch());
-            }
-            if (epoch != result[0].lastEpoch()) {
-                result[0] = result[0].appended(epoch, batch.baseOffset());
-            }
-        });
-        return result[0];
-    }
-
-    /** Producer states from the newest snapshot that is whole and the batches that follow it. */
-    static ProducerStates rebuildProducers(PartitionFiles files, List<Segment> segments, long end, long nowMs)
-            throws IOException {
-        ProducerStates producers = new ProducerStates();
-        long from = Snapshots.list(files)
-                .restoreNewest(producers, segments.getFirst().baseOffset(), end);
-        forEachBatch(segments, from, end, (batch, where) -> producers.appended(batch, nowMs));
-        return producers;
-    }
-
-    /** Where a batch lies. */
-    private record Where(String file, long position) {}
-
-    private interface BatchVisitor {
-        void visit(BatchHeader batch, Where where) throws CorruptLogException;
-    }
-
-    /** Visits also the batch that begins before and reaches over {@code from}, as one does in which a log starts. */
-    private static void forEachBatch(List<Segment> segments, long from, long end, BatchVisitor visitor)
-            throws IOException {
-        long next = Math.max(from, segments.getFirst().baseOffset());
-        while (next < end) {
-            Segment.View segment = viewOf(segments, next);
-            BatchScanner scanner = segment.seek(next);
-            boolean hasMore = true;
-            while (hasMore && scanner.header().baseOffset() < end) {
-                if (scanner.header().nextOffset() > from) {
-                    visitor.visit(scanner.header(), new Where(segment.log().path(), scanner.position()));
-                }
-                hasMore = scanner.nextHeader();
-            }
-            if (scanner.damage() != null) {
-                throw scanner.corruption();
-            }
-            Check.that(segment.nextOffset() > next, segment.log().path() + " has no batch from " + next);
-            next = segment.nextOffset();
-        }
-    }
-
-    private static Segment.View viewOf(List<Segment> segments, long offset) {
-        for (int i = segments.size() - 1; i > 0; i--) {
-            if (segments.get(i).baseOffset() <= offset) {
-                return segments.get(i).view();
-            }
-        }
-        return segments.getFirst().view();
-    }
-
-    /** The producer snapshots of a partition, with the summaries of segments behind them, as a recovery finds them. */
-    private static final class Snapshots {
-        private final PartitionFiles files;
-        private final NavigableSet<Long> offsets;
-
-        private Snapshots(PartitionFiles files, NavigableSet<Long> offsets) {
-            this.files = files;
-            this.offsets = offsets;
-        }
-
-        static Snapshots list(PartitionFiles files) throws IOException {
-            return new Snapshots(files, new TreeSet<>(files.offsets(PartitionFiles.SNAPSHOT_SUFFIX)));
-        }
-
-        /** The producers at this offset; empty if there is no snapshot that is whole. */
-        Optional<List<ProducerStates.Entry>> producersAt(long offset) throws IOException {
-            return offsets.contains(offset)
-                    ? ProducerSnapshot.decode(WholeFile.read(files.store(), path(offset)))
-                    : Optional.empty();
-        }
-
-        /** Restores the producers from the newest whole snapshot between two offsets; returns its offset, else the first. */
-        long restoreNewest(ProducerStates producers, long from, long to) throws IOException {
-            for (Long offset = offsets.floor(to); offset != null && offset >= from; offset = offsets.lower(offset)) {
-                Optional<List<ProducerStates.Entry>> entries = producersAt(offset);
-                if (entries.isPresent()) {
-                    entries.get().forEach(producers::restore);
-                    return offset;
-                }
-            }
-            return from;
-        }
-
-        /** The summary at this offset of the segment that ends there; reads nothing else of the snapshot. */
-        Optional<SegmentSummary> summaryAt(long offset) throws IOException {
-            if (!offsets.contains(offset)) {
-                return Optional.empty();
-            }
-            try (LogFile file = files.store().open(path(offset), OpenMode.READ)) {
-                ByteBuffer bytes = ByteBuffer.allocate(SegmentSummary.SIZE_BYTES);
-                file.read(bytes, Math.max(0, file.sizeBytes() - SegmentSummary.SIZE_BYTES));
-                return SegmentSummary.decodeLast(bytes.flip()).filter(summary -> summary.nextOffset() == offset);
-            }
-        }
-
-        /** The summary of the segment that begins at this offset that goes furthest, but not beyond an offset. */
-        Optional<SegmentSummary> newestSummary(long baseOffset, long to) throws IOException {
-            for (Long offset = offsets.floor(to);
-                    offset != null && offset >= baseOffset;
-                    offset = offsets.lower(offset)) {
-                Optional<SegmentSummary> summary = summaryAt(offset).filter(known -> known.baseOffset() == baseOffset);
-                if (summary.isPresent()) {
-                    return summary;
-                }
-            }
-            return Optional.empty();
-        }
-
-        /** Deletes those above this offset; true if there were any. */
-        boolean deleteAbove(long offset) throws IOException {
-            List<Long> above = List.copyOf(offsets.tailSet(offset, false));
-            for (long each : above) {
-                files.store().delete(path(each));
-                offsets.remove(each);
-            }
-            return !above.isEmpty();
-        }
-
-        private String path(long offset) {
-            return files.path(offset, PartitionFiles.SNAPSHOT_SUFFIX);
-        }
     }
 }

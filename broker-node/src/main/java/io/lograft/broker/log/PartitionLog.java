@@ -38,7 +38,7 @@ public final class PartitionLog {
     private final List<Segment> segments;
     private final LogStart start;
     private final FlushLedger ledger;
-    private final Compaction.Ledger compactions;
+    private final CompactionLedger compactions;
     private final Tail tail;
     private final List<Deletion> discarded = new ArrayList<>();
     private LogView.Sealed sealed;
@@ -61,7 +61,7 @@ public final class PartitionLog {
         this.producers = opened.producers();
         this.tail = new Tail(config.tail());
         this.ledger = new FlushLedger(files, active().nextOffset(), opened.writtenEpochs());
-        this.compactions = new Compaction.Ledger(files, active().nextOffset());
+        this.compactions = new CompactionLedger(files, active().nextOffset());
         sealed = LogView.Sealed.of(segments);
         publish();
     }
@@ -284,7 +284,7 @@ public final class PartitionLog {
         ledger.forget(active());
         start.moveTo(Math.min(start.offset(), end));
         epochs = epochs.truncatedTo(end);
-        producers = LogRecovery.rebuildProducers(files, segments, end, nowMs);
+        producers = LogReplay.rebuildProducers(files, segments, end, nowMs);
         sealed = LogView.Sealed.of(segments);
         publish();
         return end;

@@ -3,6 +3,7 @@ package io.lograft.broker.log.io;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 
 /** Small files that are read and replaced as a whole. */
 public final class WholeFile {
@@ -47,5 +48,15 @@ public final class WholeFile {
     public static String parent(String path) {
         int slash = path.lastIndexOf('/');
         return slash < 0 ? "" : path.substring(0, slash);
+    }
+
+    /** The text of a file without surrounding white space; empty if there is no such file. */
+    public static String readText(FileStore store, String path) throws IOException {
+        return store.exists(path) ? new String(read(store, path), StandardCharsets.UTF_8).strip() : "";
+    }
+
+    /** Like {@link #replace}, with this text and a line break. */
+    public static void replaceText(FileStore store, String path, String text) throws IOException {
+        replace(store, path, (text + "\n").getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -1,0 +1,108 @@
+package io.lograft.broker.log;
+
+import io.lograft.broker.log.compact.CompactionCheckpoint;
+import io.lograft.broker.log.compact.CompactionPolicy;
+import io.lograft.broker.log.compact.SegmentShape;
+import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.log.io.Deletion;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** What a log knows of its compactions. Owned by the partition loop. */
+final class CompactionLedger {
+    private final PartitionFiles files;
+    private CompactionCheckpoint checkpoint;
+    private long nextHorizonMs;
+    private long truncationsBefore;
+    /** Names given to a compacted segment are not durable yet. */
+    private boolean isUnsettled;
+
+    /** A damaged checkpoint may have said anything: then no follower that lacks something can be sure. */
+    CompactionLedger(PartitionFiles files, long logEndOffset) throws IOException {
+        this.files = files;
+        this.checkpoint =
+                files.readCompaction().orElse(CompactionCheckpoint.NOTHING.withTombstonesGoneBelow(logEndOffset));
+        // Compacted logs of the first version do not say it: the next run finds out.
+        this.nextHorizonMs = checkpoint.cleanedTo() == 0 ? Long.MAX_VALUE : files.readTombstoneHorizon();
+    }
+
+    Optional<CompactionPolicy.Plan> plan(
+            List<Segment.View> sealed, long stableEnd, CleanupConfig cleanup, long nowMs) {
+        if (!cleanup.compacts()) {
+            return Optional.empty();
+        }
+        List<SegmentShape> shapes = sealed.stream().map(Compaction::shapeOf).toList();
+        return Optional.of(
+                CompactionPolicy.plan(shapes, stableEnd, checkpoint.cleanedTo(), cleanup.compaction(), nowMs)
+                        .orOnceTombstonesMayGo(nextHorizonMs, nowMs));
+    }
+
+    /** False, and nothing changes, unless the segments to be replaced are still there. */
+    boolean place(Compaction.Replacement replacement, List<Segment> segments, List<Deletion> discarded, long nowMs)
+            throws IOException {
+        List<Segment> old = replacement.old();
+        int first = segments.indexOf(old.getFirst());
+        int end = first + old.size();
+        if (first < 0
+                || end >= segments.size()
+                || !segments.subList(first, end).equals(old)) {
+            return false;
+        }
+        // That tombstones are gone has to be known before they are.
+        remember(checkpoint.withTombstonesGoneBelow(replacement.tombstonesGoneBelow()));
+        Segment placed = replacement.takePlace(nowMs);
+        placed.lastAppendAt(old.getLast().retained().lastAppendMs());
+        isUnsettled = true;
+        for (Segment segment : old) {
+            discarded.add(() -> segment.deleteDiscarded(PartitionFiles.REPLACED_SUFFIX));
+        }
+        segments.subList(first, end).clear();
+        segments.add(first, placed);
+        return true;
+    }
+
+    /** A compaction begins; so many truncations came before. */
+    void begin(long truncations) {
+        truncationsBefore = truncations;
+    }
+
+    /** It came to its end; where the log was truncated meanwhile it may have to be done again. */
+    void compacted(Compaction.Result result, long truncations) throws IOException {
+        if (result.nextHorizonMs() != nextHorizonMs || checkpoint.cleanedTo() == 0) {
+            files.writeTombstoneHorizon(result.nextHorizonMs());
+            nextHorizonMs = result.nextHorizonMs();
+        }
+        long cleanedTo = result.cleanedTo();
+        remember(checkpoint.cleanedTo(truncations == truncationsBefore ? cleanedTo : 0));
+    }
+
+    CompactionCheckpoint checkpoint() {
+        return checkpoint;
+    }
+
+    /** To be called before other segments come or go: until then a recovery may still put a compacted one in place. */
+    void settle() throws IOException {
+        if (isUnsettled) {
+            files.store().syncDirectory(files.directory());
+            isUnsettled = false;
+        }
+    }
+
+    void beginTruncation(long endOffset) throws IOException {
+        beginTruncation(endOffset, 0);
+    }
+
+    /** The log will end here, and go on with batches of a leader that has lost tombstones below an offset. */
+    void beginTruncation(long endOffset, long tombstonesGoneBelow) throws IOException {
+        settle();
+        remember(checkpoint.truncatedTo(endOffset).withTombstonesGoneBelow(tombstonesGoneBelow));
+    }
+
+    private void remember(CompactionCheckpoint next) throws IOException {
+        if (!next.equals(checkpoint)) {
+            files.writeCompaction(next);
+            checkpoint = next;
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.lograft.broker.log;
+
+import io.lograft.broker.log.state.EpochHistory;
+import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.record.BatchHeader;
+import java.io.IOException;
+import java.util.List;
+
+/** Rebuilds leader epochs and producer states from the batch headers in a log's segments. */
+final class LogReplay {
+
+    private LogReplay() {}
+
+    /** Extends a history by the batches that begin between two offsets. */
+    static EpochHistory replayEpochs(List<Segment> segments, EpochHistory history, long from, long end) throws IOException {
+        EpochHistory[] result = {history};
+        forEachBatch(segments, from, end, (batch, where) -> {
+            if (batch.baseOffset() < from) {
+                return;
+            }
+            int epoch = batch.leaderEpoch();
+            if (epoch < result[0].lastEpoch()) {
+                throw new CorruptLogException(
+                        where.file(),
+                        where.position(),
+                        batch.baseOffset(),
+                        "leader epoch " + epoch + " after " + result[0].lastEpoch());
+            }
+            if (epoch != result[0].lastEpoch()) {
+                result[0] = result[0].appended(epoch, batch.baseOffset());
+            }
+        });
+        return result[0];
+    }
+
+    /** Producer states from the newest snapshot that is whole and the batches that follow it. */
+    static ProducerStates rebuildProducers(PartitionFiles files, List<Segment> segments, long end, long nowMs)
+            throws IOException {
+        ProducerStates producers = new ProducerStates();
+        long from = SnapshotFiles.list(files)
+                .restoreNewest(producers, segments.getFirst().baseOffset(), end);
+        forEachBatch(segments, from, end, (batch, where) -> producers.appended(batch, nowMs));
+        return producers;
+    }
+
+    /** Where a batch lies. */
+    private record Where(String file, long position) {}
+
+    private interface BatchVisitor {
+        void visit(BatchHeader batch, Where where) throws CorruptLogException;
+    }
+
+    /** Visits also the batch that begins before and reaches over {@code from}, as one does in which a log starts. */
+    private static void forEachBatch(List<Segment> segments, long from, long end, BatchVisitor visitor)
+            throws IOException {
+        long next = Math.max(from, segments.getFirst().baseOffset());
+        while (next < end) {
+            Segment.View segment = viewOf(segments, next);
+            BatchScanner scanner = segment.seek(next);
+            boolean hasMore = true;
+            while (hasMore && scanner.header().baseOffset() < end) {
+                if (scanner.header().nextOffset() > from) {
+                    visitor.visit(scanner.header(), new Where(segment.log().path(), scanner.position()));
+                }
+                hasMore = scanner.nextHeader();
+            }
+            if (scanner.damage() != null) {
+                throw scanner.corruption();
+            }
+            Check.that(segment.nextOffset() > next, segment.log().path() + " has no batch from " + next);
+            next = segment.nextOffset();
+        }
+    }
+
+    static Segment.View viewOf(List<Segment> segments, long offset) {
+        for (int i = segments.size() - 1; i > 0; i--) {
+            if (segments.get(i).baseOffset() <= offset) {
+                return segments.get(i).view();
+            }
+        }
+        return segments.getFirst().view();
+    }
+}
