@@ -2,15 +2,9 @@ package io.lograft.broker.log;
 
 import io.lograft.broker.log.io.Deletion;
 import io.lograft.broker.log.io.DiskFullException;
-import io.lograft.broker.log.state.BatchFrames;
-import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.ProducerSnapshot;
 import io.lograft.broker.log.state.ProducerStates;
-import io.lograft.model.ErrorCode;
-import io.lograft.record.BatchHeader;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -33,75 +27,6 @@ final class LogStart {
         this.recorded = opened.recordedLogStart();
         this.hasTruncationPoint = opened.hasTruncationPoint();
         this.hasLostProducers = files.hasLostProducers();
-    }
-
-    /** True where the log is empty and starts within the first batch: some of its records were deleted. */
-    static boolean isWithinFirst(PartitionLog log, ByteBuffer batches) {
-        return log.sizeBytes() == 0
-                && log.logStartOffset() == log.logEndOffset()
-                && BatchFrames.isFirstAround(batches, log.logStartOffset());
-    }
-
-    /**
-     * Batches are kept whole: the files begin with the one in which the log starts. What is known to be committed reaches up
-     * to the log start, so the log never ends before it, whatever becomes of the batch.
-     */
-    AppendResult appendAround(PartitionLog log, ByteBuffer batches, int indexIntervalBytes, long nowMs)
-            throws IOException {
-        int at = batches.position();
-        List<BatchHeader> headers = new ArrayList<>();
-        long base = BatchHeader.read(batches, at).baseOffset();
-        String damage = BatchFrames.readAll(batches, base, log.lastEpoch(), headers);
-        if (damage != null) {
-            return new AppendResult.Refused(ErrorCode.CORRUPT_BATCH, log.name() + ": " + damage);
-        }
-        BatchHeader first = headers.getFirst();
-        files.writeSnapshot(base, ProducerSnapshot.encode(log.producersBelow(Long.MAX_VALUE)));
-        Segment written = write(first, batches.slice(at, first.sizeBytes()), indexIntervalBytes, nowMs);
-        EpochHistory epoch =
-                EpochHistory.EMPTY.appended(first.leaderEpoch(), base).startingAt(offset, first.nextOffset());
-        log.startWithin(place(written, indexIntervalBytes, nowMs), epoch, first, nowMs);
-        if (headers.size() > 1) {
-            int rest = at + first.sizeBytes();
-            log.appendAsFollower(batches.slice(rest, batches.limit() - rest), nowMs);
-        }
-        return AppendResult.Appended.of(headers, batches.remaining());
-    }
-
-    /** Writes a segment of one batch, durably, that is about to take its place in the log; where that fails it is gone. */
-    private Segment write(BatchHeader header, ByteBuffer batch, int indexIntervalBytes, long nowMs) throws IOException {
-        Segment written = Segment.createAside(files, header.baseOffset(), PartitionFiles.FIRST_SUFFIX);
-        boolean isWritten = false;
-        try {
-            written.write(batch, nowMs);
-            written.note(header, indexIntervalBytes);
-            written.seal();
-            written.forceAll();
-            written.close();
-            // Durable with what follows; from there on a recovery finishes it.
-            files.store().rename(written.log().path(), files.swapPath(header.baseOffset(), offset + 1));
-            isWritten = true;
-        } finally {
-            if (!isWritten) {
-                written.delete();
-            }
-        }
-        return written;
-    }
-
-    /** Puts it in the place of the empty one that begins at the log start. */
-    private Segment place(Segment written, int indexIntervalBytes, long nowMs) throws IOException {
-        long base = written.baseOffset();
-        try {
-            files.store().syncDirectory(files.directory());
-            files.finishSwaps();
-            files.nameIndexes(base, PartitionFiles.FIRST_SUFFIX);
-            Segment placed = Compaction.opened(files, base, written.nextOffset(), nowMs, indexIntervalBytes);
-            placed.firstAppendAt(nowMs);
-            return placed;
-        } catch (DiskFullException full) {
-            throw new IOException(files.directory() + ": no room for the batch in which the log starts", full);
-        }
     }
 
     long offset() {

@@ -1,0 +1,164 @@
+package io.lograft.broker.log;
+
+import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.io.DiskFullException;
+import io.lograft.broker.log.state.BatchFrames;
+import io.lograft.broker.log.state.EpochHistory;
+import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicPartition;
+import io.lograft.record.BatchHeader;
+import io.lograft.record.RecordBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Writes batches at the end of a log. {@link PartitionLog} states the contracts. Owned by the partition loop. */
+final class LogAppender {
+
+    private final TopicPartition name;
+    private final LogContents contents;
+    private final PartitionFiles files;
+    private final LogStart start;
+    private final FlushLedger ledger;
+
+    LogAppender(TopicPartition name, LogContents contents) {
+        this.name = name;
+        this.contents = contents;
+        this.files = contents.files();
+        this.start = contents.start();
+        this.ledger = contents.ledger();
+    }
+
+    AppendResult.Appended appendAsLeader(ByteBuffer batch, BatchHeader header, int leaderEpoch, long nowMs)
+            throws IOException {
+        if (contents.config().timestamps() != LogConfig.Timestamps.LOG_APPEND_TIME) {
+            return appendWithItsTimes(batch, header, leaderEpoch, nowMs);
+        }
+        RecordBatch stamped = RecordBatch.at(batch, batch.position());
+        stamped.assignLogAppendTime(nowMs);
+        return appendWithItsTimes(batch, stamped.header(), leaderEpoch, nowMs);
+    }
+
+    AppendResult.Appended appendWithItsTimes(ByteBuffer batch, BatchHeader header, int leaderEpoch, long nowMs)
+            throws IOException {
+        int size = batch.remaining();
+        Check.that(header.sizeBytes() == size, "the buffer does not hold exactly one batch");
+        Check.atMost(contents.epochs().lastEpoch(), leaderEpoch, "the leader epoch falls");
+        BatchHeader placed = header.assigned(contents.active().nextOffset(), leaderEpoch);
+        makeRoomFor(size, placed.lastOffset(), nowMs);
+        RecordBatch.at(batch, batch.position()).assign(placed.baseOffset(), leaderEpoch);
+        contents.active().write(batch.duplicate(), nowMs);
+        contents.note(placed, nowMs);
+        contents.tail().append(new Tail.Entry(placed.baseOffset(), placed.nextOffset(), batch.slice(), nowMs));
+        contents.publish();
+        return AppendResult.Appended.of(List.of(placed), size);
+    }
+
+    AppendResult appendAsFollower(ByteBuffer batches, long nowMs) throws IOException {
+        List<BatchHeader> headers = new ArrayList<>();
+        String damage = BatchFrames.readAll(batches, contents.active().nextOffset(), contents.epochs().lastEpoch(), headers);
+        if (damage != null && startsWithinFirst(batches)) {
+            return appendAroundStart(batches, nowMs);
+        }
+        if (damage != null) {
+            return new AppendResult.Refused(ErrorCode.CORRUPT_BATCH, name + ": " + damage);
+        }
+        int at = batches.position();
+        for (List<BatchHeader> left = headers; !left.isEmpty(); ) {
+            makeRoomFor(left.getFirst().sizeBytes(), left.getFirst().lastOffset(), nowMs);
+            int room = contents.config().segmentBytes() - contents.active().sizeBytes();
+            List<BatchHeader> run = BatchFrames.firstThatFit(left, room, contents.active().baseOffset());
+            int size = BatchFrames.sizeBytes(run);
+            contents.active().write(batches.slice(at, size), nowMs);
+            run.forEach(header -> contents.note(header, nowMs));
+            contents.tail().append(Tail.Entry.of(run, batches.slice(at, size), nowMs));
+            contents.publish();
+            at += size;
+            left = left.subList(run.size(), left.size());
+        }
+        return AppendResult.Appended.of(headers, batches.remaining());
+    }
+
+    private void makeRoomFor(int size, long lastOffset, long nowMs) throws IOException {
+        Segment active = contents.active();
+        active.cutRemainsOfFailure();
+        active.spillIndexes();
+        if (!active.hasRoomFor(size, lastOffset, contents.config().segmentBytes())
+                || active.isOlderThan(contents.config().rollAgeMs(), nowMs)) {
+            contents.roll();
+        }
+        ledger.grows(contents.active(), contents.producers(), contents.epochs().lastEpoch());
+    }
+
+    /** True where the log is empty and starts within the first batch: some of its records were deleted. */
+    private boolean startsWithinFirst(ByteBuffer batches) {
+        LogView log = contents.view();
+        return log.sizeBytes() == 0
+                && log.logStartOffset() == log.logEndOffset()
+                && BatchFrames.isFirstAround(batches, log.logStartOffset());
+    }
+
+    /**
+     * Batches are kept whole: the files begin with the one in which the log starts. What is known to be committed reaches up
+     * to the log start, so the log never ends before it, whatever becomes of the batch.
+     */
+    private AppendResult appendAroundStart(ByteBuffer batches, long nowMs)
+            throws IOException {
+        int at = batches.position();
+        List<BatchHeader> headers = new ArrayList<>();
+        long base = BatchHeader.read(batches, at).baseOffset();
+        String damage = BatchFrames.readAll(batches, base, contents.epochs().lastEpoch(), headers);
+        if (damage != null) {
+            return new AppendResult.Refused(ErrorCode.CORRUPT_BATCH, name + ": " + damage);
+        }
+        BatchHeader first = headers.getFirst();
+        files.writeSnapshot(base, ProducerSnapshot.encode(contents.producers().entriesBelow(Long.MAX_VALUE)));
+        Segment written = writeAside(first, batches.slice(at, first.sizeBytes()), nowMs);
+        EpochHistory epoch =
+                EpochHistory.EMPTY.appended(first.leaderEpoch(), base).startingAt(start.offset(), first.nextOffset());
+        contents.startWithin(place(written, nowMs), epoch, first, nowMs);
+        if (headers.size() > 1) {
+            int rest = at + first.sizeBytes();
+            appendAsFollower(batches.slice(rest, batches.limit() - rest), nowMs);
+        }
+        return AppendResult.Appended.of(headers, batches.remaining());
+    }
+
+    /** Writes a segment of one batch, durably, that is about to take its place in the log; where that fails it is gone. */
+    private Segment writeAside(BatchHeader header, ByteBuffer batch, long nowMs) throws IOException {
+        Segment written = Segment.createAside(files, header.baseOffset(), PartitionFiles.FIRST_SUFFIX);
+        boolean isWritten = false;
+        try {
+            written.write(batch, nowMs);
+            written.note(header, contents.config().indexIntervalBytes());
+            written.seal();
+            written.forceAll();
+            written.close();
+            // Durable with what follows; from there on a recovery finishes it.
+            files.store().rename(written.log().path(), files.swapPath(header.baseOffset(), start.offset() + 1));
+            isWritten = true;
+        } finally {
+            if (!isWritten) {
+                written.delete();
+            }
+        }
+        return written;
+    }
+
+    /** Puts the segment in the place of the empty one that begins at the log start. */
+    private Segment place(Segment written, long nowMs) throws IOException {
+        long base = written.baseOffset();
+        try {
+            files.store().syncDirectory(files.directory());
+            files.finishSwaps();
+            files.nameIndexes(base, PartitionFiles.FIRST_SUFFIX);
+            Segment placed = Compaction.opened(files, base, written.nextOffset(), nowMs, contents.config().indexIntervalBytes());
+            placed.firstAppendAt(nowMs);
+            return placed;
+        } catch (DiskFullException full) {
+            throw new IOException(files.directory() + ": no room for the batch in which the log starts", full);
+        }
+    }
+}

@@ -1,0 +1,160 @@
+package io.lograft.broker.log;
+
+import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.state.EpochHistory;
+import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.model.FlushMode;
+import io.lograft.record.BatchHeader;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The state of an open log, which appending, truncation and upkeep share. Readers see none of their changes before
+ * {@link #publish}. Owned by the partition loop.
+ */
+final class LogContents {
+    private final PartitionFiles files;
+    private final List<Segment> segments;
+    private final LogStart start;
+    private final FlushLedger ledger;
+    private final Tail tail;
+    private LogConfig config;
+    private LogView.Sealed sealed;
+    private ProducerStates producers;
+    private EpochHistory epochs;
+    private FlushMode flushMode;
+    private long truncations;
+    private volatile LogView view;
+
+    LogContents(PartitionFiles files, LogConfig config, LogRecovery.Opened opened) throws IOException {
+        this.files = files;
+        this.config = config;
+        this.flushMode = opened.metadata().flushMode();
+        this.segments = new ArrayList<>(opened.segments());
+        this.start = new LogStart(files, opened);
+        this.epochs = opened.epochs();
+        this.producers = opened.producers();
+        this.tail = new Tail(config.tail());
+        this.ledger = new FlushLedger(files, active().nextOffset(), opened.writtenEpochs());
+        segmentsChanged();
+        publish();
+    }
+
+    /** Any thread. */
+    LogView view() {
+        return view;
+    }
+
+    LogConfig config() {
+        return config;
+    }
+
+    /** The list itself, oldest first; {@link #segmentsChanged} has to follow a change to it. */
+    List<Segment> segments() {
+        return segments;
+    }
+
+    LogView.Sealed sealed() {
+        return sealed;
+    }
+
+    Tail tail() {
+        return tail;
+    }
+
+    EpochHistory epochs() {
+        return epochs;
+    }
+
+    ProducerStates producers() {
+        return producers;
+    }
+
+    /** Counts truncations, so that work begun before one is recognised as out of date. */
+    long truncations() {
+        return truncations;
+    }
+
+    PartitionFiles files() {
+        return files;
+    }
+
+    LogStart start() {
+        return start;
+    }
+
+    FlushLedger ledger() {
+        return ledger;
+    }
+
+    Segment active() {
+        return segments.getLast();
+    }
+
+    void note(BatchHeader header, long nowMs) {
+        active().note(header, config.indexIntervalBytes());
+        epochs = epochs.appended(header.leaderEpoch(), header.baseOffset());
+        producers.appended(header, nowMs);
+    }
+
+    void roll() throws IOException {
+        Segment full = active();
+        full.seal();
+        segments.add(Segment.create(files, full.nextOffset()));
+        ledger.sealed(full, producers, epochs.lastEpoch());
+        segmentsChanged();
+    }
+
+    /** A segment with the batch in which the log starts takes the place of the only one, which is empty. */
+    void startWithin(Segment first, EpochHistory firstEpoch, BatchHeader batch, long nowMs) throws IOException {
+        segments.set(0, first).close();
+        epochs = firstEpoch;
+        producers.appended(batch, nowMs);
+        publish();
+    }
+
+    /** Hides from readers what is to be dropped, before its files change. */
+    void hide(long startOffset, long endOffset, int keptSegment) {
+        truncations++;
+        tail.clear();
+        view = view.cut(truncations, startOffset, endOffset, keptSegment);
+    }
+
+    void publish() {
+        view = new LogView(
+                truncations,
+                start.offset(),
+                active().nextOffset(),
+                ledger.flushedOffset(),
+                sealed,
+                active().view(),
+                tail.view(),
+                epochs,
+                flushMode);
+    }
+
+    void publishFlushMode(FlushMode mode) {
+        flushMode = mode;
+        publish();
+    }
+
+    void segmentsChanged() {
+        sealed = LogView.Sealed.of(segments);
+    }
+
+    void startAt(long offset) {
+        start.moveTo(offset);
+        epochs = epochs.startingAt(offset, active().nextOffset());
+    }
+
+    /** Sets the epochs and producers that are left after a truncation. */
+    void replaceHistory(EpochHistory newEpochs, ProducerStates newProducers) {
+        epochs = newEpochs;
+        producers = newProducers;
+    }
+
+    void reconfigure(LogConfig newer) {
+        config = newer;
+    }
+}

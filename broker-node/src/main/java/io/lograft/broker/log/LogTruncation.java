@@ -1,0 +1,76 @@
+package io.lograft.broker.log;
+
+import io.lograft.broker.log.state.EpochHistory;
+import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.util.List;
+
+/** Cuts records off the end of a log, in an order of steps that survives a power cut. {@link PartitionLog} states the contracts. Owned by the partition loop. */
+final class LogTruncation {
+
+    private final TopicPartition name;
+    private final LogContents contents;
+    private final CompactionLedger compactions;
+    private final PartitionFiles files;
+    private final LogStart start;
+    private final FlushLedger ledger;
+
+    LogTruncation(TopicPartition name, LogContents contents, CompactionLedger compactions) {
+        this.name = name;
+        this.contents = contents;
+        this.files = contents.files();
+        this.start = contents.start();
+        this.ledger = contents.ledger();
+        this.compactions = compactions;
+    }
+
+    long truncateTo(long offset, long nowMs) throws IOException {
+        Check.atMost(start.offset(), offset, name + " is to be truncated below its start");
+        if (offset >= contents.active().nextOffset()) {
+            return contents.active().nextOffset();
+        }
+        int kept = contents.segments().size() - 1;
+        while (contents.segments().get(kept).baseOffset() > offset) {
+            kept--;
+        }
+        // What is recorded must not lie within the batch: nothing is lost that is not there.
+        long end = contents.segments().get(kept).view().endBelow(offset);
+        compactions.beginTruncation(end);
+        start.beginTruncation(end);
+        contents.hide(Math.min(start.offset(), end), end, kept);
+        ledger.truncatedTo(end);
+        deleteAfter(kept);
+        contents.active().truncateTo(end, contents.config().indexIntervalBytes());
+        ledger.forget(contents.active());
+        start.moveTo(Math.min(start.offset(), end));
+        contents.replaceHistory(
+                contents.epochs().truncatedTo(end), LogReplay.rebuildProducers(files, contents.segments(), end, nowMs));
+        contents.segmentsChanged();
+        contents.publish();
+        return end;
+    }
+
+    void startOver(long offset, long tombstonesGoneBelow, List<ProducerStates.Entry> known) throws IOException {
+        compactions.beginTruncation(0, tombstonesGoneBelow);
+        files.beginStartOver(offset, known);
+        start.beginTruncation(0);
+        contents.hide(offset, offset, 0);
+        files.finishStartOver(offset, contents.segments());
+        ledger.startedOver(offset);
+        start.startedOver(offset);
+        contents.replaceHistory(EpochHistory.EMPTY, ProducerStates.of(known));
+        contents.segmentsChanged();
+        contents.publish();
+    }
+
+    /** Deletes the segments after this one, the newest first, durably. */
+    private void deleteAfter(int index) throws IOException {
+        while (contents.segments().size() > index + 1) {
+            Segment dropped = contents.segments().removeLast();
+            ledger.forget(dropped);
+            dropped.delete();
+        }
+        files.store().syncDirectory(files.directory());
+    }
+}

@@ -1,0 +1,99 @@
+package io.lograft.broker.log;
+
+import io.lograft.broker.log.compact.CompactionCheckpoint;
+import io.lograft.broker.log.compact.CompactionPolicy;
+import io.lograft.broker.log.io.Deletion;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Takes old segments out of a log, for retention or compaction. {@link PartitionLog} states the contracts. Owned by the partition loop. */
+final class LogUpkeep {
+
+    private final LogContents contents;
+    private final CompactionLedger compactions;
+    private final PartitionFiles files;
+    private final LogStart start;
+    private final FlushLedger ledger;
+    private final List<Deletion> discarded = new ArrayList<>();
+
+    LogUpkeep(LogContents contents, CompactionLedger compactions) {
+        this.contents = contents;
+        this.files = contents.files();
+        this.start = contents.start();
+        this.ledger = contents.ledger();
+        this.compactions = compactions;
+    }
+
+    boolean advanceLogStart(long offset) throws IOException {
+        long end = contents.active().nextOffset();
+        long target = Math.min(offset, end);
+        if (target <= start.offset()) {
+            return false;
+        }
+        contents.startAt(target);
+        dropBelowStart();
+        contents.publish();
+        return true;
+    }
+
+    boolean tick(long nowMs) throws IOException {
+        contents.segments().forEach(segment -> segment.notAppendedAfter(nowMs));
+        // Most logs are idle, and all of them come here once a second. What makes room comes first.
+        boolean hasExpired = contents.tail().expire(nowMs - contents.config().tail().age().toMillis());
+        if (dropBelowStart() || hasExpired) {
+            contents.publish();
+        }
+        boolean isSpent = !contents.active().isEmpty() && contents.active().nextOffset() <= start.offset();
+        boolean rolls = isSpent || contents.active().isOlderThan(contents.config().rollAgeMs(), nowMs);
+        if (rolls) {
+            contents.roll();
+            dropBelowStart();
+            contents.publish();
+        }
+        return rolls;
+    }
+
+    private boolean dropBelowStart() throws IOException {
+        compactions.settle();
+        boolean hasDropped = start.drop(contents.segments(), ledger, discarded);
+        if (hasDropped) {
+            contents.segmentsChanged();
+        }
+        return hasDropped;
+    }
+
+    Optional<CompactionPolicy.Plan> compactionPlan(long highWatermark, long nowMs) {
+        return compactions.plan(
+                contents.sealed().views(), Math.min(highWatermark, ledger.recoveryPoint()), contents.config().cleanup(), nowMs);
+    }
+
+    Compaction beginCompaction(CompactionPolicy.Plan plan, long nowMs, Compaction.Means means) {
+        compactions.begin(contents.truncations());
+        var sources = Compaction.sources(contents.segments(), contents.sealed().views(), plan.end());
+        return new Compaction(
+                new Compaction.Input(files, contents.config(), sources, plan, contents.producers().neededBelow(plan.end()), nowMs), means);
+    }
+
+    boolean replace(Compaction.Replacement replacement, long nowMs) throws IOException {
+        boolean isPlaced = compactions.place(replacement, contents.segments(), discarded, nowMs);
+        contents.segmentsChanged();
+        contents.publish();
+        return isPlaced;
+    }
+
+    void compacted(Compaction.Result result) throws IOException {
+        compactions.compacted(result, contents.truncations());
+    }
+
+    CompactionCheckpoint compactionCheckpoint() {
+        return compactions.checkpoint();
+    }
+
+    List<Deletion> takeDiscarded() {
+        List<Deletion> taken = List.copyOf(discarded);
+        discarded.clear();
+        return taken;
+    }
+}
