@@ -20,7 +20,7 @@ import io.lograft.broker.metrics.MetricNames;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.metadata.command.BrokerKeys;
 import io.lograft.metadata.image.ClusterImage;
-import java.util.HashMap;
+import io.lograft.model.SettingValue;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -48,13 +48,9 @@ final class NodeInsight implements AutoCloseable {
             Consumer<Throwable> fatal) {
         this.parts = parts;
         this.metrics = metrics;
-        Map<String, SettingSources.Sourced> configured = new HashMap<>();
-        reading.settings()
-                .forEach((key, setting) ->
-                        configured.put(key, new SettingSources.Sourced(setting.text(), setting.origin())));
         settings = new SettingSources(
                 shared.state().self(),
-                configured,
+                reading.settings(),
                 DefaultSettings.of(reading.config()).topics());
         traffic = new TopicTraffic(parts.registry(), clock.nowMs());
         worker = new Workers("operations", 1, fatal);
@@ -79,10 +75,10 @@ final class NodeInsight implements AutoCloseable {
         session.addListener((before, now, records) -> {
             journal.changed(before, now, records, clock.wallMs());
             rack.announce();
-            Map<String, SettingSources.Sourced> own = settings.ofBroker(now);
+            Map<String, SettingValue> own = settings.ofBroker(now);
             LogSettings.OF_PROCESS.use(
-                    own.get(BrokerKeys.LOGGING_LEVEL).value(),
-                    own.get(BrokerKeys.LOGGING_FORMAT).value());
+                    own.get(BrokerKeys.LOGGING_LEVEL).text(),
+                    own.get(BrokerKeys.LOGGING_FORMAT).text());
         });
         metadata.scheduleEvery(LOOK_MS, () -> {
             journal.look(session.image(), session.controller(), clock.wallMs());

@@ -6,6 +6,7 @@ import io.lograft.metadata.control.RuntimeSettings;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
+import io.lograft.model.SettingValue;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -17,12 +18,10 @@ import java.util.stream.Stream;
  * @param configured all keys of the broker's configuration
  * @param topicDefaults what follows from these for a topic, by the topic's names
  */
-public record SettingSources(BrokerId self, Map<String, Sourced> configured, Map<String, String> topicDefaults) {
-    /** A value, and the place that sets it. */
-    public record Sourced(String value, String source) {}
+public record SettingSources(BrokerId self, Map<String, SettingValue> configured, Map<String, String> topicDefaults) {
 
-    public SortedMap<String, Sourced> ofBroker(ClusterImage image) {
-        SortedMap<String, Sourced> settings = new TreeMap<>(configured);
+    public SortedMap<String, SettingValue> ofBroker(ClusterImage image) {
+        SortedMap<String, SettingValue> settings = new TreeMap<>(configured);
         override(settings, image.settings(SettingsOwner.ALL_BROKERS), "all brokers");
         override(settings, image.settings(SettingsOwner.broker(self)), "this broker");
         // The metadata only have a copy of it.
@@ -30,9 +29,9 @@ public record SettingSources(BrokerId self, Map<String, Sourced> configured, Map
         return settings;
     }
 
-    public SortedMap<String, Sourced> ofTopic(ClusterImage image, TopicImage topic) {
-        SortedMap<String, Sourced> settings = new TreeMap<>();
-        topicDefaults.forEach((key, value) -> settings.put(key, new Sourced(value, sourceOfDefault(key))));
+    public SortedMap<String, SettingValue> ofTopic(ClusterImage image, TopicImage topic) {
+        SortedMap<String, SettingValue> settings = new TreeMap<>();
+        topicDefaults.forEach((key, value) -> settings.put(key, new SettingValue(value, sourceOfDefault(key))));
         override(settings, RuntimeSettings.ofAllBrokers(image, topic), "all brokers");
         override(settings, topic.ownSettings(), "topic");
         return settings;
@@ -47,13 +46,13 @@ public record SettingSources(BrokerId self, Map<String, Sourced> configured, Map
                 .orElse(topicKey);
         return Stream.of(key, key.replace(".ms", ".hours"))
                 .map(configured::get)
-                .filter(setting -> setting != null && !setting.value().isEmpty())
-                .map(Sourced::source)
+                .filter(setting -> setting != null && !setting.text().isEmpty())
+                .map(SettingValue::origin)
                 .findFirst()
                 .orElse("default");
     }
 
-    private static void override(Map<String, Sourced> settings, Map<String, String> values, String source) {
-        values.forEach((key, value) -> settings.put(key, new Sourced(value, source)));
+    private static void override(Map<String, SettingValue> settings, Map<String, String> values, String source) {
+        values.forEach((key, value) -> settings.put(key, new SettingValue(value, source)));
     }
 }

@@ -18,6 +18,7 @@ import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.Problem;
+import io.lograft.model.SettingValue;
 import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.Map;
@@ -119,17 +120,17 @@ class InsightTest {
                 new BrokerId(1),
                 Map.of(
                         "log.retention.ms",
-                        new SettingSources.Sourced("", "default"),
+                        new SettingValue("", "default"),
                         "log.retention.hours",
-                        new SettingSources.Sourced("1", "--set")),
+                        new SettingValue("1", "--set")),
                 Map.of("retention.ms", "3600000"));
         TopicImage topic = image.topic("orders").orElseThrow();
 
         assertThat(sources.ofTopic(image, topic))
-                .containsEntry("retention.ms", new SettingSources.Sourced("3600000", "--set"));
+                .containsEntry("retention.ms", new SettingValue("3600000", "--set"));
         setRetention(5);
         assertThat(sources.ofTopic(image, topic))
-                .containsEntry("retention.ms", new SettingSources.Sourced("5", "all brokers"));
+                .containsEntry("retention.ms", new SettingValue("5", "all brokers"));
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.SettingValue;
 import io.lograft.proto.v1.AlterBrokerSettingsRequest;
 import io.lograft.proto.v1.AlterBrokerSettingsResponse;
 import io.lograft.proto.v1.DescribeLoadRequest;
@@ -146,12 +147,12 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
         }
     }
 
-    private static DescribeSettingsResponse message(Map<String, SettingSources.Sourced> settings) {
+    private static DescribeSettingsResponse message(Map<String, SettingValue> settings) {
         DescribeSettingsResponse.Builder response = DescribeSettingsResponse.newBuilder();
         settings.forEach((name, setting) -> response.addSettingsBuilder()
                 .setName(name)
-                .setValue(setting.value())
-                .setSource(setting.source()));
+                .setValue(setting.text())
+                .setSource(setting.origin()));
         return response.build();
     }
 

@@ -1,5 +1,6 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.model.SettingValue;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -14,9 +15,7 @@ import java.util.TreeMap;
  * @param settings all that there are, by key
  */
 public record ConfigReading(
-        BrokerConfig config, SortedMap<String, String> changes, List<String> notes, Map<String, Setting> settings) {
-    /** A value as it is written, and where. */
-    public record Setting(String text, String origin) {}
+        BrokerConfig config, SortedMap<String, String> changes, List<String> notes, Map<String, SettingValue> settings) {
 
     public ConfigReading {
         changes = Collections.unmodifiableSortedMap(new TreeMap<>(changes));

@@ -36,7 +36,7 @@ final class SecurityKeys {
     private SecurityKeys() {}
 
     /** What the keys say together. */
-    static SecurityConfig read(ConfigLoader settings, boolean isPlaintextMeant) throws ConfigException {
+    static SecurityConfig read(ConfigValues settings, boolean isPlaintextMeant) throws ConfigException {
         Optional<Path> directory = settings.optional(DIRECTORY);
         Optional<SecurityMode> said = settings.optional(MODE);
         SecurityMode mode = said.orElse(directory.isPresent() ? SecurityMode.REQUIRED : SecurityMode.OPEN);
@@ -54,7 +54,7 @@ final class SecurityKeys {
                 tokens(settings));
     }
 
-    private static Optional<Tokens.Settings> tokens(ConfigLoader settings) throws ConfigException {
+    private static Optional<Tokens.Settings> tokens(ConfigValues settings) throws ConfigException {
         Optional<URL> keys = settings.optional(TOKEN_KEYS);
         if (keys.isEmpty()) {
             return Optional.empty();

@@ -1,0 +1,229 @@
+package io.lograft.broker.app.config;
+
+import io.lograft.broker.group.GroupSettings;
+import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.log.config.CompactionConfig;
+import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.config.RetentionConfig;
+import io.lograft.broker.log.config.TailConfig;
+import io.lograft.broker.produce.CompressionRules;
+import io.lograft.broker.produce.ProduceRules;
+import io.lograft.broker.produce.TimestampRules;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.ratis.QuorumTimings;
+import io.lograft.metadata.ratis.VoterAddress;
+import io.lograft.model.BrokerId;
+import io.lograft.record.Compression;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Builds the record of each component from the settings, and refuses values that contradict each other. */
+final class ConfigAssembly {
+
+    private final ConfigValues values;
+    private final boolean isKafkaFile;
+
+    ConfigAssembly(ConfigValues values, boolean isKafkaFile) {
+        this.values = values;
+        this.isKafkaFile = isKafkaFile;
+    }
+
+    BrokerConfig build() throws ConfigException {
+        BrokerId brokerId = values.value(ConfigKeys.BROKER_ID);
+        NetworkConfig network = network();
+        return new BrokerConfig(
+                brokerId,
+                network,
+                metadata(brokerId, network),
+                topics(),
+                storage(),
+                liveness(),
+                groups(),
+                operations(),
+                SecurityKeys.read(values, isKafkaFile));
+    }
+
+    private OperationsConfig operations() throws ConfigException {
+        return new OperationsConfig(
+                values.optional(ConfigKeys.RACK).orElse(""),
+                values.value(ConfigKeys.LOGGING_LEVEL),
+                values.value(ConfigKeys.LOGGING_FORMAT),
+                values.value(ConfigKeys.HAS_CONSOLE));
+    }
+
+    private NetworkConfig network() throws ConfigException {
+        Listeners listeners = values.value(ConfigKeys.LISTENERS);
+        HostPort grpc = listeners.grpc();
+        Optional<HostPort> given = values.optional(ConfigKeys.ADVERTISED_ADDRESS);
+        HostPort advertised = given.isPresent() ? given.get() : new HostPort(reachableHost(grpc), grpc.port());
+        return new NetworkConfig(grpc, listeners.raft(), listeners.http(), advertised, kafka(listeners.kafka()));
+    }
+
+    private KafkaConfig kafka(List<HostPort> addresses) throws ConfigException {
+        Optional<List<HostPort>> advertised = values.optional(ConfigKeys.ADVERTISED_LISTENERS);
+        values.require(
+                advertised.isEmpty() || advertised.get().size() == addresses.size(),
+                ConfigKeys.ADVERTISED_LISTENERS,
+                "one address for each kafka:// listener, which are " + addresses.size());
+        List<KafkaConfig.Listener> listeners = new ArrayList<>();
+        for (int i = 0; i < addresses.size(); i++) {
+            HostPort address = addresses.get(i);
+            listeners.add(new KafkaConfig.Listener(
+                    address,
+                    advertised.isPresent()
+                            ? advertised.get().get(i)
+                            : new HostPort(reachableHost(address), address.port())));
+        }
+        return new KafkaConfig(listeners, values.isChosen(ConfigKeys.LISTENERS), values.value(ConfigKeys.CREATES_TOPICS));
+    }
+
+    private MetadataConfig metadata(BrokerId brokerId, NetworkConfig network) throws ConfigException {
+        Optional<List<VoterAddress>> given = values.optional(ConfigKeys.METADATA_VOTERS);
+        int raftPort = network.raft().port();
+        List<VoterAddress> voters = given.isPresent()
+                ? given.get()
+                : List.of(new VoterAddress(
+                        brokerId,
+                        reachableHost(network.raft()),
+                        raftPort,
+                        network.advertised().port()));
+        for (VoterAddress voter : voters) {
+            values.require(
+                    !voter.broker().equals(brokerId) || voter.raftPort() == raftPort,
+                    ConfigKeys.METADATA_VOTERS,
+                    "for this broker (" + brokerId.value() + ") the port of its raft:// listener, " + raftPort);
+        }
+        QuorumTimings usual = voters.size() == 1 ? QuorumTimings.single() : QuorumTimings.several();
+        int min = values.optional(ConfigKeys.ELECTION_TIMEOUT_MIN).orElse(usual.electionMinMs());
+        int max = values.optional(ConfigKeys.ELECTION_TIMEOUT_MAX).orElse(Math.max(2 * min, usual.electionMaxMs()));
+        values.require(max > min, ConfigKeys.ELECTION_TIMEOUT_MAX, "above metadata.election.timeout.min.ms (" + min + ")");
+        QuorumTimings timings = new QuorumTimings(
+                min,
+                max,
+                Math.min(min, usual.firstElectionMinMs()),
+                usual.firstElectionMaxMs(),
+                usual.submitTimeoutMs(),
+                usual.noOpPeriodMs(),
+                usual.snapshotPeriodMs());
+        return new MetadataConfig(values.value(ConfigKeys.METADATA_DIR), voters, timings);
+    }
+
+    private TopicDefaults topics() throws ConfigException {
+        return new TopicDefaults(
+                values.value(ConfigKeys.NUM_PARTITIONS),
+                values.value(ConfigKeys.REPLICATION_FACTOR),
+                values.value(ConfigKeys.MIN_INSYNC_REPLICAS),
+                values.value(ConfigKeys.FLUSH_MODE));
+    }
+
+    private StorageConfig storage() throws ConfigException {
+        int segmentBytesMax = values.value(ConfigKeys.SEGMENT_BYTES);
+        // May be above the size of a segment: a batch that is so large has a segment to itself.
+        int messageBytesMax = values.value(ConfigKeys.MESSAGE_BYTES_MAX);
+        LogConfig log = new LogConfig(
+                segmentBytesMax,
+                Duration.ofMillis(values.millisOrHours(ConfigKeys.ROLL_MS, ConfigKeys.ROLL_HOURS)),
+                values.value(ConfigKeys.INDEX_INTERVAL_BYTES),
+                TailConfig.DEFAULTS,
+                values.value(ConfigKeys.PRODUCER_EXPIRY),
+                values.value(ConfigKeys.TIMESTAMP_TYPE),
+                cleanup());
+        int cores = Runtime.getRuntime().availableProcessors();
+        return new StorageConfig(
+                values.value(ConfigKeys.LOG_DIRS),
+                log,
+                produce(messageBytesMax),
+                values.optional(ConfigKeys.RECOVERY_THREADS).orElse(cores),
+                values.optional(ConfigKeys.OPEN_FILES_MAX),
+                new UpkeepConfig(
+                        values.value(ConfigKeys.RETENTION_CHECK_INTERVAL),
+                        cleaner(),
+                        values.value(ConfigKeys.MOVE_BYTES_PER_SECOND)));
+    }
+
+    private ProduceRules produce(int messageBytesMax) throws ConfigException {
+        return new ProduceRules(
+                messageBytesMax,
+                new CompressionRules(
+                        values.value(ConfigKeys.COMPRESSION_TYPE),
+                        Map.of(
+                                Compression.GZIP, values.value(ConfigKeys.GZIP_LEVEL),
+                                Compression.LZ4, values.value(ConfigKeys.LZ4_LEVEL),
+                                Compression.ZSTD, values.value(ConfigKeys.ZSTD_LEVEL))),
+                new TimestampRules(values.value(ConfigKeys.TIMESTAMP_BEFORE_MAX), values.value(ConfigKeys.TIMESTAMP_AFTER_MAX)));
+    }
+
+    private CleanupConfig cleanup() throws ConfigException {
+        RetentionConfig retention = new RetentionConfig(
+                values.millisOrHours(ConfigKeys.RETENTION_MS, ConfigKeys.RETENTION_HOURS), values.value(ConfigKeys.RETENTION_BYTES));
+        CompactionConfig compaction = new CompactionConfig(
+                values.value(ConfigKeys.CLEANER_RATIO),
+                values.value(ConfigKeys.CLEANER_LAG_MIN),
+                values.value(ConfigKeys.CLEANER_LAG_MAX),
+                values.value(ConfigKeys.CLEANER_TOMBSTONES));
+        Set<String> policies = values.value(ConfigKeys.CLEANUP_POLICY);
+        return new CleanupConfig(policies.contains("delete"), policies.contains("compact"), retention, compaction);
+    }
+
+    private CleanerConfig cleaner() throws ConfigException {
+        Optional<Long> bytesPerSecondMax = values.optional(ConfigKeys.CLEANER_BYTES_PER_SECOND);
+        return new CleanerConfig(
+                values.value(ConfigKeys.CLEANER_MAP_BYTES),
+                values.value(ConfigKeys.CLEANER_BUFFER_BYTES),
+                bytesPerSecondMax.isPresent() ? bytesPerSecondMax.get() : Double.MAX_VALUE,
+                values.value(ConfigKeys.CLEANER_BACKOFF));
+    }
+
+    private LivenessConfig liveness() throws ConfigException {
+        Duration heartbeat = values.value(ConfigKeys.HEARTBEAT_INTERVAL);
+        Duration session = values.value(ConfigKeys.SESSION_TIMEOUT);
+        values.require(
+                session.compareTo(heartbeat.multipliedBy(2)) >= 0,
+                ConfigKeys.SESSION_TIMEOUT,
+                "at least twice broker.heartbeat.interval.ms (" + heartbeat.toMillis() + ")");
+        return new LivenessConfig(
+                heartbeat, session, values.value(ConfigKeys.DISCONNECT_GRACE), values.value(ConfigKeys.REPLICA_LAG_MAX));
+    }
+
+    private GroupConfig groups() throws ConfigException {
+        int sessionMin = values.value(ConfigKeys.GROUP_SESSION_MIN);
+        int sessionMax = values.value(ConfigKeys.GROUP_SESSION_MAX);
+        values.require(
+                sessionMax >= sessionMin,
+                ConfigKeys.GROUP_SESSION_MAX,
+                "at least group.min.session.timeout.ms (" + sessionMin + ")");
+        GroupSettings standard = GroupSettings.DEFAULT;
+        GroupSettings settings = new GroupSettings(
+                sessionMin,
+                sessionMax,
+                Math.clamp(standard.sessionMsDefault(), sessionMin, sessionMax),
+                standard.rebalanceMsDefault(),
+                values.value(ConfigKeys.GROUP_INITIAL_DELAY),
+                values.value(ConfigKeys.GROUP_MEMBERS_MAX),
+                values.value(ConfigKeys.OFFSET_METADATA_BYTES_MAX),
+                Duration.ofMinutes(values.value(ConfigKeys.OFFSETS_RETENTION_MINUTES)).toMillis());
+        return new GroupConfig(
+                settings,
+                values.value(ConfigKeys.OFFSETS_PARTITIONS),
+                values.value(ConfigKeys.OFFSETS_REPLICATION),
+                values.value(ConfigKeys.OFFSETS_SEGMENT_BYTES));
+    }
+
+    /** A name under which others reach a listener: its own, or this machine's where it listens everywhere. */
+    private static String reachableHost(HostPort listener) {
+        if (!listener.isAllInterfaces()) {
+            return listener.host();
+        }
+        try {
+            return InetAddress.getLocalHost().getHostName();
+        } catch (UnknownHostException e) {
+            return "localhost"; // A machine that does not know its own name is not reached under it either.
+        }
+    }
+}
