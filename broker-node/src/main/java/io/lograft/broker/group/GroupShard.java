@@ -13,13 +13,9 @@ import io.lograft.broker.group.GroupRequest.FetchOffsets;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -34,25 +30,15 @@ import java.util.function.UnaryOperator;
  */
 public final class GroupShard {
     private static final int GROUP_ID_LENGTH_MAX = 249;
-    private static final long EXPIRY_EVERY_MS = 60_000;
-
-    /** After an outage every group looks abandoned, and the clocks have just started: readers get time to come back. */
-    private static final long FIRST_EXPIRY_MS = 600_000;
-
-    /** When a record was decided that was read from the log: before anything that this coordinator remembers. */
-    private static final long BEFORE_LOADING = Long.MIN_VALUE;
 
     private final GroupSettings settings;
     private final GroupFactory factory;
     private final UnaryOperator<String> memberIds;
     private final SortedMap<String, Group> groups = new TreeMap<>();
     private final CommittedOffsets offsets = new CommittedOffsets();
-    private final ExpiredGroups expired = new ExpiredGroups();
-    /** When the members of a group changed last while this coordinator was in charge, by the monotonic clock. */
-    private final Map<String, Long> changedMs = new HashMap<>();
+    private final GroupExpiry expiry;
 
     private TopicCatalog topics;
-    private long expiryDueMs = Long.MAX_VALUE;
 
     /** Makes groups of either kind, without members. */
     public interface GroupFactory {
@@ -66,20 +52,16 @@ public final class GroupShard {
         this.factory = factory;
         this.topics = topics;
         this.memberIds = memberIds;
+        this.expiry = new GroupExpiry(settings, Collections.unmodifiableSortedMap(groups), offsets);
     }
 
     /** Takes over a record of the partition. */
     public void replay(GroupRecord record) {
-        replay(record, BEFORE_LOADING);
+        replay(record, GroupExpiry.BEFORE_LOADING);
     }
 
     private void replay(GroupRecord record, long decidedMs) {
-        expired.remove(record.groupId());
-        if (record instanceof GroupRemoved) {
-            changedMs.remove(record.groupId());
-        } else if (!(record instanceof Offset) && decidedMs != BEFORE_LOADING) {
-            changedMs.put(record.groupId(), decidedMs);
-        }
+        expiry.noteRecord(record, decidedMs);
         switch (record) {
             case ClassicGroup classic ->
                 groupOf(classic.groupId(), GroupKind.CLASSIC).replay(classic);
@@ -109,7 +91,7 @@ public final class GroupShard {
         for (Group group : List.copyOf(groups.values())) {
             group.loaded(turn);
         }
-        expiryDueMs = now.nowMs() + Math.clamp(settings.offsetsRetentionMs(), EXPIRY_EVERY_MS, FIRST_EXPIRY_MS);
+        expiry.start(now);
     }
 
     /** Decides about a request. */
@@ -124,7 +106,7 @@ public final class GroupShard {
             return;
         }
         switch (request) {
-            case CommitOffsets commit -> turn.reply(requestId, commit(commit, turn));
+            case CommitOffsets commit -> turn.reply(requestId, CommitHandler.commit(commit, groups.get(commit.groupId()), turn));
             case FetchOffsets fetch -> turn.reply(requestId, new GroupReply.Offsets(offsets.of(fetch.groupId())));
             case DeleteOffsets deletion -> turn.reply(requestId, deleteOffsets(deletion, turn));
             case Describe describe -> turn.reply(requestId, describe(describe.groupId(), turn));
@@ -164,99 +146,22 @@ public final class GroupShard {
         }
     }
 
-    private GroupReply commit(CommitOffsets request, Turn turn) {
-        Group group = groups.get(request.groupId());
-        if (request.member().isNobody()) {
-            if (group != null && !group.isEmpty()) {
-                return new GroupReply.Refused(
-                        ErrorCode.GROUP_NOT_EMPTY,
-                        "group '" + request.groupId() + "' has members, and only they may commit: stop them first");
-            }
-        } else if (group == null) {
-            return new GroupReply.Refused(
-                    ErrorCode.UNKNOWN_MEMBER,
-                    "group '" + request.groupId() + "' has no member '"
-                            + request.member().memberId() + "'");
-        } else {
-            Optional<GroupReply.Refused> refusal = group.refusalToCommit(request, turn);
-            if (refusal.isPresent()) {
-                return refusal.get();
-            }
-        }
-        List<GroupRecord> records = new ArrayList<>();
-        List<GroupReply.CommitResult> results = new ArrayList<>();
-        for (GroupRequest.OffsetCommit offset : request.offsets()) {
-            Optional<GroupReply.Refused> refusal = checked(offset)
-                    .or(() -> group == null || request.member().isNobody()
-                            ? Optional.empty()
-                            : group.refusalToCommit(request, offset));
-            results.add(refusal.map(why -> new GroupReply.CommitResult(offset.partition(), why.code(), why.message()))
-                    .orElseGet(() -> new GroupReply.CommitResult(offset.partition(), ErrorCode.NONE, "")));
-            if (refusal.isEmpty()) {
-                records.add(new Offset(
-                        request.groupId(),
-                        offset.partition(),
-                        Optional.of(new CommittedOffset(
-                                offset.offset(), offset.leaderEpoch(), offset.metadata(), turn.wallMs()))));
-            }
-        }
-        turn.append(records);
-        return new GroupReply.Committed(results);
-    }
-
-    private Optional<GroupReply.Refused> checked(GroupRequest.OffsetCommit offset) {
-        if (offset.offset() < 0) {
-            return Optional.of(
-                    new GroupReply.Refused(ErrorCode.INVALID_REQUEST, "offset " + offset.offset() + " is negative"));
-        }
-        int metadataBytes = offset.metadata().getBytes(StandardCharsets.UTF_8).length;
-        if (metadataBytes > settings.offsetMetadataBytesMax()) {
-            return Optional.of(new GroupReply.Refused(
-                    ErrorCode.INVALID_REQUEST,
-                    "the text with the offset has " + metadataBytes + " bytes, at most "
-                            + settings.offsetMetadataBytesMax() + " are allowed"));
-        }
-        if (!topics.exists(offset.partition().topic())) {
-            return Optional.of(new GroupReply.Refused(
-                    ErrorCode.UNKNOWN_TOPIC,
-                    "no topic has the id " + offset.partition().topic()));
-        }
-        if (!topics.exists(offset.partition())) {
-            return Optional.of(
-                    new GroupReply.Refused(ErrorCode.UNKNOWN_PARTITION, "there is no partition " + offset.partition()));
-        }
-        return Optional.empty();
-    }
-
     private GroupReply describe(String groupId, Turn turn) {
         Group group = groups.get(groupId);
         if (group != null) {
             return new GroupReply.Described(group.describe());
         }
-        return offsets.hasAny(groupId) ? new GroupReply.Described(withOffsetsOnly(groupId)) : unknown(groupId, turn);
+        return offsets.hasAny(groupId) ? new GroupReply.Described(withOffsetsOnly(groupId)) : expiry.unknown(groupId, turn);
     }
 
     private static GroupDescription withOffsetsOnly(String groupId) {
         return new GroupDescription(groupId, GroupKind.CONSUMER, "Empty", "consumer", 0, "", List.of());
     }
 
-    private GroupReply.Refused unknown(String groupId, Turn turn) {
-        String cause = expired.agoMs(groupId, turn.nowMs())
-                .map(agoMs -> ": its offsets expired " + minutes(agoMs) + " ago, after "
-                        + minutes(settings.offsetsRetentionMs())
-                        + " without members or commits (offsets.retention.minutes)")
-                .orElse("");
-        return new GroupReply.Refused(ErrorCode.UNKNOWN_GROUP, "no group '" + groupId + "'" + cause);
-    }
-
-    private static String minutes(long ms) {
-        return ms < 60_000 ? "less than a minute" : Amount.of(ms / 60_000, "minute");
-    }
-
     private GroupReply delete(String groupId, Turn turn) {
         Group group = groups.get(groupId);
         if (group == null && !offsets.hasAny(groupId)) {
-            return unknown(groupId, turn);
+            return expiry.unknown(groupId, turn);
         }
         if (group != null && !group.isEmpty()) {
             return new GroupReply.Refused(
@@ -264,14 +169,14 @@ public final class GroupShard {
                     "group '" + groupId + "' has "
                             + Amount.of(group.describe().members().size(), "member"));
         }
-        turn.append(removal(groupId));
+        turn.append(expiry.removal(groupId));
         return GroupReply.Done.INSTANCE;
     }
 
     private GroupReply deleteOffsets(DeleteOffsets request, Turn turn) {
         Group group = groups.get(request.groupId());
         if (group == null && !offsets.hasAny(request.groupId())) {
-            return unknown(request.groupId(), turn);
+            return expiry.unknown(request.groupId(), turn);
         }
         Predicate<PartitionId> isRead =
                 partition -> group != null && !group.isEmpty() && group.mayRead(partition.topic(), topics);
@@ -284,15 +189,6 @@ public final class GroupShard {
                                 "members of group '" + request.groupId() + "' read the topic: stop them first")
                         : new GroupReply.CommitResult(partition, ErrorCode.NONE, ""))
                 .toList());
-    }
-
-    private List<GroupRecord> removal(String groupId) {
-        List<GroupRecord> records = new ArrayList<>(offsets.removal(groupId));
-        // The log may know it as a group of either kind, if it was one after the other.
-        for (GroupKind kind : GroupKind.values()) {
-            records.add(new GroupRemoved(groupId, kind));
-        }
-        return records;
     }
 
     /** Nobody waits for the answer to this request any more, as its connection is gone. */
@@ -321,7 +217,7 @@ public final class GroupShard {
 
     /** When {@link #tick} is due; walks over all groups. */
     public long nextDeadlineMs() {
-        long dueMs = expiryDueMs;
+        long dueMs = expiry.dueMs();
         for (Group group : groups.values()) {
             dueMs = Math.min(dueMs, group.nextDeadlineMs());
         }
@@ -336,43 +232,7 @@ public final class GroupShard {
                 group.tick(turn);
             }
         }
-        if (expiryDueMs <= now.nowMs()) {
-            expiryDueMs = now.nowMs() + EXPIRY_EVERY_MS;
-            if (now.isWallSound()) {
-                expire(turn);
-            }
-        }
-    }
-
-    /**
-     * Records have the time of day at which they were written, which may have been wrong then. What this coordinator wrote
-     * itself it knows better, by the monotonic clock.
-     */
-    private void expire(Turn turn) {
-        long wallBoundMs = turn.wallMs() - settings.offsetsRetentionMs();
-        long boundMs = turn.nowMs() - settings.offsetsRetentionMs();
-        List<String> hadOffsets = offsets.groups();
-        for (String groupId : hadOffsets) {
-            if (!groups.containsKey(groupId) || isForgotten(groupId, wallBoundMs, boundMs)) {
-                turn.append(offsets.removalOlderThan(groupId, wallBoundMs, boundMs));
-            }
-        }
-        for (String groupId : List.copyOf(groups.keySet())) {
-            if (isForgotten(groupId, wallBoundMs, boundMs) && !offsets.hasAny(groupId)) {
-                turn.append(removal(groupId));
-            }
-        }
-        // Last, as each record of a group, its removal too, takes it off the expired ones.
-        hadOffsets.stream()
-                .filter(groupId -> !offsets.hasAny(groupId))
-                .forEach(groupId -> expired.add(groupId, turn.nowMs()));
-    }
-
-    private boolean isForgotten(String groupId, long wallBoundMs, long boundMs) {
-        Group group = groups.get(groupId);
-        return group.isEmpty()
-                && group.emptySinceMs() <= wallBoundMs
-                && changedMs.getOrDefault(groupId, BEFORE_LOADING) <= boundMs;
+        expiry.tick(now, turn);
     }
 
     /** All groups here that have members or offsets, by id. */

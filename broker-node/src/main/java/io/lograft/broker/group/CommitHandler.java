@@ -1,0 +1,79 @@
+package io.lograft.broker.group;
+
+import io.lograft.broker.group.GroupRecord.Offset;
+import io.lograft.broker.group.GroupRequest.CommitOffsets;
+import io.lograft.model.ErrorCode;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides about a commit of offsets, for groups of both protocols. */
+final class CommitHandler {
+
+    private CommitHandler() {}
+
+    /** {@code group} is null for a group that has offsets only, or does not exist yet. */
+    static GroupReply commit(CommitOffsets request, Group group, GroupContext context) {
+        if (request.member().isNobody()) {
+            if (group != null && !group.isEmpty()) {
+                return new GroupReply.Refused(
+                        ErrorCode.GROUP_NOT_EMPTY,
+                        "group '" + request.groupId() + "' has members, and only they may commit: stop them first");
+            }
+        } else if (group == null) {
+            return new GroupReply.Refused(
+                    ErrorCode.UNKNOWN_MEMBER,
+                    "group '" + request.groupId() + "' has no member '"
+                            + request.member().memberId() + "'");
+        } else {
+            Optional<GroupReply.Refused> refusal = group.refusalToCommit(request, context);
+            if (refusal.isPresent()) {
+                return refusal.get();
+            }
+        }
+        List<GroupRecord> records = new ArrayList<>();
+        List<GroupReply.CommitResult> results = new ArrayList<>();
+        for (GroupRequest.OffsetCommit offset : request.offsets()) {
+            Optional<GroupReply.Refused> refusal = checked(offset, context)
+                    .or(() -> group == null || request.member().isNobody()
+                            ? Optional.empty()
+                            : group.refusalToCommit(request, offset));
+            results.add(refusal.map(why -> new GroupReply.CommitResult(offset.partition(), why.code(), why.message()))
+                    .orElseGet(() -> new GroupReply.CommitResult(offset.partition(), ErrorCode.NONE, "")));
+            if (refusal.isEmpty()) {
+                records.add(new Offset(
+                        request.groupId(),
+                        offset.partition(),
+                        Optional.of(new CommittedOffset(
+                                offset.offset(), offset.leaderEpoch(), offset.metadata(), context.wallMs()))));
+            }
+        }
+        context.append(records);
+        return new GroupReply.Committed(results);
+    }
+
+    private static Optional<GroupReply.Refused> checked(GroupRequest.OffsetCommit offset, GroupContext context) {
+        if (offset.offset() < 0) {
+            return Optional.of(
+                    new GroupReply.Refused(ErrorCode.INVALID_REQUEST, "offset " + offset.offset() + " is negative"));
+        }
+        int metadataBytes = offset.metadata().getBytes(StandardCharsets.UTF_8).length;
+        if (metadataBytes > context.settings().offsetMetadataBytesMax()) {
+            return Optional.of(new GroupReply.Refused(
+                    ErrorCode.INVALID_REQUEST,
+                    "the text with the offset has " + metadataBytes + " bytes, at most "
+                            + context.settings().offsetMetadataBytesMax() + " are allowed"));
+        }
+        if (!context.topics().exists(offset.partition().topic())) {
+            return Optional.of(new GroupReply.Refused(
+                    ErrorCode.UNKNOWN_TOPIC,
+                    "no topic has the id " + offset.partition().topic()));
+        }
+        if (!context.topics().exists(offset.partition())) {
+            return Optional.of(
+                    new GroupReply.Refused(ErrorCode.UNKNOWN_PARTITION, "there is no partition " + offset.partition()));
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,119 @@
+package io.lograft.broker.group;
+
+import io.lograft.broker.group.GroupRecord.GroupRemoved;
+import io.lograft.broker.group.GroupRecord.Offset;
+import io.lograft.model.Amount;
+import io.lograft.model.ErrorCode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+
+/** Removes the groups and offsets of a shard that were unused for their retention time. Owned by: the shard's loop. */
+final class GroupExpiry {
+    private static final long EXPIRY_EVERY_MS = 60_000;
+    /** After an outage every group looks abandoned, and the clocks have just started: readers get time to come back. */
+    private static final long FIRST_EXPIRY_MS = 600_000;
+    /** When a record was decided that was read from the log: before anything that this coordinator remembers. */
+    static final long BEFORE_LOADING = Long.MIN_VALUE;
+
+    private final GroupSettings settings;
+    private final SortedMap<String, Group> groups;
+    private final CommittedOffsets offsets;
+
+    private final ExpiredGroups expired = new ExpiredGroups();
+
+    /** When the members of a group changed last while this coordinator was in charge, by the monotonic clock. */
+    private final Map<String, Long> changedMs = new HashMap<>();
+
+    private long dueMs = Long.MAX_VALUE;
+
+    GroupExpiry(GroupSettings settings, SortedMap<String, Group> groups, CommittedOffsets offsets) {
+        this.settings = settings;
+        this.groups = groups;
+        this.offsets = offsets;
+    }
+
+    /** {@code decidedMs} is monotonic, or {@link #BEFORE_LOADING}. */
+    void noteRecord(GroupRecord record, long decidedMs) {
+        expired.remove(record.groupId());
+        if (record instanceof GroupRemoved) {
+            changedMs.remove(record.groupId());
+        } else if (!(record instanceof Offset) && decidedMs != BEFORE_LOADING) {
+            changedMs.put(record.groupId(), decidedMs);
+        }
+    }
+
+    void start(GroupShard.Clocks now) {
+        dueMs = now.nowMs() + Math.clamp(settings.offsetsRetentionMs(), EXPIRY_EVERY_MS, FIRST_EXPIRY_MS);
+    }
+
+    long dueMs() {
+        return dueMs;
+    }
+
+    void tick(GroupShard.Clocks now, GroupContext context) {
+        if (dueMs <= now.nowMs()) {
+            dueMs = now.nowMs() + EXPIRY_EVERY_MS;
+            if (now.isWallSound()) {
+                expire(context);
+            }
+        }
+    }
+
+    /**
+     * Records have the time of day at which they were written, which may have been wrong then. What this coordinator wrote
+     * itself it knows better, by the monotonic clock.
+     */
+    private void expire(GroupContext context) {
+        long wallBoundMs = context.wallMs() - settings.offsetsRetentionMs();
+        long boundMs = context.nowMs() - settings.offsetsRetentionMs();
+        List<String> hadOffsets = offsets.groups();
+        for (String groupId : hadOffsets) {
+            if (!groups.containsKey(groupId) || isForgotten(groupId, wallBoundMs, boundMs)) {
+                context.append(offsets.removalOlderThan(groupId, wallBoundMs, boundMs));
+            }
+        }
+        for (String groupId : List.copyOf(groups.keySet())) {
+            if (isForgotten(groupId, wallBoundMs, boundMs) && !offsets.hasAny(groupId)) {
+                context.append(removal(groupId));
+            }
+        }
+        // Last, as each record of a group, its removal too, takes it off the expired ones.
+        hadOffsets.stream()
+                .filter(groupId -> !offsets.hasAny(groupId))
+                .forEach(groupId -> expired.add(groupId, context.nowMs()));
+    }
+
+    private boolean isForgotten(String groupId, long wallBoundMs, long boundMs) {
+        Group group = groups.get(groupId);
+        return group.isEmpty()
+                && group.emptySinceMs() <= wallBoundMs
+                && changedMs.getOrDefault(groupId, BEFORE_LOADING) <= boundMs;
+    }
+
+    /** The records that remove a group with its offsets. */
+    List<GroupRecord> removal(String groupId) {
+        List<GroupRecord> records = new ArrayList<>(offsets.removal(groupId));
+        // The log may know it as a group of either kind, if it was one after the other.
+        for (GroupKind kind : GroupKind.values()) {
+            records.add(new GroupRemoved(groupId, kind));
+        }
+        return records;
+    }
+
+    /** The refusal for a group that does not exist; says so if the group has expired. */
+    GroupReply.Refused unknown(String groupId, GroupContext context) {
+        String cause = expired.agoMs(groupId, context.nowMs())
+                .map(agoMs -> ": its offsets expired " + minutes(agoMs) + " ago, after "
+                        + minutes(settings.offsetsRetentionMs())
+                        + " without members or commits (offsets.retention.minutes)")
+                .orElse("");
+        return new GroupReply.Refused(ErrorCode.UNKNOWN_GROUP, "no group '" + groupId + "'" + cause);
+    }
+
+    private static String minutes(long ms) {
+        return ms < 60_000 ? "less than a minute" : Amount.of(ms / 60_000, "minute");
+    }
+}
