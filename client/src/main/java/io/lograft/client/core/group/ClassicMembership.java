@@ -4,7 +4,6 @@ import io.lograft.client.assign.Assignor;
 import io.lograft.client.assign.MemberSubscription;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
-import io.lograft.client.core.RetryPolicy;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -35,28 +34,12 @@ import java.util.TreeSet;
  *
  * <p>Owned by: client loop.
  */
-public final class ClassicMembership implements Membership {
-    private static final int LEAVE_ATTEMPTS_MAX = 5;
+public final class ClassicMembership extends MemberLifecycle {
 
-    private enum State {
-        OUT,
-        JOINING,
-        SYNCING,
-        STABLE,
-        LEAVING,
-        STALE
-    }
-
-    private final MembershipConfig config;
-    private final PollPatience patience;
     private final List<Assignor> assignors;
     private final boolean isCooperative;
     private final long heartbeatMs;
-    private State state = State.OUT;
-    /** Where to go once it has left. */
-    private State afterLeaving = State.OUT;
 
-    private Subscription subscription;
     private ClusterView view = ClusterView.EMPTY;
     private String memberId = "";
     private int generation = NO_EPOCH;
@@ -79,11 +62,6 @@ public final class ClassicMembership implements Membership {
     /** What to bring to the coordinator with the sync. */
     private Map<String, List<TopicPartition>> assignments = Map.of();
 
-    private long number;
-    private boolean isInFlight;
-    private long sendDueMs;
-    private int failures;
-
     /** Which partitions were assigned, which a leader has to ask that did not assign its generation itself. */
     private enum Question {
         NONE,
@@ -99,11 +77,10 @@ public final class ClassicMembership implements Membership {
 
     /** Makes a member that has not joined; it offers the assignors in this order. */
     public ClassicMembership(MembershipConfig config, List<Assignor> assignors, long heartbeatMs) {
+        super(config);
         if (assignors.isEmpty()) {
             throw new IllegalArgumentException("a member of the classic protocol needs an assignor");
         }
-        this.config = config;
-        this.patience = new PollPatience(config.maxPollIntervalMs());
         this.assignors = List.copyOf(assignors);
         this.isCooperative = assignors.stream().allMatch(Assignor::isCooperative);
         this.heartbeatMs = heartbeatMs;
@@ -120,26 +97,8 @@ public final class ClassicMembership implements Membership {
     }
 
     @Override
-    public boolean isStale() {
-        return state == State.STALE || (state == State.LEAVING && afterLeaving == State.STALE);
-    }
-
-    @Override
-    public long dueMs(long nowMs) {
-        long dueMs = isInFlight || state == State.OUT || state == State.STALE ? Long.MAX_VALUE : sendDueMs;
-        if (isMember()) {
-            dueMs = Math.min(dueMs, patience.endMs(nowMs));
-        }
-        return dueMs;
-    }
-
-    @Override
-    public void on(GroupEvent event, long nowMs, List<GroupEffect> effects) {
-        if (event instanceof GroupEvent.Subscribed subscribed) {
-            onSubscribed(subscribed.subscription(), nowMs, effects);
-        } else if (event instanceof GroupEvent.Unsubscribed) {
-            onUnsubscribed(nowMs, effects);
-        } else if (event instanceof GroupEvent.Joined joined) {
+    void onProtocolEvent(GroupEvent event, long nowMs, List<GroupEffect> effects) {
+        if (event instanceof GroupEvent.Joined joined) {
             onJoined(joined, nowMs, effects);
         } else if (event instanceof GroupEvent.Synced synced) {
             onSynced(synced, nowMs, effects);
@@ -155,105 +114,52 @@ public final class ClassicMembership implements Membership {
             view = changed.view();
             assignKnown(effects);
             rejoinIfOutdated(nowMs, effects);
-        } else if (event instanceof GroupEvent.PollsAgain) {
-            onPollsAgain(nowMs);
-        } else if (event instanceof GroupEvent.Tick tick) {
-            onTick(tick, nowMs, effects);
         }
-        sendIfDue(nowMs, effects);
     }
 
-    private boolean isMember() {
-        return state == State.JOINING || state == State.SYNCING || state == State.STABLE;
-    }
-
-    private void onSubscribed(Subscription wanted, long nowMs, List<GroupEffect> effects) {
-        subscription = wanted;
-        if (state == State.LEAVING) {
-            afterLeaving = State.JOINING;
-        } else if (state == State.STABLE) {
+    @Override
+    void onResubscribed(long nowMs, List<GroupEffect> effects) {
+        // In the other states the subscription is compared once the member is stable.
+        if (state == State.STABLE) {
             rejoin(nowMs, effects);
-        } else if (!isMember()) {
-            joinAnew(nowMs);
-        } // Else: looked at once it is stable.
-    }
-
-    private void onUnsubscribed(long nowMs, List<GroupEffect> effects) {
-        if (isMember()) {
-            leave(State.OUT, nowMs, effects);
-        } else if (state == State.LEAVING) {
-            afterLeaving = State.OUT;
-        } else {
-            state = State.OUT;
-            effects.add(GroupEffect.Left.INSTANCE);
         }
     }
 
-    private void onPollsAgain(long nowMs) {
-        if (state == State.STALE) {
-            joinAnew(nowMs);
-        } else if (isStale()) {
-            afterLeaving = State.JOINING;
-        }
-    }
-
-    private void onTick(GroupEvent.Tick tick, long nowMs, List<GroupEffect> effects) {
-        patience.note(tick);
-        if (patience.isOver(nowMs) && isMember()) {
-            loseAll(effects);
-            leave(State.STALE, nowMs, effects);
-        }
-    }
-
-    private void joinAnew(long nowMs) {
-        patience.reset();
-        failures = 0;
-        join(nowMs);
-    }
-
-    private void join(long nowMs) {
+    @Override
+    void join(long nowMs) {
         state = State.JOINING;
         isJoinDue = false;
-        sendAnew(nowMs);
+        requests.sendNow(nowMs);
     }
 
     /** A static member leaves nothing: its place is kept until its session is over. */
-    private void leave(State after, long nowMs, List<GroupEffect> effects) {
+    @Override
+    void leave(long nowMs, List<GroupEffect> effects) {
         boolean isJoining = state == State.JOINING && memberId.isEmpty();
         forgetAssignment();
         generation = NO_EPOCH;
-        failures = 0;
-        afterLeaving = after;
         state = State.LEAVING;
         if (config.isStatic()) {
             left(nowMs, effects);
         } else if (!isJoining) {
-            sendAnew(nowMs);
+            requests.sendNow(nowMs);
         } // Else: the coordinator is about to tell the id to leave with.
     }
 
     private void left(long nowMs, List<GroupEffect> effects) {
-        isInFlight = false;
         memberId = "";
-        if (afterLeaving == State.JOINING) {
-            joinAnew(nowMs);
-            return;
-        }
-        state = afterLeaving;
-        if (state == State.OUT) {
-            effects.add(GroupEffect.Left.INSTANCE);
-        }
+        finishLeaving(nowMs, effects);
     }
 
     // ---- joining
 
     private void onJoined(GroupEvent.Joined joined, long nowMs, List<GroupEffect> effects) {
-        if (joined.number() != number || !isInFlight) {
+        if (!requests.awaits(joined.number())) {
             return;
         }
         memberId = joined.memberId();
-        failures = 0;
-        sendAnew(nowMs);
+        requests.resetBackoff();
+        requests.sendNow(nowMs);
         if (state == State.JOINING) {
             boolean hasMissedOne = joined.generation() != generation && joined.generation() != generation + 1;
             // Its partitions may have had another reader in that generation.
@@ -301,13 +207,13 @@ public final class ClassicMembership implements Membership {
     }
 
     private void onSynced(GroupEvent.Synced synced, long nowMs, List<GroupEffect> effects) {
-        if (synced.number() != number || !isInFlight || state != State.SYNCING) {
+        if (!requests.awaits(synced.number()) || state != State.SYNCING) {
             return;
         }
         state = State.STABLE;
-        isInFlight = false;
-        failures = 0;
-        sendDueMs = question == Question.DUE ? nowMs : nowMs + heartbeatMs;
+        requests.stopWaiting();
+        requests.resetBackoff();
+        requests.sendAt(question == Question.DUE ? nowMs : nowMs + heartbeatMs);
         unknown.clear();
         unknown.addAll(synced.partitions());
         Set<PartitionId> kept = new HashSet<>();
@@ -409,12 +315,12 @@ public final class ClassicMembership implements Membership {
     }
 
     private void onHeard(GroupEvent.Heard heard, long nowMs, List<GroupEffect> effects) {
-        if (heard.number() != number || !isInFlight) {
+        if (!requests.awaits(heard.number())) {
             return;
         }
-        isInFlight = false;
-        failures = 0;
-        sendDueMs = nowMs + heartbeatMs;
+        requests.stopWaiting();
+        requests.resetBackoff();
+        requests.sendAt(nowMs + heartbeatMs);
         question = question == Question.FAILED ? Question.DUE : question;
         if (state == State.LEAVING) {
             left(nowMs, effects);
@@ -426,12 +332,12 @@ public final class ClassicMembership implements Membership {
      * the assignment.
      */
     private void onDescribed(GroupEvent.Described described, long nowMs, List<GroupEffect> effects) {
-        if (described.number() != number || !isInFlight) {
+        if (!requests.awaits(described.number())) {
             return;
         }
         question = Question.NONE;
-        failures = 0;
-        sendAnew(nowMs);
+        requests.resetBackoff();
+        requests.sendNow(nowMs);
         Map<String, Integer> counts = new HashMap<>();
         new TreeSet<>(described.partitions()).forEach(partition -> counts.merge(partition.topic(), 1, Integer::sum));
         assignedTopics = seen(groupTopics);
@@ -440,31 +346,31 @@ public final class ClassicMembership implements Membership {
     }
 
     private void onRefused(GroupEvent.Refused refused, long nowMs, List<GroupEffect> effects) {
-        if (refused.number() != number || !isInFlight) {
+        if (!requests.awaits(refused.number())) {
             return;
         }
-        isInFlight = false;
+        requests.stopWaiting();
         if (question == Question.ON_ITS_WAY) {
             question = Question.FAILED;
-            sendDueMs = nowMs;
+            requests.sendAt(nowMs);
             return;
         }
         ErrorCode code = refused.failure().code();
         if (state == State.LEAVING) {
-            if (code.isRetriable() && !memberId.isEmpty() && failures + 1 < LEAVE_ATTEMPTS_MAX) {
-                backOff(nowMs);
+            if (code.isRetriable() && !memberId.isEmpty() && requests.mayRetryLeave()) {
+                requests.backOff(nowMs);
             } else {
                 left(nowMs, effects);
             }
         } else if (code == ErrorCode.REBALANCE_IN_PROGRESS && state == State.STABLE) {
-            sendDueMs = nowMs + heartbeatMs;
+            requests.sendAt(nowMs + heartbeatMs);
             rejoin(nowMs, effects);
         } else if (code == ErrorCode.REBALANCE_IN_PROGRESS && state == State.SYNCING) {
             join(nowMs);
         } else if (code == ErrorCode.UNKNOWN_MEMBER || code == ErrorCode.ILLEGAL_GENERATION) {
             expelled(code, nowMs, effects);
         } else if (code.isRetriable()) {
-            backOff(nowMs);
+            requests.backOff(nowMs);
         } else {
             fail(refused.failure(), effects);
         }
@@ -478,7 +384,7 @@ public final class ClassicMembership implements Membership {
         loseAll(effects);
         join(nowMs);
         if (isRepeated) {
-            backOff(nowMs);
+            requests.backOff(nowMs);
         }
     }
 
@@ -489,7 +395,8 @@ public final class ClassicMembership implements Membership {
         effects.add(new GroupEffect.Fail(failure));
     }
 
-    private void loseAll(List<GroupEffect> effects) {
+    @Override
+    void loseAll(List<GroupEffect> effects) {
         if (!owned.isEmpty()) {
             effects.add(new GroupEffect.Lose(new TreeSet<>(owned.values())));
         }
@@ -509,24 +416,8 @@ public final class ClassicMembership implements Membership {
 
     // ---- sending
 
-    private void backOff(long nowMs) {
-        failures++;
-        sendDueMs = nowMs + RetryPolicy.REQUESTS.delayMs(failures);
-    }
-
-    /** What is on its way, if anything, does not say any more how things are. */
-    private void sendAnew(long nowMs) {
-        isInFlight = false;
-        sendDueMs = nowMs;
-    }
-
-    private void sendIfDue(long nowMs, List<GroupEffect> effects) {
-        boolean isTalking = state != State.OUT && state != State.STALE;
-        if (!isTalking || isInFlight || nowMs < sendDueMs) {
-            return;
-        }
-        number++;
-        isInFlight = true;
+    @Override
+    GroupEffect nextRequest(long number, long nowMs) {
         ClassicCall call = switch (state) {
             case JOINING -> joinCall();
             case SYNCING -> new ClassicCall.Sync(generation, memberId, assignments);
@@ -535,7 +426,7 @@ public final class ClassicMembership implements Membership {
                 question == Question.DUE ? new ClassicCall.Describe() : new ClassicCall.Heartbeat(generation, memberId);
         };
         question = call instanceof ClassicCall.Describe ? Question.ON_ITS_WAY : question;
-        effects.add(new GroupEffect.Call(number, call));
+        return new GroupEffect.Call(number, call);
     }
 
     private ClassicCall.Join joinCall() {

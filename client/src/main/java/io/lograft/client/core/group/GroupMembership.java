@@ -1,7 +1,6 @@
 package io.lograft.client.core.group;
 
 import io.lograft.client.core.Failure;
-import io.lograft.client.core.RetryPolicy;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.util.List;
@@ -24,7 +23,7 @@ import java.util.TreeSet;
  *
  * <p>Owned by: client loop.
  */
-public final class GroupMembership implements Membership {
+public final class GroupMembership extends MemberLifecycle {
     /** Epoch of the heartbeat that joins. */
     public static final int JOIN = NO_EPOCH;
     /** Epoch of the heartbeat that leaves. */
@@ -33,26 +32,9 @@ public final class GroupMembership implements Membership {
     public static final int LEAVE_FOR_A_WHILE = -2;
 
     private static final long INTERVAL_MS_BEFORE_THE_FIRST_ANSWER = 3_000;
-    private static final int LEAVE_ATTEMPTS_MAX = 5;
     /** A coordinator that does not keep an answer although nothing is new is asked again no sooner than this. */
     private static final long QUIET_MS = 200;
 
-    private enum State {
-        OUT,
-        JOINING,
-        STABLE,
-        REVOKING,
-        LEAVING,
-        STALE
-    }
-
-    private final MembershipConfig config;
-    private final PollPatience patience;
-    private State state = State.OUT;
-    /** Where to go once it has left. */
-    private State afterLeaving = State.OUT;
-
-    private Subscription subscription;
     private int epoch;
     private long stay;
     /** What the application reads, or has not given up completely. */
@@ -60,18 +42,13 @@ public final class GroupMembership implements Membership {
     /** Those of them that it was asked to give up. */
     private final Set<PartitionId> givingUp = new TreeSet<>();
 
-    private long number;
     private long answeredNumber;
-    private boolean isInFlight;
     private long sentMs;
-    private long sendDueMs;
     private long intervalMs = INTERVAL_MS_BEFORE_THE_FIRST_ANSWER;
-    private int failures;
 
     /** Makes a member that has not joined. */
     public GroupMembership(MembershipConfig config) {
-        this.config = config;
-        this.patience = new PollPatience(config.maxPollIntervalMs());
+        super(config);
     }
 
     @Override
@@ -85,99 +62,37 @@ public final class GroupMembership implements Membership {
     }
 
     @Override
-    public boolean isStale() {
-        return state == State.STALE || (state == State.LEAVING && afterLeaving == State.STALE);
-    }
-
-    @Override
-    public long dueMs(long nowMs) {
-        long dueMs = isInFlight || state == State.OUT || state == State.STALE ? Long.MAX_VALUE : sendDueMs;
-        if (isMember()) {
-            dueMs = Math.min(dueMs, patience.endMs(nowMs));
-        }
-        return dueMs;
-    }
-
-    @Override
-    public void on(GroupEvent event, long nowMs, List<GroupEffect> effects) {
-        if (event instanceof GroupEvent.Subscribed subscribed) {
-            onSubscribed(subscribed.subscription(), nowMs);
-        } else if (event instanceof GroupEvent.Unsubscribed) {
-            onUnsubscribed(nowMs, effects);
-        } else if (event instanceof GroupEvent.Answered answered) {
+    void onProtocolEvent(GroupEvent event, long nowMs, List<GroupEffect> effects) {
+        if (event instanceof GroupEvent.Answered answered) {
             onAnswered(answered, nowMs, effects);
         } else if (event instanceof GroupEvent.Refused refused) {
             onRefused(refused, nowMs, effects);
         } else if (event instanceof GroupEvent.GaveUp gaveUp) {
             onGaveUp(gaveUp, nowMs);
-        } else if (event instanceof GroupEvent.PollsAgain) {
-            onPollsAgain(nowMs);
-        } else if (event instanceof GroupEvent.Tick tick) {
-            onTick(tick, nowMs, effects);
-        }
-        sendIfDue(nowMs, effects);
-    }
-
-    private boolean isMember() {
-        return state == State.JOINING || state == State.STABLE || state == State.REVOKING;
-    }
-
-    private void onSubscribed(Subscription wanted, long nowMs) {
-        subscription = wanted;
-        if (state == State.LEAVING) {
-            afterLeaving = State.JOINING;
-        } else if (isMember()) {
-            sendAnew(nowMs);
-        } else {
-            join(nowMs);
         }
     }
 
-    private void onUnsubscribed(long nowMs, List<GroupEffect> effects) {
-        if (isMember()) {
-            leave(State.OUT, nowMs);
-        } else if (state == State.LEAVING) {
-            afterLeaving = State.OUT;
-        } else {
-            state = State.OUT;
-            effects.add(GroupEffect.Left.INSTANCE);
-        }
+    @Override
+    void onResubscribed(long nowMs, List<GroupEffect> effects) {
+        requests.sendNow(nowMs);
     }
 
-    private void onPollsAgain(long nowMs) {
-        if (state == State.STALE) {
-            join(nowMs);
-        } else if (state == State.LEAVING && afterLeaving == State.STALE) {
-            afterLeaving = State.JOINING;
-        }
-    }
-
-    private void onTick(GroupEvent.Tick tick, long nowMs, List<GroupEffect> effects) {
-        patience.note(tick);
-        if (patience.isOver(nowMs) && isMember()) {
-            loseAll(effects);
-            leave(State.STALE, nowMs);
-        }
-    }
-
-    private void join(long nowMs) {
+    @Override
+    void join(long nowMs) {
         state = State.JOINING;
         epoch = JOIN;
         stay++;
-        answeredNumber = number; // What was sent in the stay before counts no more.
-        failures = 0;
-        patience.reset();
-        sendAnew(nowMs);
+        answeredNumber = requests.newestNumber(); // Answers from the previous stay are out of date.
+        requests.sendNow(nowMs);
     }
 
-    private void leave(State after, long nowMs) {
+    @Override
+    void leave(long nowMs, List<GroupEffect> effects) {
         state = State.LEAVING;
-        afterLeaving = after;
         epoch = config.isStatic() ? LEAVE_FOR_A_WHILE : LEAVE;
         owned.clear();
         givingUp.clear();
-        failures = 0;
-        sendAnew(nowMs);
+        requests.sendNow(nowMs);
     }
 
     private void onAnswered(GroupEvent.Answered answer, long nowMs, List<GroupEffect> effects) {
@@ -185,27 +100,17 @@ public final class GroupMembership implements Membership {
             return;
         }
         if (state == State.LEAVING) {
-            if (answer.number() == number) {
-                left(nowMs, effects);
+            if (answer.number() == requests.newestNumber()) {
+                finishLeaving(nowMs, effects);
             }
         } else if (isMember()) {
             answeredNumber = answer.number();
-            isInFlight &= answer.number() != number;
-            failures = 0;
+            if (requests.awaits(answer.number())) {
+                requests.stopWaiting();
+            }
+            requests.resetBackoff();
             intervalMs = Math.max(1, answer.intervalMs());
             take(answer, nowMs, effects);
-        }
-    }
-
-    private void left(long nowMs, List<GroupEffect> effects) {
-        isInFlight = false;
-        if (afterLeaving == State.JOINING) {
-            join(nowMs);
-            return;
-        }
-        state = afterLeaving;
-        if (state == State.OUT) {
-            effects.add(GroupEffect.Left.INSTANCE);
         }
     }
 
@@ -229,9 +134,9 @@ public final class GroupMembership implements Membership {
             effects.add(new GroupEffect.Assign(stay, added));
         }
         if (state == State.REVOKING) {
-            sendDueMs = nowMs + intervalMs;
+            requests.sendAt(nowMs + intervalMs);
         } else {
-            sendDueMs = isNew || wasJoining ? nowMs : Math.max(nowMs, sentMs + Math.min(QUIET_MS, intervalMs));
+            requests.sendAt(isNew || wasJoining ? nowMs : Math.max(nowMs, sentMs + Math.min(QUIET_MS, intervalMs)));
         }
     }
 
@@ -243,32 +148,32 @@ public final class GroupMembership implements Membership {
         givingUp.removeAll(gaveUp.partitions());
         if (state == State.REVOKING && givingUp.isEmpty()) {
             state = State.STABLE;
-            sendAnew(nowMs);
+            requests.sendNow(nowMs);
         }
     }
 
     private void onRefused(GroupEvent.Refused refused, long nowMs, List<GroupEffect> effects) {
-        if (refused.number() != number || !isInFlight) {
+        if (!requests.awaits(refused.number())) {
             return;
         }
-        isInFlight = false;
+        requests.stopWaiting();
         Failure failure = refused.failure();
         if (state == State.LEAVING) {
-            if (failure.code().isRetriable() && failures + 1 < LEAVE_ATTEMPTS_MAX) {
-                backOff(nowMs);
+            if (failure.code().isRetriable() && requests.mayRetryLeave()) {
+                requests.backOff(nowMs);
             } else {
-                left(nowMs, effects);
+                finishLeaving(nowMs, effects);
             }
         } else if (isExpelled(failure.code())) {
             boolean isRepeated = state == State.JOINING;
             loseAll(effects);
             if (isRepeated) {
-                backOff(nowMs);
+                requests.backOff(nowMs);
             } else {
-                join(nowMs);
+                joinFromOutside(nowMs);
             }
         } else if (failure.code().isRetriable()) {
-            backOff(nowMs);
+            requests.backOff(nowMs);
         } else {
             loseAll(effects);
             state = State.OUT;
@@ -280,7 +185,8 @@ public final class GroupMembership implements Membership {
         return code == ErrorCode.UNKNOWN_MEMBER || code == ErrorCode.ILLEGAL_GENERATION;
     }
 
-    private void loseAll(List<GroupEffect> effects) {
+    @Override
+    void loseAll(List<GroupEffect> effects) {
         if (!owned.isEmpty()) {
             effects.add(new GroupEffect.Lose(owned));
         }
@@ -288,26 +194,10 @@ public final class GroupMembership implements Membership {
         givingUp.clear();
     }
 
-    private void backOff(long nowMs) {
-        failures++;
-        sendDueMs = nowMs + RetryPolicy.REQUESTS.delayMs(failures);
-    }
-
-    /** The heartbeat on its way, if any, does not say any more how things are. */
-    private void sendAnew(long nowMs) {
-        isInFlight = false;
-        sendDueMs = nowMs;
-    }
-
-    private void sendIfDue(long nowMs, List<GroupEffect> effects) {
-        boolean isTalking = state != State.OUT && state != State.STALE;
-        if (!isTalking || isInFlight || nowMs < sendDueMs) {
-            return;
-        }
-        number++;
-        isInFlight = true;
+    @Override
+    GroupEffect nextRequest(long number, long nowMs) {
         sentMs = nowMs;
         long waitMs = state == State.STABLE ? intervalMs : 0;
-        effects.add(new GroupEffect.Send(number, epoch, subscription, owned, waitMs));
+        return new GroupEffect.Send(number, epoch, subscription, owned, waitMs);
     }
 }

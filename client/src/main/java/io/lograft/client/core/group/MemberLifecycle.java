@@ -1,0 +1,148 @@
+package io.lograft.client.core.group;
+
+import java.util.List;
+
+/**
+ * Decides when a member joins and leaves its group, which is the same in both protocols. The subclasses make the
+ * requests and read the answers; their comments describe the states. Owned by: client loop.
+ */
+abstract class MemberLifecycle implements Membership {
+    enum State {
+        OUT,
+        JOINING,
+        SYNCING,
+        STABLE,
+        REVOKING,
+        LEAVING,
+        STALE
+    }
+
+    final MembershipConfig config;
+    final RequestSchedule requests = new RequestSchedule();
+    State state = State.OUT;
+    Subscription subscription;
+
+    private final PollPatience pollDeadline;
+    private State afterLeaving = State.OUT;
+
+    MemberLifecycle(MembershipConfig config) {
+        this.config = config;
+        this.pollDeadline = new PollPatience(config.maxPollIntervalMs());
+    }
+
+    /** Handles the events whose meaning depends on the protocol. */
+    abstract void onProtocolEvent(GroupEvent event, long nowMs, List<GroupEffect> effects);
+
+    /** The subscription has changed while the member is in the group. */
+    abstract void onResubscribed(long nowMs, List<GroupEffect> effects);
+
+    /** Goes to {@code JOINING}. */
+    abstract void join(long nowMs);
+
+    /** Goes to {@code LEAVING}; {@link #finishLeaving} has to follow, at once or with the coordinator's answer. */
+    abstract void leave(long nowMs, List<GroupEffect> effects);
+
+    /** Drops all partitions without a commit. */
+    abstract void loseAll(List<GroupEffect> effects);
+
+    /** The request that the present state calls for. */
+    abstract GroupEffect nextRequest(long number, long nowMs);
+
+    @Override
+    public boolean isStale() {
+        return state == State.STALE || (state == State.LEAVING && afterLeaving == State.STALE);
+    }
+
+    @Override
+    public long dueMs(long nowMs) {
+        return isMember() ? Math.min(sendDueMs(), pollDeadline.endMs(nowMs)) : sendDueMs();
+    }
+
+    @Override
+    public void on(GroupEvent event, long nowMs, List<GroupEffect> effects) {
+        if (event instanceof GroupEvent.Subscribed subscribed) {
+            onSubscribed(subscribed.subscription(), nowMs, effects);
+        } else if (event instanceof GroupEvent.Unsubscribed) {
+            onUnsubscribed(nowMs, effects);
+        } else if (event instanceof GroupEvent.PollsAgain) {
+            onPollsAgain(nowMs);
+        } else if (event instanceof GroupEvent.Tick tick) {
+            onTick(tick, nowMs, effects);
+        } else {
+            onProtocolEvent(event, nowMs, effects);
+        }
+        if (nowMs >= sendDueMs()) {
+            effects.add(nextRequest(requests.begin(), nowMs));
+        }
+    }
+
+    final boolean isMember() {
+        return state != State.OUT && state != State.LEAVING && state != State.STALE;
+    }
+
+    private long sendDueMs() {
+        return state == State.OUT || state == State.STALE ? Long.MAX_VALUE : requests.dueMs();
+    }
+
+    private void onSubscribed(Subscription wanted, long nowMs, List<GroupEffect> effects) {
+        subscription = wanted;
+        if (state == State.LEAVING) {
+            afterLeaving = State.JOINING;
+        } else if (isMember()) {
+            onResubscribed(nowMs, effects);
+        } else {
+            joinFromOutside(nowMs);
+        }
+    }
+
+    private void onUnsubscribed(long nowMs, List<GroupEffect> effects) {
+        if (isMember()) {
+            beginLeaving(State.OUT, nowMs, effects);
+        } else if (state == State.LEAVING) {
+            afterLeaving = State.OUT;
+        } else {
+            state = State.OUT;
+            effects.add(GroupEffect.Left.INSTANCE);
+        }
+    }
+
+    private void onPollsAgain(long nowMs) {
+        if (state == State.STALE) {
+            joinFromOutside(nowMs);
+        } else if (isStale()) {
+            afterLeaving = State.JOINING;
+        }
+    }
+
+    private void onTick(GroupEvent.Tick tick, long nowMs, List<GroupEffect> effects) {
+        pollDeadline.note(tick);
+        if (pollDeadline.isOver(nowMs) && isMember()) {
+            loseAll(effects);
+            beginLeaving(State.STALE, nowMs, effects);
+        }
+    }
+
+    final void joinFromOutside(long nowMs) {
+        pollDeadline.reset();
+        requests.resetBackoff();
+        join(nowMs);
+    }
+
+    private void beginLeaving(State after, long nowMs, List<GroupEffect> effects) {
+        afterLeaving = after;
+        requests.resetBackoff();
+        leave(nowMs, effects);
+    }
+
+    final void finishLeaving(long nowMs, List<GroupEffect> effects) {
+        requests.stopWaiting();
+        if (afterLeaving == State.JOINING) {
+            joinFromOutside(nowMs);
+            return;
+        }
+        state = afterLeaving;
+        if (state == State.OUT) {
+            effects.add(GroupEffect.Left.INSTANCE);
+        }
+    }
+}
