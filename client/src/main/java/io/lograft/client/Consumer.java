@@ -1,22 +1,13 @@
 package io.lograft.client;
 
-import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
-import io.lograft.client.core.fetch.LogPlace;
-import io.lograft.client.core.group.Beginnings;
-import io.lograft.client.core.group.CommitPoint;
 import io.lograft.client.core.group.Subscription;
 import io.lograft.client.transport.ConsumerRuntime;
 import io.lograft.client.transport.OffsetLookup;
 import io.lograft.client.transport.Session;
-import io.lograft.client.transport.group.GroupRuntime;
-import io.lograft.model.ErrorCode;
-import io.lograft.model.PartitionId;
-import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +15,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
-import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 
 /**
@@ -66,19 +56,10 @@ public final class Consumer implements AutoCloseable {
     /** Empty without a group. */
     private final String groupName;
 
-    private final Map<TopicPartition, ConsumerPartition> assigned = new LinkedHashMap<>();
-    /** Of partitions that the application chose. */
-    private final Beginnings beginnings = new Beginnings();
+    private final AssignedPartitions assigned;
+    private final ManualAssignment manual;
 
     private final ThreadGuard guard = new ThreadGuard();
-    /** Where to start without a position; null: nowhere. */
-    private final io.lograft.client.core.fetch.OffsetReset reset;
-
-    /** Topics of which all partitions are read, without a group that assigns them. */
-    private Map<String, TopicId> whole = Map.of();
-
-    /** Of the partitions begun so far; makes the generations of one tell from those of another. */
-    private long begun;
 
     /** Who is closing it; others may not come in any more. */
     private volatile Thread closer;
@@ -91,7 +72,7 @@ public final class Consumer implements AutoCloseable {
     Consumer(Session session, String groupId, ConsumerOptions options, Duration requestTimeout) {
         this.session = session;
         this.requestTimeoutMs = requestTimeout.toMillis();
-        this.reset = switch (options.offsetReset()) {
+        io.lograft.client.core.fetch.OffsetReset reset = switch (options.offsetReset()) {
             case EARLIEST -> io.lograft.client.core.fetch.OffsetReset.EARLIEST;
             case LATEST, FROM_NOW_ON -> io.lograft.client.core.fetch.OffsetReset.LATEST;
             case ERROR -> null;
@@ -103,9 +84,11 @@ public final class Consumer implements AutoCloseable {
                 new ConsumerRuntime.Settings(options.prefetchBytes(), options.partitionBytesMax(), outOfRange));
         this.warnings = new ConsumerWarnings(session);
         this.questions = new OffsetQuestions(session, requestTimeoutMs);
-        this.group = groupId == null ? null : new ConsumerGroup(session, this, groupId, options, requestTimeoutMs);
+        this.assigned = new AssignedPartitions(runtime, reset);
+        this.group = groupId == null ? null : new ConsumerGroup(session, assigned, this::stepCame, groupId, options, requestTimeoutMs);
         this.groupName = groupId == null ? "" : groupId;
-        this.feed = new RecordFeed(runtime, options, assigned, group);
+        this.manual = new ManualAssignment(session, questions, assigned, group);
+        this.feed = new RecordFeed(runtime, options, assigned.byName(), group);
     }
 
     /** Joins the group, which shares the partitions of these topics among its members. They need not exist yet. */
@@ -147,7 +130,7 @@ public final class Consumer implements AutoCloseable {
     private Consumer subscribe(Subscription subscription, RebalanceListener listener) {
         enter();
         try {
-            if (!group().isSubscribed() && !assigned.isEmpty()) {
+            if (!group().isSubscribed() && !assigned.byName().isEmpty()) {
                 throw new IllegalStateException("partitions were assigned; unsubscribe first");
             }
             group.subscribe(subscription, listener);
@@ -165,9 +148,8 @@ public final class Consumer implements AutoCloseable {
                 group.unsubscribe(requestTimeoutMs);
             }
         } finally {
-            Set.copyOf(assigned.keySet()).forEach(this::end);
-            whole = Map.of();
-            beginnings.unsubscribed();
+            assigned.names().forEach(assigned::end);
+            manual.clear();
             leave();
         }
     }
@@ -189,39 +171,10 @@ public final class Consumer implements AutoCloseable {
             if (group != null && group.isSubscribed()) {
                 throw new IllegalStateException("the group assigns partitions; unsubscribe first");
             }
-            partitions.forEach(questions::checkExists);
-            whole = Map.of();
-            for (TopicPartition old : List.copyOf(assigned.keySet())) {
-                if (!partitions.contains(old) || assigned.get(old).failure() != null) {
-                    end(old);
-                }
-            }
-            Set<TopicPartition> added = new LinkedHashSet<>(partitions);
-            added.removeAll(assigned.keySet());
-            GroupRuntime.Progress progress =
-                    group == null || added.isEmpty() ? GroupRuntime.Progress.NONE : group.progress();
-            added.forEach(partition -> begin(partition, progress));
+            manual.assign(partitions);
         } finally {
             leave();
         }
-    }
-
-    private void begin(TopicPartition partition, GroupRuntime.Progress progress) {
-        ClusterView.Topic topic = questions.awaitTopic(partition.topic());
-        beginnings.began(topic);
-        PartitionId id = new PartitionId(topic.id(), partition.partition());
-        CommitPoint committed = progress.points().get(id);
-        // An application may leave partitions out on purpose, so the commits count only for one that came later.
-        long oldestMs = progress.oldestMs().getOrDefault(topic.id(), Beginnings.NEVER);
-        long sinceMs = topic.isAddedAfter(id.partition(), oldestMs) ? oldestMs : Beginnings.NEVER;
-        if (group != null && committed == null && isFromNowOn()) {
-            group.awaitStart(id);
-        }
-        begin(partition, committed, beginnings.of(partition.topic(), id, sinceMs), offset -> {
-            if (group != null) {
-                group.foundStart(id, offset);
-            }
-        });
     }
 
     /**
@@ -230,30 +183,11 @@ public final class Consumer implements AutoCloseable {
      * read from their start.
      */
     public void assignTopics(Collection<String> topics) {
-        Set<TopicPartition> all = new LinkedHashSet<>(assigned.keySet());
+        Set<TopicPartition> all = new LinkedHashSet<>(assigned.byName().keySet());
         topics.forEach(topic -> all.addAll(partitionsOf(topic)));
         assign(all);
-        Map<String, TopicId> ids = new LinkedHashMap<>();
-        topics.forEach(topic -> ids.put(topic, questions.awaitTopic(topic).id()));
-        whole = ids;
+        manual.follow(topics);
         runtime.watch(Set.copyOf(topics), feed::stepCame);
-    }
-
-    /** Begins with partitions that have come to topics that are read as a whole. */
-    private void beginAdded() {
-        whole.forEach((name, id) -> {
-            ClusterView.Topic topic = session.metadata().view().topics().get(name);
-            int count = topic == null || !topic.id().equals(id)
-                    ? 0
-                    : topic.partitions().size();
-            for (int i = count - 1; i >= 0 && !assigned.containsKey(new TopicPartition(name, i)); i--) {
-                TopicPartition partition = new TopicPartition(name, i);
-                begin(partition, GroupRuntime.Progress.NONE);
-                if (reset == null) {
-                    assigned.get(partition).seek(io.lograft.client.core.fetch.OffsetReset.EARLIEST);
-                }
-            }
-        });
     }
 
     /** The same for partitions that are written out. */
@@ -261,37 +195,9 @@ public final class Consumer implements AutoCloseable {
         assign(List.of(partitions));
     }
 
-    /** True where only what is written from now on is wanted. */
-    boolean isFromNowOn() {
-        return reset == io.lograft.client.core.fetch.OffsetReset.LATEST;
-    }
-
-    /**
-     * Reads on in a partition at an offset; where that is null, as the options say.
-     *
-     * @param fromNowOn where to begin if only what is written from now on is wanted
-     * @param begins is then told where that is, or {@link ConsumerPartition#UNKNOWN} where the application seeks before
-     */
-    void begin(TopicPartition partition, CommitPoint committed, LogPlace fromNowOn, LongConsumer begins) {
-        ConsumerPartition added = new ConsumerPartition(partition, runtime, ++begun << 32);
-        assigned.put(partition, added);
-        if (committed != null) {
-            added.goOnAt(committed.offset(), committed.leaderEpoch());
-        } else if (isFromNowOn()) {
-            added.beginAt(fromNowOn, begins);
-        } else if (reset != null) {
-            added.seek(reset);
-        }
-    }
-
-    void end(TopicPartition partition) {
-        assigned.remove(partition);
-        runtime.remove(partition);
-    }
-
     /** What is read now. */
     public Set<TopicPartition> assignment() {
-        return Set.copyOf(assigned.keySet());
+        return assigned.names();
     }
 
     /** Goes on at this offset. Throws IllegalArgumentException for a partition that is not assigned. */
@@ -301,7 +207,7 @@ public final class Consumer implements AutoCloseable {
             if (offset < 0) {
                 throw new IllegalArgumentException("offset " + offset + " is negative");
             }
-            of(partition).seek(offset);
+            assigned.of(partition).seek(offset);
         } finally {
             leave();
         }
@@ -309,19 +215,19 @@ public final class Consumer implements AutoCloseable {
 
     /** Goes on at the oldest record; without partitions: in all of them. */
     public void seekToBeginning(TopicPartition... partitions) {
-        seekToEnd(partitions, io.lograft.client.core.fetch.OffsetReset.EARLIEST);
+        seekAll(partitions, io.lograft.client.core.fetch.OffsetReset.EARLIEST);
     }
 
     /** Goes on behind the newest committed record as of now; without partitions: in all of them. */
     public void seekToEnd(TopicPartition... partitions) {
-        seekToEnd(partitions, io.lograft.client.core.fetch.OffsetReset.LATEST);
+        seekAll(partitions, io.lograft.client.core.fetch.OffsetReset.LATEST);
     }
 
-    private void seekToEnd(TopicPartition[] partitions, io.lograft.client.core.fetch.OffsetReset end) {
+    private void seekAll(TopicPartition[] partitions, io.lograft.client.core.fetch.OffsetReset end) {
         enter();
         try {
-            for (TopicPartition partition : partitions.length == 0 ? assigned.keySet() : List.of(partitions)) {
-                of(partition).seek(end);
+            for (TopicPartition partition : partitions.length == 0 ? assigned.byName().keySet() : List.of(partitions)) {
+                assigned.of(partition).seek(end);
             }
         } finally {
             leave();
@@ -335,14 +241,14 @@ public final class Consumer implements AutoCloseable {
     public long position(TopicPartition partition) {
         enter();
         try {
-            ConsumerPartition of = of(partition);
-            if (of.position() == ConsumerPartition.UNKNOWN) {
-                if (of.pendingPlace() == null) {
-                    throw noPosition(partition);
+            ConsumerPartition read = assigned.of(partition);
+            if (read.position() == ConsumerPartition.UNKNOWN) {
+                if (read.pendingPlace() == null) {
+                    throw AssignedPartitions.noPosition(partition);
                 }
-                of.settleAt(questions.find(partition, of.pendingPlace()));
+                read.settleAt(questions.find(partition, read.pendingPlace()));
             }
-            return of.position();
+            return read.position();
         } finally {
             leave();
         }
@@ -352,7 +258,7 @@ public final class Consumer implements AutoCloseable {
     public void pause(Collection<TopicPartition> partitions) {
         enter();
         try {
-            partitions.forEach(partition -> of(partition).pause());
+            partitions.forEach(partition -> assigned.of(partition).pause());
         } finally {
             leave();
         }
@@ -362,7 +268,7 @@ public final class Consumer implements AutoCloseable {
     public void resume(Collection<TopicPartition> partitions) {
         enter();
         try {
-            partitions.forEach(partition -> of(partition).resume());
+            partitions.forEach(partition -> assigned.of(partition).resume());
         } finally {
             leave();
         }
@@ -406,7 +312,7 @@ public final class Consumer implements AutoCloseable {
             return;
         }
         long durationNs = System.nanoTime() - startNs;
-        observedLag = assigned.values().stream()
+        observedLag = assigned.byName().values().stream()
                 .mapToLong(partition -> partition.lag().orElse(0))
                 .sum();
         session.observers().tell(observer -> observer.polled(groupName, recordCount, sizeBytes, durationNs));
@@ -440,13 +346,9 @@ public final class Consumer implements AutoCloseable {
         if (group != null) {
             group.serve();
         }
-        beginAdded();
-        warnings.look(assigned.keySet(), group);
-        for (Map.Entry<TopicPartition, ConsumerPartition> entry : assigned.entrySet()) {
-            if (entry.getValue().isUnpositioned()) {
-                throw noPosition(entry.getKey());
-            }
-        }
+        manual.beginAdded();
+        warnings.look(assigned.byName().keySet(), group);
+        assigned.requirePositions();
     }
 
     /** Makes a poll that waits, or else the next one, return. May be called from any thread. */
@@ -455,7 +357,7 @@ public final class Consumer implements AutoCloseable {
     }
 
     /** Makes a poll that waits look after the group. */
-    void stepCame() {
+    private void stepCame() {
         feed.stepCame();
     }
 
@@ -521,7 +423,7 @@ public final class Consumer implements AutoCloseable {
     public OptionalLong lag(TopicPartition partition) {
         enter();
         try {
-            return of(partition).lag();
+            return assigned.of(partition).lag();
         } finally {
             leave();
         }
@@ -532,7 +434,7 @@ public final class Consumer implements AutoCloseable {
      * leaves out those whose position is not known yet.
      */
     public Map<TopicPartition, OffsetAndMetadata> positions() {
-        return ConsumerPartition.positions(assigned);
+        return assigned.positions();
     }
 
     private ConsumerGroup group() {
@@ -596,19 +498,6 @@ public final class Consumer implements AutoCloseable {
                 guard.leave();
             }
         }
-    }
-
-    private static LograftException noPosition(TopicPartition partition) {
-        return new LograftException(
-                ErrorCode.OFFSET_OUT_OF_RANGE, "partition " + partition + " has no position: seek first");
-    }
-
-    private ConsumerPartition of(TopicPartition partition) {
-        ConsumerPartition found = assigned.get(partition);
-        if (found == null) {
-            throw new IllegalArgumentException("partition " + partition + " is not assigned");
-        }
-        return found;
     }
 
     private void enter() {

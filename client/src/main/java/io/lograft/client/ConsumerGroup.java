@@ -36,7 +36,7 @@ final class ConsumerGroup {
     private static final RebalanceListener NOBODY = new RebalanceListener() {};
 
     private final Session session;
-    private final Consumer consumer;
+    private final AssignedPartitions reading;
     private final OffsetQuestions questions;
     private final GroupRuntime runtime;
     private final String groupId;
@@ -59,9 +59,9 @@ final class ConsumerGroup {
     private Failure failure;
     private long autoCommitDueNs;
 
-    ConsumerGroup(Session session, Consumer consumer, String groupId, ConsumerOptions options, long requestTimeoutMs) {
+    ConsumerGroup(Session session, AssignedPartitions reading, Runnable onStep, String groupId, ConsumerOptions options, long requestTimeoutMs) {
         this.session = session;
-        this.consumer = consumer;
+        this.reading = reading;
         this.groupId = groupId;
         this.requestTimeoutMs = requestTimeoutMs;
         this.questions = new OffsetQuestions(session, requestTimeoutMs);
@@ -76,7 +76,7 @@ final class ConsumerGroup {
                 (int) options.sessionTimeout().toMillis(),
                 (int) options.rebalanceTimeout().toMillis(),
                 options.maxPollInterval().toMillis());
-        this.runtime = new GroupRuntime(session, settings, consumer::stepCame);
+        this.runtime = new GroupRuntime(session, settings, onStep);
     }
 
     boolean isSubscribed() {
@@ -133,7 +133,7 @@ final class ConsumerGroup {
             if (isIdle && isSubscribed()) {
                 unsubscribe(timeoutMs);
             } else if (isIdle && autoCommitNs > 0) {
-                commitPositions(Set.copyOf(consumer.assignment()), timeoutMs);
+                commitPositions(reading.names(), timeoutMs);
             } else if (isSubscribed()) {
                 CompletableFuture<Void> left = runtime.unsubscribe();
                 if (!session.isInLoop()) {
@@ -205,10 +205,10 @@ final class ConsumerGroup {
         partitions.forEach((partition, start) -> {
             names.put(start.id(), partition);
             ids.put(partition, start.id());
-            if (start.committed() == null && consumer.isFromNowOn()) {
+            if (start.committed() == null && reading.isFromNowOn()) {
                 runtime.awaitStart(start.id());
             }
-            consumer.begin(
+            reading.begin(
                     partition, start.committed(), start.fromNowOn(), offset -> runtime.foundStart(start.id(), offset));
         });
         listener.onAssigned(new TreeSet<>(partitions.keySet()));
@@ -277,7 +277,7 @@ final class ConsumerGroup {
             if (name != null) {
                 ids.remove(name);
                 autoCommitted.remove(name);
-                consumer.end(name);
+                reading.end(name);
             }
         }
     }
@@ -287,7 +287,7 @@ final class ConsumerGroup {
             return;
         }
         settleAutoCommit();
-        Map<TopicPartition, OffsetAndMetadata> offsets = changedPositions(consumer.assignment());
+        Map<TopicPartition, OffsetAndMetadata> offsets = changedPositions(reading.names());
         if (offsets.isEmpty()) {
             return;
         }
@@ -320,7 +320,7 @@ final class ConsumerGroup {
     }
 
     private Map<TopicPartition, OffsetAndMetadata> changedPositions(Set<TopicPartition> partitions) {
-        Map<TopicPartition, OffsetAndMetadata> offsets = consumer.positions();
+        Map<TopicPartition, OffsetAndMetadata> offsets = reading.positions();
         offsets.keySet().retainAll(partitions);
         offsets.entrySet()
                 .removeIf(entry -> Long.valueOf(entry.getValue().offset()).equals(autoCommitted.get(entry.getKey())));

@@ -1,0 +1,96 @@
+package io.lograft.client;
+
+import io.lograft.client.core.fetch.LogPlace;
+import io.lograft.client.core.group.CommitPoint;
+import io.lograft.client.transport.ConsumerRuntime;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicPartition;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongConsumer;
+
+/** The partitions that a consumer reads, each with its position. Owned by: the consumer's thread. */
+final class AssignedPartitions {
+    private final ConsumerRuntime runtime;
+    /** Where a partition without a position starts; null if the application has to seek. */
+    private final io.lograft.client.core.fetch.OffsetReset reset;
+
+    private final Map<TopicPartition, ConsumerPartition> assigned = new LinkedHashMap<>();
+    /** Counts started partitions, so that each has its own range of generations. */
+    private long startedCount;
+
+    AssignedPartitions(ConsumerRuntime runtime, io.lograft.client.core.fetch.OffsetReset reset) {
+        this.runtime = runtime;
+        this.reset = reset;
+    }
+
+    /** A live view, in the order in which the partitions were started. */
+    Map<TopicPartition, ConsumerPartition> byName() {
+        return Collections.unmodifiableMap(assigned);
+    }
+
+    /** A copy. */
+    Set<TopicPartition> names() {
+        return Set.copyOf(assigned.keySet());
+    }
+
+    boolean contains(TopicPartition partition) {
+        return assigned.containsKey(partition);
+    }
+
+    Map<TopicPartition, OffsetAndMetadata> positions() {
+        return ConsumerPartition.positions(assigned);
+    }
+
+    ConsumerPartition of(TopicPartition partition) {
+        ConsumerPartition found = assigned.get(partition);
+        if (found == null) {
+            throw new IllegalArgumentException("partition " + partition + " is not assigned");
+        }
+        return found;
+    }
+
+    /** True where only what is written from now on is wanted. */
+    boolean isFromNowOn() {
+        return reset == io.lograft.client.core.fetch.OffsetReset.LATEST;
+    }
+
+    /**
+     * Reads on in a partition at an offset; where that is null, as the options say.
+     *
+     * @param fromNowOn where to begin if only what is written from now on is wanted
+     * @param begins is then told where that is, or {@link ConsumerPartition#UNKNOWN} where the application seeks before
+     */
+    void begin(TopicPartition partition, CommitPoint committed, LogPlace fromNowOn, LongConsumer begins) {
+        ConsumerPartition added = new ConsumerPartition(partition, runtime, ++startedCount << 32);
+        assigned.put(partition, added);
+        if (committed != null) {
+            added.goOnAt(committed.offset(), committed.leaderEpoch());
+        } else if (isFromNowOn()) {
+            added.beginAt(fromNowOn, begins);
+        } else if (reset != null) {
+            added.seek(reset);
+        }
+    }
+
+    void end(TopicPartition partition) {
+        assigned.remove(partition);
+        runtime.remove(partition);
+    }
+
+    /** Throws if a partition cannot be read before the application seeks. */
+    void requirePositions() {
+        assigned.forEach((partition, read) -> {
+            if (read.isUnpositioned()) {
+                throw noPosition(partition);
+            }
+        });
+    }
+
+    static LograftException noPosition(TopicPartition partition) {
+        return new LograftException(
+                ErrorCode.OFFSET_OUT_OF_RANGE, "partition " + partition + " has no position: seek first");
+    }
+}

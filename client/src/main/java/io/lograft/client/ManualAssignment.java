@@ -1,0 +1,99 @@
+package io.lograft.client;
+
+import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.group.Beginnings;
+import io.lograft.client.core.group.CommitPoint;
+import io.lograft.client.transport.Session;
+import io.lograft.client.transport.group.GroupRuntime;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Starts and ends the partitions that the application chooses itself. Owned by: the consumer's thread. */
+final class ManualAssignment {
+
+    private final Session session;
+    private final OffsetQuestions questions;
+    private final AssignedPartitions assigned;
+    /** Null without a group. */
+    private final ConsumerGroup group;
+    private final Beginnings beginnings = new Beginnings();
+
+    /** Topics of which all partitions are read, without a group that assigns them. */
+    private Map<String, TopicId> whole = Map.of();
+
+    ManualAssignment(Session session, OffsetQuestions questions, AssignedPartitions assigned, ConsumerGroup group) {
+        this.session = session;
+        this.questions = questions;
+        this.assigned = assigned;
+        this.group = group;
+    }
+
+    void assign(Collection<TopicPartition> partitions) {
+        partitions.forEach(questions::checkExists);
+        whole = Map.of();
+        for (TopicPartition old : List.copyOf(assigned.byName().keySet())) {
+            if (!partitions.contains(old) || assigned.of(old).failure() != null) {
+                assigned.end(old);
+            }
+        }
+        Set<TopicPartition> added = new LinkedHashSet<>(partitions);
+        added.removeAll(assigned.byName().keySet());
+        GroupRuntime.Progress progress =
+                group == null || added.isEmpty() ? GroupRuntime.Progress.NONE : group.progress();
+        added.forEach(partition -> begin(partition, progress));
+    }
+
+    /** Has {@link #beginAdded} start the partitions that these topics gain, until the next {@link #assign}. */
+    void follow(Collection<String> topics) {
+        Map<String, TopicId> ids = new LinkedHashMap<>();
+        topics.forEach(topic -> ids.put(topic, questions.awaitTopic(topic).id()));
+        whole = ids;
+    }
+
+    void clear() {
+        whole = Map.of();
+        beginnings.unsubscribed();
+    }
+
+    /** Begins with partitions that have come to topics that are read as a whole. */
+    void beginAdded() {
+        whole.forEach((name, id) -> {
+            ClusterView.Topic topic = session.metadata().view().topics().get(name);
+            int count = topic == null || !topic.id().equals(id)
+                    ? 0
+                    : topic.partitions().size();
+            for (int i = count - 1; i >= 0 && !assigned.contains(new TopicPartition(name, i)); i--) {
+                TopicPartition partition = new TopicPartition(name, i);
+                begin(partition, GroupRuntime.Progress.NONE);
+                if (assigned.of(partition).isUnpositioned()) {
+                    assigned.of(partition).seek(io.lograft.client.core.fetch.OffsetReset.EARLIEST);
+                }
+            }
+        });
+    }
+
+    private void begin(TopicPartition partition, GroupRuntime.Progress progress) {
+        ClusterView.Topic topic = questions.awaitTopic(partition.topic());
+        beginnings.began(topic);
+        PartitionId id = new PartitionId(topic.id(), partition.partition());
+        CommitPoint committed = progress.points().get(id);
+        // An application may leave partitions out on purpose, so the commits count only for one that came later.
+        long oldestMs = progress.oldestMs().getOrDefault(topic.id(), Beginnings.NEVER);
+        long sinceMs = topic.isAddedAfter(id.partition(), oldestMs) ? oldestMs : Beginnings.NEVER;
+        if (group != null && committed == null && assigned.isFromNowOn()) {
+            group.awaitStart(id);
+        }
+        assigned.begin(partition, committed, beginnings.of(partition.topic(), id, sinceMs), offset -> {
+            if (group != null) {
+                group.foundStart(id, offset);
+            }
+        });
+    }
+}
