@@ -48,16 +48,16 @@ public final class Access {
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    private final Admin admin;
+    private final AdminCalls calls;
 
-    Access(Admin admin) {
-        this.admin = admin;
+    Access(AdminCalls calls) {
+        this.calls = calls;
     }
 
     /** Everything that is stored; passwords without their secrets. */
     public List<AccessEntry> entries() {
         return AccessItems.entries(
-                admin.ask(SecurityServiceGrpc.getDescribeAccessMethod(), DescribeAccessRequest.getDefaultInstance())
+                calls.ask(SecurityServiceGrpc.getDescribeAccessMethod(), DescribeAccessRequest.getDefaultInstance())
                         .getItemsList());
     }
 
@@ -73,7 +73,7 @@ public final class Access {
 
     /** Removes and then stores, all or nothing. */
     public void alter(Collection<? extends AccessEntry> put, Collection<? extends AccessEntry> remove) {
-        admin.ask(SecurityServiceGrpc.getAlterAccessMethod(), AccessItems.change(put, remove));
+        calls.ask(SecurityServiceGrpc.getAlterAccessMethod(), AccessItems.change(put, remove));
     }
 
     /** Makes a user, or changes their password, for every way to sign in by one. Only its hashes leave this process. */
@@ -97,7 +97,7 @@ public final class Access {
      * @param host the user's IP address; empty for that of this client
      */
     public Explanation explain(String user, Operation operation, Resource resource, String host) {
-        ExplainAccessResponse answer = admin.ask(
+        ExplainAccessResponse answer = calls.ask(
                 SecurityServiceGrpc.getExplainAccessMethod(),
                 ExplainAccessRequest.newBuilder()
                         .setUser(user)
@@ -111,7 +111,7 @@ public final class Access {
 
     /** Of each live broker that answers. */
     public List<Protection> protection() {
-        return admin
+        return calls
                 .ask(SecurityServiceGrpc.getDescribeSecurityMethod(), DescribeSecurityRequest.getDefaultInstance())
                 .getBrokersList()
                 .stream()

@@ -1,52 +1,22 @@
 package io.lograft.client;
 
-import io.grpc.MethodDescriptor;
+import static io.lograft.client.AdminCalls.join;
+
 import io.lograft.client.group.Groups;
 import io.lograft.client.reassign.ReassignmentCalls;
 import io.lograft.client.reassign.ReassignmentOptions;
 import io.lograft.client.reassign.ReassignmentOutcome;
 import io.lograft.client.storage.LogDirectories;
-import io.lograft.client.storage.LogDirectoryReplies;
 import io.lograft.client.transport.Calls;
 import io.lograft.client.transport.OffsetLookup;
 import io.lograft.client.transport.Session;
-import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
-import io.lograft.proto.v1.AddPartitionsRequest;
-import io.lograft.proto.v1.AddPartitionsResponse;
-import io.lograft.proto.v1.AddVoterRequest;
-import io.lograft.proto.v1.AdminServiceGrpc;
-import io.lograft.proto.v1.AlterTopicRequest;
-import io.lograft.proto.v1.AlterTopicResponse;
-import io.lograft.proto.v1.ChangeQuorumResponse;
-import io.lograft.proto.v1.CreateTopicsRequest;
-import io.lograft.proto.v1.CreateTopicsResponse;
-import io.lograft.proto.v1.DeleteRecordsRequest;
-import io.lograft.proto.v1.DeleteRecordsResponse;
-import io.lograft.proto.v1.DeleteTopicsRequest;
-import io.lograft.proto.v1.DeleteTopicsResponse;
-import io.lograft.proto.v1.DescribeClusterRequest;
-import io.lograft.proto.v1.DescribeFencingRequest;
-import io.lograft.proto.v1.DescribeQuorumRequest;
-import io.lograft.proto.v1.DescribeTopicsRequest;
-import io.lograft.proto.v1.DrainBrokerRequest;
-import io.lograft.proto.v1.ElectLeadersRequest;
-import io.lograft.proto.v1.ElectionType;
-import io.lograft.proto.v1.ForgetBrokerRequest;
-import io.lograft.proto.v1.ForgetBrokerResponse;
-import io.lograft.proto.v1.ListTopicsRequest;
-import io.lograft.proto.v1.LogDirectoryServiceGrpc;
-import io.lograft.proto.v1.MetadataServiceGrpc;
-import io.lograft.proto.v1.RemoveVoterRequest;
-import io.lograft.proto.v1.TransferMetadataLeadershipRequest;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.function.Function;
 
 /**
  * Creates, deletes and describes. Any broker answers, so one live one is enough; a call that fails for a passing reason
@@ -67,10 +37,12 @@ public final class Admin {
     /** Instead of an offset, for {@link #deleteRecords}: all that is committed by then. */
     public static final long UP_TO_HIGH_WATERMARK = -1;
 
-    private static final int DELETION_ATTEMPT_MS = 2_000;
-
     private final Session session;
     private final long timeoutMs;
+    private final AdminCalls calls;
+    private final TopicCalls topics;
+    private final BrokerCalls brokers;
+    private final VoterCalls quorum;
     private final Groups groups;
     private final ReassignmentCalls reassignments;
     private final OffsetQuestions offsets;
@@ -78,6 +50,10 @@ public final class Admin {
     Admin(Session session, Duration timeout) {
         this.session = session;
         this.timeoutMs = timeout.toMillis();
+        this.calls = new AdminCalls(session, timeoutMs);
+        this.topics = new TopicCalls(calls);
+        this.brokers = new BrokerCalls(calls);
+        this.quorum = new VoterCalls(calls);
         this.groups = new Groups(session, timeout);
         this.reassignments = new ReassignmentCalls(session, timeoutMs);
         this.offsets = new OffsetQuestions(session, timeoutMs);
@@ -90,12 +66,12 @@ public final class Admin {
 
     /** Events, load, settings of brokers, upgrade and backup. */
     public Operations operations() {
-        return new Operations(this);
+        return new Operations(calls);
     }
 
     /** Users, rights and quotas. */
     public Access access() {
-        return new Access(this);
+        return new Access(calls);
     }
 
     /** Creates a topic; returns what it got. */
@@ -105,25 +81,7 @@ public final class Admin {
 
     /** The same without waiting. */
     public CompletableFuture<TopicListing> createTopicAsync(NewTopic topic) {
-        Calls.Question<CreateTopicsRequest, CreateTopicsResponse> question = new Calls.Question<>(
-                AdminServiceGrpc.getCreateTopicsMethod(),
-                AdminReplies.creation(topic),
-                reply -> AdminReplies.refusal(reply.getResultsList()),
-                ErrorCode.TOPIC_ALREADY_EXISTS);
-        return call(question, reply -> reply.getResults(0))
-                .thenCompose(result -> result.hasFailure()
-                        ? listedAsync(result.getName())
-                        : CompletableFuture.completedFuture(AdminReplies.made(result)));
-    }
-
-    /** A topic that was made by an attempt whose answer did not come. */
-    private CompletableFuture<TopicListing> listedAsync(String name) {
-        return listTopicsAsync()
-                .thenApply(topics -> topics.stream()
-                        .filter(topic -> topic.name().equals(name))
-                        .findFirst()
-                        .orElseThrow(() -> new LograftException(
-                                ErrorCode.UNKNOWN_TOPIC, "topic " + name + " was deleted right after it was created")));
+        return topics.createTopic(topic);
     }
 
     /** Deletes a topic with all its records. */
@@ -133,14 +91,7 @@ public final class Admin {
 
     /** The same without waiting. */
     public CompletableFuture<Void> deleteTopicAsync(String name) {
-        DeleteTopicsRequest request =
-                DeleteTopicsRequest.newBuilder().addNames(name).build();
-        Calls.Question<DeleteTopicsRequest, DeleteTopicsResponse> question = new Calls.Question<>(
-                AdminServiceGrpc.getDeleteTopicsMethod(),
-                request,
-                reply -> AdminReplies.refusal(reply.getResultsList()),
-                ErrorCode.UNKNOWN_TOPIC);
-        return call(question, reply -> null);
+        return topics.deleteTopic(name);
     }
 
     /**
@@ -148,15 +99,7 @@ public final class Admin {
      * then on than before. Nothing changes where it has as many already.
      */
     public TopicListing addPartitions(String name, int partitionCount) {
-        AddPartitionsRequest request = AddPartitionsRequest.newBuilder()
-                .setTopic(name)
-                .setPartitionCount(partitionCount)
-                .build();
-        Calls.Question<AddPartitionsRequest, AddPartitionsResponse> question = new Calls.Question<>(
-                AdminServiceGrpc.getAddPartitionsMethod(),
-                request,
-                reply -> AdminReplies.refusal(List.of(reply.getResult())));
-        return join(call(question, reply -> AdminReplies.made(reply.getResult())));
+        return topics.addPartitions(name, partitionCount);
     }
 
     /**
@@ -168,16 +111,7 @@ public final class Admin {
      * @param remove keys whose settings are taken away, so that the brokers' defaults hold again
      */
     public TopicListing alterTopic(String name, Map<String, String> set, Collection<String> remove) {
-        AlterTopicRequest request = AlterTopicRequest.newBuilder()
-                .setTopic(name)
-                .putAllSet(set)
-                .addAllRemove(remove)
-                .build();
-        Calls.Question<AlterTopicRequest, AlterTopicResponse> question = new Calls.Question<>(
-                AdminServiceGrpc.getAlterTopicMethod(),
-                request,
-                reply -> AdminReplies.refusal(List.of(reply.getResult())));
-        return join(call(question, reply -> AdminReplies.made(reply.getResult())));
+        return topics.alterTopic(name, set, remove);
     }
 
     /**
@@ -190,10 +124,7 @@ public final class Admin {
      * @param beforeOffsets the first offset that is kept, or {@link #UP_TO_HIGH_WATERMARK}
      */
     public Map<TopicPartition, Long> deleteRecords(Map<TopicPartition, Long> beforeOffsets) {
-        DeleteRecordsRequest request = AdminReplies.deletion(beforeOffsets, DELETION_ATTEMPT_MS);
-        Calls.Question<DeleteRecordsRequest, DeleteRecordsResponse> question =
-                new Calls.Question<>(AdminServiceGrpc.getDeleteRecordsMethod(), request, AdminReplies::refusal);
-        return join(call(question, AdminReplies::logStarts));
+        return topics.deleteRecords(beforeOffsets);
     }
 
     /** All topics, ordered by name. */
@@ -203,12 +134,7 @@ public final class Admin {
 
     /** The same without waiting. */
     public CompletableFuture<List<TopicListing>> listTopicsAsync() {
-        return call(
-                always(MetadataServiceGrpc.getListTopicsMethod(), ListTopicsRequest.getDefaultInstance()),
-                reply -> reply.getTopicsList().stream()
-                        .map(AdminReplies::listing)
-                        .sorted(java.util.Comparator.comparing(TopicListing::name))
-                        .toList());
+        return topics.listTopics();
     }
 
     /** A topic with its partitions and the state of their leaders' logs. */
@@ -218,8 +144,7 @@ public final class Admin {
 
     /** The same without waiting. */
     public CompletableFuture<TopicDescription> describeTopicAsync(String name) {
-        DescribeTopicsRequest.Builder question = DescribeTopicsRequest.newBuilder();
-        return describe(question.addNames(name).setIncludeLogState(true)).thenApply(topics -> topics.get(0));
+        return topics.describeTopic(name);
     }
 
     /**
@@ -233,7 +158,7 @@ public final class Admin {
 
     /** The same without waiting. */
     public CompletableFuture<List<TopicDescription>> describeTopicsAsync(Collection<String> names) {
-        return describe(DescribeTopicsRequest.newBuilder().addAllNames(names));
+        return topics.describeTopics(names);
     }
 
     /**
@@ -247,12 +172,7 @@ public final class Admin {
 
     /** The same without waiting. */
     public CompletableFuture<List<TopicDescription>> describeReplicasAsync(Collection<String> names) {
-        DescribeTopicsRequest.Builder question = DescribeTopicsRequest.newBuilder();
-        return describe(question.addAllNames(names).setIncludeLogState(true).setIncludeReplicaStates(true));
-    }
-
-    private CompletableFuture<List<TopicDescription>> describe(DescribeTopicsRequest.Builder question) {
-        return call(always(MetadataServiceGrpc.getDescribeTopicsMethod(), question.build()), AdminReplies::topics);
+        return topics.describeReplicas(names);
     }
 
     /** Brokers, controller, and how healthy the partitions are. */
@@ -262,9 +182,7 @@ public final class Admin {
 
     /** The same without waiting. */
     public CompletableFuture<ClusterDescription> describeClusterAsync() {
-        return call(
-                always(MetadataServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance()),
-                AdminReplies::cluster);
+        return brokers.describeCluster();
     }
 
     /** The metadata quorum. */
@@ -274,9 +192,7 @@ public final class Admin {
 
     /** The same without waiting. */
     public CompletableFuture<QuorumDescription> describeQuorumAsync() {
-        return call(
-                always(AdminServiceGrpc.getDescribeQuorumMethod(), DescribeQuorumRequest.getDefaultInstance()),
-                AdminReplies::quorum);
+        return quorum.describeQuorum();
     }
 
     /**
@@ -291,19 +207,7 @@ public final class Admin {
     /** The same without waiting. */
     public CompletableFuture<List<LeaderElection>> electLeadersAsync(
             String topic, List<Integer> partitions, LeaderElection.Type type) {
-        ElectLeadersRequest request = ElectLeadersRequest.newBuilder()
-                .setTopic(topic)
-                .addAllPartitions(partitions)
-                .setType(
-                        type == LeaderElection.Type.UNCLEAN
-                                ? ElectionType.ELECTION_TYPE_UNCLEAN
-                                : ElectionType.ELECTION_TYPE_PREFERRED)
-                .build();
-        return call(
-                always(AdminServiceGrpc.getElectLeadersMethod(), request),
-                reply -> reply.getResultsList().stream()
-                        .map(AdminReplies::election)
-                        .toList());
+        return topics.electLeaders(topic, partitions, type);
     }
 
     /**
@@ -316,10 +220,7 @@ public final class Admin {
 
     /** The same without waiting. */
     public CompletableFuture<BrokerDrain> drainBrokerAsync(int brokerId) {
-        DrainBrokerRequest request =
-                DrainBrokerRequest.newBuilder().setBrokerId(brokerId).build();
-        return call(
-                always(AdminServiceGrpc.getDrainBrokerMethod(), request), reply -> AdminReplies.drain(brokerId, reply));
+        return brokers.drainBroker(brokerId);
     }
 
     /**
@@ -332,11 +233,7 @@ public final class Admin {
 
     /** The same without waiting. */
     public CompletableFuture<Void> forgetBrokerAsync(int brokerId) {
-        ForgetBrokerRequest request =
-                ForgetBrokerRequest.newBuilder().setBrokerId(brokerId).build();
-        Calls.Question<ForgetBrokerRequest, ForgetBrokerResponse> question = new Calls.Question<>(
-                AdminServiceGrpc.getForgetBrokerMethod(), request, reply -> null, ErrorCode.UNKNOWN_BROKER);
-        return call(question, reply -> null);
+        return brokers.forgetBroker(brokerId);
     }
 
     /**
@@ -385,11 +282,7 @@ public final class Admin {
 
     /** The same without waiting. */
     public CompletableFuture<Void> moveReplicaAsync(TopicPartition partition, int brokerId, String directory) {
-        return call(
-                always(
-                        LogDirectoryServiceGrpc.getMoveReplicaMethod(),
-                        LogDirectoryReplies.move(partition, brokerId, directory)),
-                reply -> null);
+        return brokers.moveReplica(partition, brokerId, directory);
     }
 
     /** The log directories of a broker, and the replicas on their way between them. */
@@ -399,11 +292,7 @@ public final class Admin {
 
     /** The same without waiting. */
     public CompletableFuture<LogDirectories> describeLogDirectoriesAsync(int brokerId) {
-        return call(
-                always(
-                        LogDirectoryServiceGrpc.getDescribeLogDirectoriesMethod(),
-                        LogDirectoryReplies.question(brokerId)),
-                reply -> LogDirectoryReplies.directories(brokerId, reply));
+        return brokers.describeLogDirectories(brokerId);
     }
 
     /** Which brokers take part, which do not, and why, as far as the broker that answers knows; ordered by id. */
@@ -413,11 +302,7 @@ public final class Admin {
 
     /** The same without waiting. */
     public CompletableFuture<List<BrokerFencing>> describeFencingAsync() {
-        return call(
-                always(AdminServiceGrpc.getDescribeFencingMethod(), DescribeFencingRequest.getDefaultInstance()),
-                reply -> reply.getBrokersList().stream()
-                        .map(AdminReplies::fencing)
-                        .toList());
+        return brokers.describeFencing();
     }
 
     /**
@@ -433,11 +318,7 @@ public final class Admin {
 
     /** The same without waiting. */
     public CompletableFuture<QuorumDescription.Change> addVoterAsync(int brokerId, Duration timeout) {
-        AddVoterRequest request = AddVoterRequest.newBuilder()
-                .setBrokerId(brokerId)
-                .setTimeoutMs((int) timeout.toMillis())
-                .build();
-        return change(AdminServiceGrpc.getAddVoterMethod(), request, timeout);
+        return quorum.addVoter(brokerId, timeout);
     }
 
     /**
@@ -452,11 +333,7 @@ public final class Admin {
 
     /** The same without waiting. */
     public CompletableFuture<QuorumDescription.Change> removeVoterAsync(int brokerId, Duration timeout) {
-        RemoveVoterRequest request = RemoveVoterRequest.newBuilder()
-                .setBrokerId(brokerId)
-                .setTimeoutMs((int) timeout.toMillis())
-                .build();
-        return change(AdminServiceGrpc.getRemoveVoterMethod(), request, timeout);
+        return quorum.removeVoter(brokerId, timeout);
     }
 
     /**
@@ -465,36 +342,12 @@ public final class Admin {
      * @param timeout how long it may take, at most five minutes
      */
     public QuorumDescription.Change transferMetadataLeadership(int brokerId, Duration timeout) {
-        return join(transfer(TransferMetadataLeadershipRequest.newBuilder().setBrokerId(brokerId), timeout));
+        return join(quorum.transferTo(brokerId, timeout));
     }
 
     /** Makes any other voter that has caught up the controller. */
     public QuorumDescription.Change transferMetadataLeadership(Duration timeout) {
-        return join(transfer(TransferMetadataLeadershipRequest.newBuilder(), timeout));
-    }
-
-    private CompletableFuture<QuorumDescription.Change> transfer(
-            TransferMetadataLeadershipRequest.Builder request, Duration timeout) {
-        return change(
-                AdminServiceGrpc.getTransferMetadataLeadershipMethod(),
-                request.setTimeoutMs((int) timeout.toMillis()).build(),
-                timeout);
-    }
-
-    private <Q> CompletableFuture<QuorumDescription.Change> change(
-            MethodDescriptor<Q, ChangeQuorumResponse> method, Q request, Duration timeout) {
-        CompletableFuture<QuorumDescription.Change> done = new CompletableFuture<>();
-        // The broker gives up first, so that its answer says what became of the change.
-        session.calls()
-                .anyBrokerPatiently(
-                        always(method, request),
-                        timeout.toMillis() + timeoutMs,
-                        reply -> AdminReplies.finish(
-                                done,
-                                reply,
-                                answer -> new QuorumDescription.Change(
-                                        answer.getLeaderId(), List.copyOf(answer.getVotersList()))));
-        return done;
+        return join(quorum.transferToAny(timeout));
     }
 
     /** The offset behind the newest committed record of each partition. */
@@ -529,32 +382,5 @@ public final class Admin {
             throw new LograftException(reply.failure().code(), reply.failure().message());
         }
         return reply.answer();
-    }
-
-    /** Waits for the answer of any broker. */
-    <Q, R> R ask(MethodDescriptor<Q, R> method, Q request) {
-        return join(call(always(method, request), Function.identity()));
-    }
-
-    /** A question whose answer is never a refusal. */
-    private static <Q, R> Calls.Question<Q, R> always(MethodDescriptor<Q, R> method, Q request) {
-        return new Calls.Question<>(method, request, answer -> null);
-    }
-
-    private <Q, R, T> CompletableFuture<T> call(Calls.Question<Q, R> question, Function<R, T> decode) {
-        CompletableFuture<T> done = new CompletableFuture<>();
-        session.calls().anyBroker(question, timeoutMs, reply -> AdminReplies.finish(done, reply, decode));
-        return done;
-    }
-
-    private static <T> T join(CompletableFuture<T> future) {
-        try {
-            return future.join();
-        } catch (CompletionException e) {
-            if (e.getCause() instanceof LograftException failure) {
-                throw new LograftException(failure.code(), failure.reason(), failure);
-            }
-            throw e;
-        }
     }
 }

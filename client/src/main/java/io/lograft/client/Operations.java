@@ -69,17 +69,17 @@ public final class Operations {
      */
     public record Setting(String name, String value, String source) {}
 
-    private final Admin admin;
+    private final AdminCalls calls;
 
-    Operations(Admin admin) {
-        this.admin = admin;
+    Operations(AdminCalls calls) {
+        this.calls = calls;
     }
 
     /** What one broker has seen since its start, the last 2,000 events at most, from this metadata index on; the oldest first. */
     public List<Event> events(long fromIndex) {
         ListEventsRequest request =
                 ListEventsRequest.newBuilder().setFromIndex(fromIndex).build();
-        return admin.ask(OperationsServiceGrpc.getListEventsMethod(), request).getEventsList().stream()
+        return calls.ask(OperationsServiceGrpc.getListEventsMethod(), request).getEventsList().stream()
                 .map(event -> new Event(
                         event.getIndex(), Instant.ofEpochMilli(event.getTimeMs()), event.getKind(), event.getText()))
                 .toList();
@@ -87,7 +87,7 @@ public final class Operations {
 
     /** Since when each kind of trouble has lasted; never before the start of the broker that answers. */
     public Map<Problem, Instant> problems() {
-        Map<String, Long> sinceMs = admin.ask(
+        Map<String, Long> sinceMs = calls.ask(
                         OperationsServiceGrpc.getListProblemsMethod(), ListProblemsRequest.getDefaultInstance())
                 .getSinceMsMap();
         Map<Problem, Instant> since = new EnumMap<>(Problem.class);
@@ -102,7 +102,7 @@ public final class Operations {
     /** Size and traffic of all partitions. */
     public ClusterLoad load() {
         DescribeLoadResponse reply =
-                admin.ask(OperationsServiceGrpc.getDescribeLoadMethod(), DescribeLoadRequest.getDefaultInstance());
+                calls.ask(OperationsServiceGrpc.getDescribeLoadMethod(), DescribeLoadRequest.getDefaultInstance());
         Map<TopicPartition, Load> partitions = new HashMap<>();
         for (LeaderLoad load : reply.getPartitionsList()) {
             partitions.put(
@@ -127,7 +127,7 @@ public final class Operations {
     }
 
     private List<Setting> settings(DescribeSettingsRequest.Builder request) {
-        return admin.ask(OperationsServiceGrpc.getDescribeSettingsMethod(), request.build()).getSettingsList().stream()
+        return calls.ask(OperationsServiceGrpc.getDescribeSettingsMethod(), request.build()).getSettingsList().stream()
                 .map(setting -> new Setting(setting.getName(), setting.getValue(), setting.getSource()))
                 .toList();
     }
@@ -146,7 +146,7 @@ public final class Operations {
     }
 
     private void alter(AlterBrokerSettingsRequest.Builder request) {
-        admin.ask(OperationsServiceGrpc.getAlterBrokerSettingsMethod(), request.build());
+        calls.ask(OperationsServiceGrpc.getAlterBrokerSettingsMethod(), request.build());
     }
 
     /**
@@ -154,13 +154,13 @@ public final class Operations {
      * UNSUPPORTED_VERSION while a voter is away or a broker runs an earlier build.
      */
     public int upgradeMetadata() {
-        return admin.ask(OperationsServiceGrpc.getUpgradeMetadataMethod(), UpgradeMetadataRequest.getDefaultInstance())
+        return calls.ask(OperationsServiceGrpc.getUpgradeMetadataMethod(), UpgradeMetadataRequest.getDefaultInstance())
                 .getMetadataVersion();
     }
 
     /** The content of a file for {@code lograft metadata restore}. Needs one running broker, and no controller. */
     public byte[] saveMetadata() {
-        return admin.ask(OperationsServiceGrpc.getSaveMetadataMethod(), SaveMetadataRequest.getDefaultInstance())
+        return calls.ask(OperationsServiceGrpc.getSaveMetadataMethod(), SaveMetadataRequest.getDefaultInstance())
                 .getBackup()
                 .toByteArray();
     }

@@ -1,0 +1,56 @@
+package io.lograft.client;
+
+import io.grpc.MethodDescriptor;
+import io.lograft.client.transport.Calls;
+import io.lograft.client.transport.Session;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+
+/** Sends an administrator's request to any broker, and turns a refusal into a {@link LograftException}. For all threads. */
+final class AdminCalls {
+
+    private final Session session;
+    private final long timeoutMs;
+
+    AdminCalls(Session session, long timeoutMs) {
+        this.session = session;
+        this.timeoutMs = timeoutMs;
+    }
+
+    /** Waits for the answer of any broker. */
+    <Q, R> R ask(MethodDescriptor<Q, R> method, Q request) {
+        return join(call(always(method, request), Function.identity()));
+    }
+
+    /** A question whose answer is never a refusal. */
+    static <Q, R> Calls.Question<Q, R> always(MethodDescriptor<Q, R> method, Q request) {
+        return new Calls.Question<>(method, request, answer -> null);
+    }
+
+    <Q, R, T> CompletableFuture<T> call(Calls.Question<Q, R> question, Function<R, T> decode) {
+        CompletableFuture<T> done = new CompletableFuture<>();
+        session.calls().anyBroker(question, timeoutMs, reply -> AdminReplies.finish(done, reply, decode));
+        return done;
+    }
+
+    /** For a request that the broker may work on for {@code timeout}. */
+    <Q, R, T> CompletableFuture<T> callLongRunning(Calls.Question<Q, R> question, Duration timeout, Function<R, T> decode) {
+        CompletableFuture<T> done = new CompletableFuture<>();
+        // The broker gives up first, so that its answer tells the outcome.
+        session.calls().anyBrokerPatiently(question, timeout.toMillis() + timeoutMs, reply -> AdminReplies.finish(done, reply, decode));
+        return done;
+    }
+
+    static <T> T join(CompletableFuture<T> future) {
+        try {
+            return future.join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof LograftException failure) {
+                throw new LograftException(failure.code(), failure.reason(), failure);
+            }
+            throw e;
+        }
+    }
+}

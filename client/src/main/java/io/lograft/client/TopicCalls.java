@@ -1,0 +1,149 @@
+package io.lograft.client;
+
+import static io.lograft.client.AdminCalls.always;
+import static io.lograft.client.AdminCalls.join;
+
+import io.lograft.client.transport.Calls;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.AddPartitionsRequest;
+import io.lograft.proto.v1.AddPartitionsResponse;
+import io.lograft.proto.v1.AdminServiceGrpc;
+import io.lograft.proto.v1.AlterTopicRequest;
+import io.lograft.proto.v1.AlterTopicResponse;
+import io.lograft.proto.v1.CreateTopicsRequest;
+import io.lograft.proto.v1.CreateTopicsResponse;
+import io.lograft.proto.v1.DeleteRecordsRequest;
+import io.lograft.proto.v1.DeleteRecordsResponse;
+import io.lograft.proto.v1.DeleteTopicsRequest;
+import io.lograft.proto.v1.DeleteTopicsResponse;
+import io.lograft.proto.v1.DescribeTopicsRequest;
+import io.lograft.proto.v1.ElectLeadersRequest;
+import io.lograft.proto.v1.ElectionType;
+import io.lograft.proto.v1.ListTopicsRequest;
+import io.lograft.proto.v1.MetadataServiceGrpc;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** Builds the requests of {@link Admin} about topics. For all threads. */
+final class TopicCalls {
+    private static final int DELETION_ATTEMPT_MS = 2_000;
+
+    private final AdminCalls calls;
+
+    TopicCalls(AdminCalls calls) {
+        this.calls = calls;
+    }
+
+    CompletableFuture<TopicListing> createTopic(NewTopic topic) {
+        Calls.Question<CreateTopicsRequest, CreateTopicsResponse> question = new Calls.Question<>(
+                AdminServiceGrpc.getCreateTopicsMethod(),
+                AdminReplies.creation(topic),
+                reply -> AdminReplies.refusal(reply.getResultsList()),
+                ErrorCode.TOPIC_ALREADY_EXISTS);
+        return calls.call(question, reply -> reply.getResults(0))
+                .thenCompose(result -> result.hasFailure()
+                        ? listed(result.getName())
+                        : CompletableFuture.completedFuture(AdminReplies.made(result)));
+    }
+
+    /** A topic that was made by an attempt whose answer did not come. */
+    private CompletableFuture<TopicListing> listed(String name) {
+        return listTopics()
+                .thenApply(topics -> topics.stream()
+                        .filter(topic -> topic.name().equals(name))
+                        .findFirst()
+                        .orElseThrow(() -> new LograftException(
+                                ErrorCode.UNKNOWN_TOPIC, "topic " + name + " was deleted right after it was created")));
+    }
+
+    CompletableFuture<Void> deleteTopic(String name) {
+        DeleteTopicsRequest request =
+                DeleteTopicsRequest.newBuilder().addNames(name).build();
+        Calls.Question<DeleteTopicsRequest, DeleteTopicsResponse> question = new Calls.Question<>(
+                AdminServiceGrpc.getDeleteTopicsMethod(),
+                request,
+                reply -> AdminReplies.refusal(reply.getResultsList()),
+                ErrorCode.UNKNOWN_TOPIC);
+        return calls.call(question, reply -> null);
+    }
+
+    TopicListing addPartitions(String name, int partitionCount) {
+        AddPartitionsRequest request = AddPartitionsRequest.newBuilder()
+                .setTopic(name)
+                .setPartitionCount(partitionCount)
+                .build();
+        Calls.Question<AddPartitionsRequest, AddPartitionsResponse> question = new Calls.Question<>(
+                AdminServiceGrpc.getAddPartitionsMethod(),
+                request,
+                reply -> AdminReplies.refusal(List.of(reply.getResult())));
+        return join(calls.call(question, reply -> AdminReplies.made(reply.getResult())));
+    }
+
+    TopicListing alterTopic(String name, Map<String, String> set, Collection<String> remove) {
+        AlterTopicRequest request = AlterTopicRequest.newBuilder()
+                .setTopic(name)
+                .putAllSet(set)
+                .addAllRemove(remove)
+                .build();
+        Calls.Question<AlterTopicRequest, AlterTopicResponse> question = new Calls.Question<>(
+                AdminServiceGrpc.getAlterTopicMethod(),
+                request,
+                reply -> AdminReplies.refusal(List.of(reply.getResult())));
+        return join(calls.call(question, reply -> AdminReplies.made(reply.getResult())));
+    }
+
+    Map<TopicPartition, Long> deleteRecords(Map<TopicPartition, Long> beforeOffsets) {
+        DeleteRecordsRequest request = AdminReplies.deletion(beforeOffsets, DELETION_ATTEMPT_MS);
+        Calls.Question<DeleteRecordsRequest, DeleteRecordsResponse> question =
+                new Calls.Question<>(AdminServiceGrpc.getDeleteRecordsMethod(), request, AdminReplies::refusal);
+        return join(calls.call(question, AdminReplies::logStarts));
+    }
+
+    CompletableFuture<List<LeaderElection>> electLeaders(
+            String topic, List<Integer> partitions, LeaderElection.Type type) {
+        ElectLeadersRequest request = ElectLeadersRequest.newBuilder()
+                .setTopic(topic)
+                .addAllPartitions(partitions)
+                .setType(
+                        type == LeaderElection.Type.UNCLEAN
+                                ? ElectionType.ELECTION_TYPE_UNCLEAN
+                                : ElectionType.ELECTION_TYPE_PREFERRED)
+                .build();
+        return calls.call(
+                always(AdminServiceGrpc.getElectLeadersMethod(), request),
+                reply -> reply.getResultsList().stream()
+                        .map(AdminReplies::election)
+                        .toList());
+    }
+
+    CompletableFuture<List<TopicListing>> listTopics() {
+        return calls.call(
+                always(MetadataServiceGrpc.getListTopicsMethod(), ListTopicsRequest.getDefaultInstance()),
+                reply -> reply.getTopicsList().stream()
+                        .map(AdminReplies::listing)
+                        .sorted(Comparator.comparing(TopicListing::name))
+                        .toList());
+    }
+
+    CompletableFuture<TopicDescription> describeTopic(String name) {
+        DescribeTopicsRequest.Builder question = DescribeTopicsRequest.newBuilder();
+        return describe(question.addNames(name).setIncludeLogState(true)).thenApply(topics -> topics.get(0));
+    }
+
+    CompletableFuture<List<TopicDescription>> describeTopics(Collection<String> names) {
+        return describe(DescribeTopicsRequest.newBuilder().addAllNames(names));
+    }
+
+    CompletableFuture<List<TopicDescription>> describeReplicas(Collection<String> names) {
+        DescribeTopicsRequest.Builder question = DescribeTopicsRequest.newBuilder();
+        return describe(question.addAllNames(names).setIncludeLogState(true).setIncludeReplicaStates(true));
+    }
+
+    private CompletableFuture<List<TopicDescription>> describe(DescribeTopicsRequest.Builder question) {
+        return calls.call(always(MetadataServiceGrpc.getDescribeTopicsMethod(), question.build()), AdminReplies::topics);
+    }
+}

@@ -1,0 +1,70 @@
+package io.lograft.client;
+
+import static io.lograft.client.AdminCalls.always;
+
+import io.grpc.MethodDescriptor;
+import io.lograft.proto.v1.AddVoterRequest;
+import io.lograft.proto.v1.AdminServiceGrpc;
+import io.lograft.proto.v1.ChangeQuorumResponse;
+import io.lograft.proto.v1.DescribeQuorumRequest;
+import io.lograft.proto.v1.RemoveVoterRequest;
+import io.lograft.proto.v1.TransferMetadataLeadershipRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Builds the requests of {@link Admin} about the metadata quorum. For all threads. */
+final class VoterCalls {
+
+    private final AdminCalls calls;
+
+    VoterCalls(AdminCalls calls) {
+        this.calls = calls;
+    }
+
+    CompletableFuture<QuorumDescription> describeQuorum() {
+        return calls.call(
+                always(AdminServiceGrpc.getDescribeQuorumMethod(), DescribeQuorumRequest.getDefaultInstance()),
+                AdminReplies::quorum);
+    }
+
+    CompletableFuture<QuorumDescription.Change> addVoter(int brokerId, Duration timeout) {
+        AddVoterRequest request = AddVoterRequest.newBuilder()
+                .setBrokerId(brokerId)
+                .setTimeoutMs((int) timeout.toMillis())
+                .build();
+        return change(AdminServiceGrpc.getAddVoterMethod(), request, timeout);
+    }
+
+    CompletableFuture<QuorumDescription.Change> removeVoter(int brokerId, Duration timeout) {
+        RemoveVoterRequest request = RemoveVoterRequest.newBuilder()
+                .setBrokerId(brokerId)
+                .setTimeoutMs((int) timeout.toMillis())
+                .build();
+        return change(AdminServiceGrpc.getRemoveVoterMethod(), request, timeout);
+    }
+
+    CompletableFuture<QuorumDescription.Change> transferTo(int brokerId, Duration timeout) {
+        return transfer(TransferMetadataLeadershipRequest.newBuilder().setBrokerId(brokerId), timeout);
+    }
+
+    CompletableFuture<QuorumDescription.Change> transferToAny(Duration timeout) {
+        return transfer(TransferMetadataLeadershipRequest.newBuilder(), timeout);
+    }
+
+    private CompletableFuture<QuorumDescription.Change> transfer(
+            TransferMetadataLeadershipRequest.Builder request, Duration timeout) {
+        return change(
+                AdminServiceGrpc.getTransferMetadataLeadershipMethod(),
+                request.setTimeoutMs((int) timeout.toMillis()).build(),
+                timeout);
+    }
+
+    private <Q> CompletableFuture<QuorumDescription.Change> change(
+            MethodDescriptor<Q, ChangeQuorumResponse> method, Q request, Duration timeout) {
+        return calls.callLongRunning(
+                always(method, request),
+                timeout,
+                answer -> new QuorumDescription.Change(answer.getLeaderId(), List.copyOf(answer.getVotersList())));
+    }
+}
