@@ -10,11 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** What is wrong with a cluster, in words for a person, the worst first. Pure. */
 final class ClusterHealth {
-    private static final int NAMES_MAX = 3;
 
     private ClusterHealth() {}
 
@@ -97,18 +95,9 @@ final class ClusterHealth {
     }
 
     private static void addPartitions(int count, String state, List<String> names, String age, List<String> troubles) {
-        if (count == 0) {
-            return;
+        if (count > 0) {
+            String examples = names.isEmpty() ? "" : " (" + Amount.some(names, count) + ")";
+            troubles.add(Amount.present(count, "partition") + " " + state + examples + age);
         }
-        List<String> shown = names.stream().limit(NAMES_MAX).toList();
-        int more = count - shown.size();
-        String list = String.join(
-                ", ",
-                more > 0
-                        ? Stream.concat(shown.stream(), Stream.of(more + " more"))
-                                .toList()
-                        : shown);
-        troubles.add(
-                Amount.present(count, "partition") + " " + state + (shown.isEmpty() ? "" : " (" + list + ")") + age);
     }
 }

@@ -1,6 +1,7 @@
 package io.lograft.client;
 
 import io.lograft.client.transport.Calls;
+import io.lograft.client.transport.WireFailures;
 import io.lograft.model.AddressText;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
@@ -207,11 +208,7 @@ final class AdminReplies {
         if (results.isEmpty()) {
             return new io.lograft.client.core.Failure(ErrorCode.INTERNAL, "the broker answered nothing");
         }
-        return results.get(0).hasFailure() ? refusal(results.get(0).getFailure()) : null;
-    }
-
-    private static io.lograft.client.core.Failure refusal(Failure failure) {
-        return new io.lograft.client.core.Failure(ErrorCodes.fromProto(failure.getCode()), failure.getMessage());
+        return results.get(0).hasFailure() ? WireFailures.read(results.get(0).getFailure()) : null;
     }
 
     static CreateTopicsRequest creation(NewTopic topic) {
@@ -237,7 +234,7 @@ final class AdminReplies {
     static io.lograft.client.core.Failure refusal(DeleteRecordsResponse reply) {
         for (RecordDeletionResult result : reply.getResultsList()) {
             if (result.hasFailure()) {
-                return refusal(result.getFailure());
+                return WireFailures.read(result.getFailure());
             }
         }
         return null;

@@ -24,10 +24,15 @@ public final class Amount {
 
     /** The first three of them, and how many more there are. */
     public static String some(List<?> all) {
+        return some(all, all.size());
+    }
+
+    /** The same where only some examples of {@code count} things are known. */
+    public static String some(List<?> examples, int count) {
         List<String> shown = new ArrayList<>();
-        all.subList(0, Math.min(3, all.size())).forEach(one -> shown.add(one.toString()));
-        if (all.size() > shown.size()) {
-            shown.add(all.size() - shown.size() + " more");
+        examples.subList(0, Math.min(3, examples.size())).forEach(one -> shown.add(one.toString()));
+        if (count > shown.size()) {
+            shown.add(count - shown.size() + " more");
         }
         return String.join(", ", shown);
     }

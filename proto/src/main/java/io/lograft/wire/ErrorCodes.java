@@ -1,6 +1,7 @@
 package io.lograft.wire;
 
 import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.Failure;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -33,5 +34,10 @@ public final class ErrorCodes {
             codes.put(code.number(), code);
         }
         return codes;
+    }
+
+    /** A failure as answers carry it. */
+    public static Failure failure(ErrorCode code, String message) {
+        return Failure.newBuilder().setCode(toProto(code)).setMessage(message).build();
     }
 }

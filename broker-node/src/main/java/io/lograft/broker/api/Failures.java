@@ -12,10 +12,7 @@ public final class Failures {
 
     /** One failure. */
     public static Failure of(ErrorCode code, String message) {
-        return Failure.newBuilder()
-                .setCode(ErrorCodes.toProto(code))
-                .setMessage(message)
-                .build();
+        return ErrorCodes.failure(code, message);
     }
 
     /** What the controller refused. */

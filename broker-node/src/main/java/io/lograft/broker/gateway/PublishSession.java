@@ -6,7 +6,6 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
-import io.lograft.proto.v1.Failure;
 import io.lograft.proto.v1.PublishRequest;
 import io.lograft.proto.v1.PublishResponse;
 import io.lograft.wire.ErrorCodes;
@@ -210,7 +209,7 @@ final class PublishSession implements StreamObserver<PublishRequest> {
         return PublishResponse.newBuilder()
                 .setCorrelationId(entry.correlationId)
                 .setFailure(
-                        Failure.newBuilder().setCode(ErrorCodes.toProto(code)).setMessage(message))
+                        ErrorCodes.failure(code, message))
                 .build();
     }
 

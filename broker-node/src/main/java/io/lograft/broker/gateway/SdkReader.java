@@ -197,15 +197,9 @@ final class SdkReader implements RecordReader {
     private static Failure toProto(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause instanceof LograftException known) {
-            return Failure.newBuilder()
-                    .setCode(ErrorCodes.toProto(known.code()))
-                    .setMessage(known.reason())
-                    .build();
+            return ErrorCodes.failure(known.code(), known.reason());
         }
-        return Failure.newBuilder()
-                .setCode(ErrorCodes.toProto(ErrorCode.INTERNAL))
-                .setMessage(cause.toString())
-                .build();
+        return ErrorCodes.failure(ErrorCode.INTERNAL, cause.toString());
     }
 
     @Override

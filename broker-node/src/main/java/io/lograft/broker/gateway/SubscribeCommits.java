@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 final class SubscribeCommits {
     private static final int UNDER_WAY_MAX = 64;
     private static final long WAIT_MS_MAX = 9_000;
-    private static final Failure NOTHING_HEARD = failure(
+    private static final Failure NOTHING_HEARD = ErrorCodes.failure(
             ErrorCode.REQUEST_TIMED_OUT, "the coordinator did not answer the commit for " + WAIT_MS_MAX + " ms");
 
     private final SubscribeSession session;
@@ -51,7 +51,7 @@ final class SubscribeCommits {
         for (SubscribeRequest.Position position : asked.getPositionsList()) {
             String fault = SubscribeChecks.fault(position);
             if (fault != null) {
-                refused.put(position, failure(ErrorCode.INVALID_REQUEST, fault));
+                refused.put(position, ErrorCodes.failure(ErrorCode.INVALID_REQUEST, fault));
                 continue;
             }
             TopicPartition partition = new TopicPartition(position.getTopic(), position.getPartition());
@@ -60,7 +60,7 @@ final class SubscribeCommits {
             } else {
                 refused.put(
                         position,
-                        failure(ErrorCode.ILLEGAL_GENERATION, "partition " + partition + " is not this stream's"));
+                        ErrorCodes.failure(ErrorCode.ILLEGAL_GENERATION, "partition " + partition + " is not this stream's"));
             }
         }
         CompletableFuture<Failure> outcome =
@@ -100,12 +100,5 @@ final class SubscribeCommits {
         commit.outcome()
                 .completeOnTimeout(NOTHING_HEARD, WAIT_MS_MAX, TimeUnit.MILLISECONDS)
                 .join();
-    }
-
-    private static Failure failure(ErrorCode code, String message) {
-        return Failure.newBuilder()
-                .setCode(ErrorCodes.toProto(code))
-                .setMessage(message)
-                .build();
     }
 }

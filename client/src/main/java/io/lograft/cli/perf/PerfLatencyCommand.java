@@ -84,7 +84,7 @@ final class PerfLatencyCommand implements Callable<Integer> {
     private int sizeBytes;
 
     @Mixin
-    private PerfProduceCommand.WriteOptions writeOptions;
+    private WriteOptions writeOptions;
 
     @Override
     public Integer call() throws InterruptedException {

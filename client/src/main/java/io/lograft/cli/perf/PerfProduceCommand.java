@@ -2,20 +2,15 @@ package io.lograft.cli.perf;
 
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.Json;
 import io.lograft.cli.Table;
 import io.lograft.client.Acks;
-import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
-import io.lograft.client.NewTopic;
 import io.lograft.client.ProducerOptions;
 import io.lograft.model.Amount;
-import io.lograft.record.Compression;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.concurrent.Callable;
@@ -106,7 +101,7 @@ final class PerfProduceCommand implements Callable<Integer> {
         if ((records != null && records <= 0) || rate < 0) {
             throw new ParameterException(spec.commandLine(), "--records and --rate must be positive");
         }
-        if (isNamed && writeOptions.acks != Acks.ALL) {
+        if (isNamed && writeOptions.acks() != Acks.ALL) {
             throw new ParameterException(spec.commandLine(), "--named needs --acks all");
         }
     }
@@ -162,78 +157,5 @@ final class PerfProduceCommand implements Callable<Integer> {
         throw new CliFailure(
                 tally.firstFailure().code().name(),
                 Amount.past(tally.failedCount(), "record") + " not acknowledged; the first: " + reason);
-    }
-
-    /** How records are written, and the topic that is made for them; of {@code perf latency}, too. */
-    static final class WriteOptions {
-        @Option(names = "--acks", paramLabel = "all|leader|none", defaultValue = "all", description = "Default: all.")
-        private Acks acks;
-
-        @Option(
-                names = "--compression",
-                paramLabel = "none|gzip|snappy|lz4|zstd",
-                defaultValue = "none",
-                description = "Default: none.")
-        private Compression compression;
-
-        @Option(names = "--batch-bytes", paramLabel = "B", description = "Size of a batch. Default: the SDK's.")
-        private Integer batchBytes;
-
-        @Option(names = "--create", description = "Create the topic first.")
-        private boolean isCreating;
-
-        @Option(
-                names = {"-p", "--partitions"},
-                paramLabel = "P",
-                description = "Partitions of a topic to be created.")
-        private int partitions;
-
-        @Option(
-                names = {"-r", "--replicas"},
-                paramLabel = "R",
-                description = "Replicas of a topic to be created.")
-        private int replicas;
-
-        @Option(
-                names = {"-c", "--config"},
-                paramLabel = "K=V",
-                description = "Setting of a topic to be created.")
-        private Map<String, String> configs = Map.of();
-
-        /** Makes the topic where that was asked for, and looks what it promises. */
-        TopicSettings prepare(Admin admin, String topic) {
-            if (isCreating) {
-                admin.createTopic(new NewTopic(topic, partitions, replicas, configs));
-            }
-            return TopicSettings.of(admin.describeTopic(topic));
-        }
-
-        /** The options of a producer; wrong usage of the command where they make no sense. */
-        ProducerOptions producer(CommandSpec spec) {
-            ProducerOptions.Builder options =
-                    ProducerOptions.builder().acks(acks).compression(compression);
-            try {
-                return (batchBytes == null ? options : options.batchBytes(batchBytes)).build();
-            } catch (IllegalArgumentException e) {
-                throw new ParameterException(spec.commandLine(), e.getMessage(), e);
-            }
-        }
-
-        String text(TopicSettings settings) {
-            return settings.text() + "; acks " + acksWord() + ", compression " + compression.label();
-        }
-
-        Map<String, Object> json(TopicSettings settings, CommandSpec spec) {
-            Map<String, Object> all = new LinkedHashMap<>(Json.object("acks", acksWord()));
-            all.putAll(settings.json());
-            all.put("idempotent", acks != Acks.NONE);
-            all.put("compression", compression.label());
-            all.put("batchBytes", producer(spec).batchBytes());
-            return all;
-        }
-
-        private String acksWord() {
-            return acks.name().toLowerCase(Locale.ROOT);
-        }
     }
 }

@@ -15,7 +15,6 @@ import io.lograft.proto.v1.FetchPosition;
 import io.lograft.proto.v1.FetchRemoval;
 import io.lograft.proto.v1.FetchedPartition;
 import io.lograft.record.BatchReader;
-import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.WireBytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -227,9 +226,7 @@ public final class ConsumerRuntime {
             metadata.hint(lane.topicId, lane.partition.partition(), message.getLeaderHint());
         }
         if (message.hasFailure()) {
-            Failure failure = new Failure(
-                    ErrorCodes.fromProto(message.getFailure().getCode()),
-                    message.getFailure().getMessage());
+            Failure failure = WireFailures.read(message.getFailure());
             step(lane, new ReaderEvent.Refused(message.getNumber(), failure));
             return;
         }

@@ -13,7 +13,6 @@ import io.lograft.proto.v1.ListOffsetsResponse;
 import io.lograft.proto.v1.MetadataServiceGrpc;
 import io.lograft.proto.v1.OffsetAnswer;
 import io.lograft.proto.v1.OffsetQuery;
-import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.WireBytes;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -235,9 +234,7 @@ public final class OffsetLookup {
             if (answer.hasFailure()) {
                 failed(
                         partition,
-                        new Failure(
-                                ErrorCodes.fromProto(answer.getFailure().getCode()),
-                                answer.getFailure().getMessage()));
+                        WireFailures.read(answer.getFailure()));
             } else {
                 answers.put(
                         partition,

@@ -5,14 +5,12 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Status;
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.produce.ProducerBatch;
 import io.lograft.proto.v1.ProduceBatch;
 import io.lograft.proto.v1.ProduceRequest;
 import io.lograft.proto.v1.ProduceResponse;
 import io.lograft.proto.v1.ProduceResult;
 import io.lograft.proto.v1.ProduceServiceGrpc;
-import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.WireBytes;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -124,9 +122,7 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
             if (answered != null) {
                 runtime.onResult(answered, result);
             } else {
-                runtime.onUnawaited(new Failure(
-                        ErrorCodes.fromProto(result.getFailure().getCode()),
-                        result.getFailure().getMessage()));
+                runtime.onUnawaited(WireFailures.read(result.getFailure()));
             }
         }
         if (response.getThrottled()) {

@@ -11,7 +11,6 @@ import io.lograft.client.core.produce.SenderEvent;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.ProduceResult;
-import io.lograft.wire.ErrorCodes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -264,9 +263,7 @@ public final class ProducerRuntime {
             step(lane, SenderEvent.TakesGaps.INSTANCE);
         }
         if (result.hasFailure()) {
-            Failure failure = new Failure(
-                    ErrorCodes.fromProto(result.getFailure().getCode()),
-                    result.getFailure().getMessage());
+            Failure failure = WireFailures.read(result.getFailure());
             observers.tell(observer -> observer.batchRefused(failure.code()));
             step(lane, new SenderEvent.Refused(sent.batch(), sent.senderCorrelationId(), failure));
             return;

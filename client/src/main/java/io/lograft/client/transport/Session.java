@@ -7,7 +7,6 @@ import io.lograft.client.core.Failure;
 import io.lograft.proto.v1.DescribeTopicsRequest;
 import io.lograft.proto.v1.DescribeTopicsResponse;
 import io.lograft.proto.v1.MetadataServiceGrpc;
-import io.lograft.wire.ErrorCodes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -93,9 +92,7 @@ public final class Session implements AutoCloseable {
     private static Failure refusal(DescribeTopicsResponse answer) {
         return answer.getTopicsList().stream()
                 .filter(told -> told.hasFailure())
-                .map(told -> new Failure(
-                        ErrorCodes.fromProto(told.getFailure().getCode()),
-                        told.getFailure().getMessage()))
+                .map(told -> WireFailures.read(told.getFailure()))
                 .findFirst()
                 .orElse(null);
     }

@@ -10,13 +10,19 @@ import java.io.InputStream;
 public interface Codec {
 
     /** The least level, the fastest. */
-    int levelMin();
+    default int levelMin() {
+        return 0;
+    }
 
     /** The greatest level, the densest. */
-    int levelMax();
+    default int levelMax() {
+        return 0;
+    }
 
     /** The level where none is asked for. */
-    int levelDefault();
+    default int levelDefault() {
+        return 0;
+    }
 
     /** Writes the compressed form of {@code size} bytes from {@code position} behind what the sink has. */
     void compress(byte[] bytes, int position, int size, int level, ByteArrayOutputStream sink) throws IOException;

@@ -8,21 +8,6 @@ import java.io.InputStream;
 public final class NoCodec implements Codec {
 
     @Override
-    public int levelMin() {
-        return 0;
-    }
-
-    @Override
-    public int levelMax() {
-        return 0;
-    }
-
-    @Override
-    public int levelDefault() {
-        return 0;
-    }
-
-    @Override
     public void compress(byte[] bytes, int position, int size, int level, ByteArrayOutputStream sink) {
         sink.write(bytes, position, size);
     }

@@ -27,21 +27,6 @@ public final class SnappyCodec implements Codec {
     private static final int PLAIN_BYTES_MAX = 64 << 20;
 
     @Override
-    public int levelMin() {
-        return 0;
-    }
-
-    @Override
-    public int levelMax() {
-        return 0;
-    }
-
-    @Override
-    public int levelDefault() {
-        return 0;
-    }
-
-    @Override
     public void compress(byte[] bytes, int position, int size, int level, ByteArrayOutputStream sink)
             throws IOException {
         sink.write(MAGIC);

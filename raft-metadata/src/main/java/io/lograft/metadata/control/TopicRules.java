@@ -92,11 +92,6 @@ public final class TopicRules {
                 "unknown topic setting '" + abbreviate(key) + "'; known are " + String.join(", ", RULES.keySet()));
     }
 
-    /** Names of all settings that a topic can have, sorted. */
-    public static Set<String> configKeys() {
-        return RULES.keySet();
-    }
-
     private static SortedMap<String, Rule> rules() {
         SortedMap<String, Rule> rules = new TreeMap<>();
         rules.put("cleanup.policy", new Words(true, "delete", "compact"));

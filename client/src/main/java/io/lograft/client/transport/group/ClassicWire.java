@@ -8,6 +8,7 @@ import io.lograft.client.core.Failure;
 import io.lograft.client.core.group.ClassicCall;
 import io.lograft.client.core.group.GroupEffect;
 import io.lograft.client.core.group.GroupEvent;
+import io.lograft.client.transport.WireFailures;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.DescribeGroupsRequest;
@@ -22,7 +23,6 @@ import io.lograft.proto.v1.LeaveGroupRequest;
 import io.lograft.proto.v1.MemberAssignment;
 import io.lograft.proto.v1.SyncGroupRequest;
 import io.lograft.proto.v1.SyncGroupResponse;
-import io.lograft.wire.ErrorCodes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -178,9 +178,7 @@ final class ClassicWire {
         if (group.hasFailure()) {
             return new GroupEvent.Refused(
                     number,
-                    new Failure(
-                            ErrorCodes.fromProto(group.getFailure().getCode()),
-                            group.getFailure().getMessage()));
+                    WireFailures.read(group.getFailure()));
         }
         List<TopicPartition> partitions = new ArrayList<>();
         group.getMembersList()

@@ -4,6 +4,7 @@ import io.lograft.client.core.Failure;
 import io.lograft.client.core.group.CommitPoint;
 import io.lograft.client.core.group.GroupEffect;
 import io.lograft.client.core.group.GroupEvent;
+import io.lograft.client.transport.WireFailures;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.CommitOffsetsRequest;
@@ -13,7 +14,6 @@ import io.lograft.proto.v1.ConsumerHeartbeatRequest;
 import io.lograft.proto.v1.ConsumerHeartbeatResponse;
 import io.lograft.proto.v1.FetchOffsetsResponse;
 import io.lograft.proto.v1.TopicPartitions;
-import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.WireBytes;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -80,9 +80,7 @@ final class GroupWire {
             if (result.hasFailure()) {
                 refusals.put(
                         id(result),
-                        new Failure(
-                                ErrorCodes.fromProto(result.getFailure().getCode()),
-                                result.getFailure().getMessage()));
+                        WireFailures.read(result.getFailure()));
             }
         }
         return refusals;
