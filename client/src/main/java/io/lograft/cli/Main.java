@@ -102,7 +102,7 @@ public final class Main implements Callable<Integer> {
         nouns.put("group", GroupCommand::new);
         nouns.put("partition", PartitionCommand::new);
         nouns.put("cluster", ClusterCommand::new);
-        nouns.put("metadata", MetadataCommand::new);
+        nouns.put("metadata", MetadataQuorumCommand::new);
         nouns.put("broker", BrokerCommand::new);
         nouns.put("security", SecurityCommand::new);
         nouns.put("local", LocalCommand::new);

@@ -1,5 +1,6 @@
 package io.lograft.client;
 
+import io.lograft.client.core.fetch.LogEdge;
 import io.lograft.client.core.fetch.LogPlace;
 import io.lograft.client.core.group.CommitPoint;
 import io.lograft.client.transport.ConsumerRuntime;
@@ -15,13 +16,13 @@ import java.util.function.LongConsumer;
 final class AssignedPartitions {
     private final ConsumerRuntime runtime;
     /** Where a partition without a position starts; null if the application has to seek. */
-    private final io.lograft.client.core.fetch.OffsetReset reset;
+    private final LogEdge reset;
 
     private final Map<TopicPartition, ConsumerPartition> assigned = new LinkedHashMap<>();
     /** Counts started partitions, so that each has its own range of generations. */
     private long startedCount;
 
-    AssignedPartitions(ConsumerRuntime runtime, io.lograft.client.core.fetch.OffsetReset reset) {
+    AssignedPartitions(ConsumerRuntime runtime, LogEdge reset) {
         this.runtime = runtime;
         this.reset = reset;
     }
@@ -54,7 +55,7 @@ final class AssignedPartitions {
 
     /** True where only what is written from now on is wanted. */
     boolean isFromNowOn() {
-        return reset == io.lograft.client.core.fetch.OffsetReset.LATEST;
+        return reset == LogEdge.LATEST;
     }
 
     /**

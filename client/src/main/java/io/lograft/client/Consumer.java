@@ -1,7 +1,8 @@
 package io.lograft.client;
 
 import io.lograft.client.core.Failure;
-import io.lograft.client.core.group.Subscription;
+import io.lograft.client.core.fetch.LogEdge;
+import io.lograft.client.core.group.TopicSelection;
 import io.lograft.client.transport.ConsumerRuntime;
 import io.lograft.client.transport.OffsetLookup;
 import io.lograft.client.transport.Session;
@@ -52,7 +53,7 @@ public final class Consumer implements AutoCloseable {
     private final OffsetQuestions questions;
     private final ConsumerWarnings warnings;
     /** Null without a group. */
-    private final ConsumerGroup group;
+    private final GroupParticipant group;
     /** Empty without a group. */
     private final String groupName;
 
@@ -72,20 +73,20 @@ public final class Consumer implements AutoCloseable {
     Consumer(Session session, String groupId, ConsumerOptions options, Duration requestTimeout) {
         this.session = session;
         this.requestTimeoutMs = requestTimeout.toMillis();
-        io.lograft.client.core.fetch.OffsetReset reset = switch (options.offsetReset()) {
-            case EARLIEST -> io.lograft.client.core.fetch.OffsetReset.EARLIEST;
-            case LATEST, FROM_NOW_ON -> io.lograft.client.core.fetch.OffsetReset.LATEST;
+        LogEdge reset = switch (options.offsetReset()) {
+            case EARLIEST -> LogEdge.EARLIEST;
+            case LATEST, FROM_NOW_ON -> LogEdge.LATEST;
             case ERROR -> null;
         };
-        io.lograft.client.core.fetch.OffsetReset outOfRange = options.offsetReset() == OffsetReset.FROM_NOW_ON
-                ? io.lograft.client.core.fetch.OffsetReset.EARLIEST
+        LogEdge outOfRange = options.offsetReset() == OffsetReset.FROM_NOW_ON
+                ? LogEdge.EARLIEST
                 : reset;
         this.runtime = session.consumer(
                 new ConsumerRuntime.Settings(options.prefetchBytes(), options.partitionBytesMax(), outOfRange));
         this.warnings = new ConsumerWarnings(session);
         this.questions = new OffsetQuestions(session, requestTimeoutMs);
         this.assigned = new AssignedPartitions(runtime, reset);
-        this.group = groupId == null ? null : new ConsumerGroup(session, assigned, this::stepCame, groupId, options, requestTimeoutMs);
+        this.group = groupId == null ? null : new GroupParticipant(session, assigned, this::stepCame, groupId, options, requestTimeoutMs);
         this.groupName = groupId == null ? "" : groupId;
         this.manual = new ManualAssignment(session, questions, assigned, group);
         this.feed = new RecordFeed(runtime, options, assigned.byName(), group);
@@ -103,7 +104,7 @@ public final class Consumer implements AutoCloseable {
 
     /** The same, and tells the listener which partitions come and go. */
     public Consumer subscribe(Collection<String> topics, RebalanceListener listener) {
-        return subscribe(Subscription.toTopics(topics), listener);
+        return subscribe(TopicSelection.toTopics(topics), listener);
     }
 
     /**
@@ -116,7 +117,7 @@ public final class Consumer implements AutoCloseable {
 
     /** The same, and tells the listener which partitions come and go. */
     public Consumer subscribe(Pattern pattern, RebalanceListener listener) {
-        return subscribe(Subscription.toPattern(pattern.pattern()), listener);
+        return subscribe(TopicSelection.toPattern(pattern.pattern()), listener);
     }
 
     /**
@@ -124,10 +125,10 @@ public final class Consumer implements AutoCloseable {
      * RE2's syntax as it stands; members with {@link GroupProtocol#CLASSIC} read it themselves, by Java's.
      */
     public Consumer subscribe(Collection<String> topics, String expression, RebalanceListener listener) {
-        return subscribe(new Subscription(List.copyOf(topics), expression), listener);
+        return subscribe(new TopicSelection(List.copyOf(topics), expression), listener);
     }
 
-    private Consumer subscribe(Subscription subscription, RebalanceListener listener) {
+    private Consumer subscribe(TopicSelection subscription, RebalanceListener listener) {
         enter();
         try {
             if (!group().isSubscribed() && !assigned.byName().isEmpty()) {
@@ -215,15 +216,15 @@ public final class Consumer implements AutoCloseable {
 
     /** Goes on at the oldest record; without partitions: in all of them. */
     public void seekToBeginning(TopicPartition... partitions) {
-        seekAll(partitions, io.lograft.client.core.fetch.OffsetReset.EARLIEST);
+        seekAll(partitions, LogEdge.EARLIEST);
     }
 
     /** Goes on behind the newest committed record as of now; without partitions: in all of them. */
     public void seekToEnd(TopicPartition... partitions) {
-        seekAll(partitions, io.lograft.client.core.fetch.OffsetReset.LATEST);
+        seekAll(partitions, LogEdge.LATEST);
     }
 
-    private void seekAll(TopicPartition[] partitions, io.lograft.client.core.fetch.OffsetReset end) {
+    private void seekAll(TopicPartition[] partitions, LogEdge end) {
         enter();
         try {
             for (TopicPartition partition : partitions.length == 0 ? assigned.byName().keySet() : List.of(partitions)) {
@@ -437,7 +438,7 @@ public final class Consumer implements AutoCloseable {
         return assigned.positions();
     }
 
-    private ConsumerGroup group() {
+    private GroupParticipant group() {
         if (group == null) {
             throw new IllegalStateException("the consumer was made without a group");
         }

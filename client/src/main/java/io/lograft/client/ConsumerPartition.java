@@ -1,8 +1,8 @@
 package io.lograft.client;
 
 import io.lograft.client.core.Failure;
+import io.lograft.client.core.fetch.LogEdge;
 import io.lograft.client.core.fetch.LogPlace;
-import io.lograft.client.core.fetch.OffsetReset;
 import io.lograft.client.core.fetch.ReaderEvent;
 import io.lograft.client.transport.ConsumerRuntime;
 import io.lograft.model.TopicPartition;
@@ -109,7 +109,7 @@ final class ConsumerPartition {
         restart();
     }
 
-    void seek(OffsetReset end) {
+    void seek(LogEdge end) {
         beginAt(LogPlace.at(end), offset -> {});
     }
 

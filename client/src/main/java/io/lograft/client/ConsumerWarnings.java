@@ -30,7 +30,7 @@ final class ConsumerWarnings {
     }
 
     /** Looks whether all is well; {@code group} is null for a consumer without one. */
-    void look(Collection<TopicPartition> assigned, ConsumerGroup group) {
+    void look(Collection<TopicPartition> assigned, GroupParticipant group) {
         if (System.nanoTime() - lookedNs < LOOK_EVERY_NS) {
             return;
         }

@@ -1,6 +1,6 @@
 package io.lograft.client;
 
-import io.lograft.client.core.BrokerAddress;
+import io.lograft.client.core.ServerAddress;
 import io.lograft.client.serde.Deserializer;
 import io.lograft.client.serde.Serializer;
 import io.lograft.client.serde.TypedConsumer;
@@ -44,7 +44,7 @@ public final class Lograft implements AutoCloseable {
     private Lograft(LograftOptions options, Credentials credentials) {
         this.options = options;
         this.session = new Session(
-                BrokerAddress.parseList(options.bootstrap()),
+                ServerAddress.parseList(options.bootstrap()),
                 options.connectTimeout().toMillis(),
                 credentials.forChannels());
         this.admin = new Admin(session, options.requestTimeout());

@@ -1,6 +1,6 @@
 package io.lograft.client;
 
-import io.lograft.client.core.BrokerAddress;
+import io.lograft.client.core.ServerAddress;
 import java.time.Duration;
 
 /**
@@ -24,7 +24,7 @@ public record LograftOptions(String bootstrap, Duration requestTimeout, Duration
 
     /** Throws IllegalArgumentException for an address that is none, or a timeout that is not positive. */
     public LograftOptions {
-        BrokerAddress.parseList(bootstrap);
+        ServerAddress.parseList(bootstrap);
         if (requestTimeout.isNegative() || requestTimeout.isZero() || connectTimeout.isNegative()) {
             throw new IllegalArgumentException(
                     "timeouts must be positive, not " + requestTimeout + " and " + connectTimeout);

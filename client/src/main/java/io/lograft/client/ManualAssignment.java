@@ -1,6 +1,7 @@
 package io.lograft.client;
 
 import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.fetch.LogEdge;
 import io.lograft.client.core.group.Beginnings;
 import io.lograft.client.core.group.CommitPoint;
 import io.lograft.client.transport.Session;
@@ -22,13 +23,13 @@ final class ManualAssignment {
     private final OffsetQuestions questions;
     private final AssignedPartitions assigned;
     /** Null without a group. */
-    private final ConsumerGroup group;
+    private final GroupParticipant group;
     private final Beginnings beginnings = new Beginnings();
 
     /** Topics of which all partitions are read, without a group that assigns them. */
     private Map<String, TopicId> whole = Map.of();
 
-    ManualAssignment(Session session, OffsetQuestions questions, AssignedPartitions assigned, ConsumerGroup group) {
+    ManualAssignment(Session session, OffsetQuestions questions, AssignedPartitions assigned, GroupParticipant group) {
         this.session = session;
         this.questions = questions;
         this.assigned = assigned;
@@ -73,7 +74,7 @@ final class ManualAssignment {
                 TopicPartition partition = new TopicPartition(name, i);
                 begin(partition, GroupRuntime.Progress.NONE);
                 if (assigned.of(partition).isUnpositioned()) {
-                    assigned.of(partition).seek(io.lograft.client.core.fetch.OffsetReset.EARLIEST);
+                    assigned.of(partition).seek(LogEdge.EARLIEST);
                 }
             }
         });

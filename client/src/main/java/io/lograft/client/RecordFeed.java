@@ -28,7 +28,7 @@ final class RecordFeed {
     private final Map<TopicPartition, ConsumerPartition> assigned;
     private final Map<Integer, Long> consumedBytes = new HashMap<>();
     /** Null without a group. */
-    private final ConsumerGroup group;
+    private final GroupParticipant group;
 
     /** A wake-up waits among the chunks; another one would say no more. */
     private final AtomicBoolean isWakeUpQueued = new AtomicBoolean();
@@ -40,7 +40,7 @@ final class RecordFeed {
             ConsumerRuntime runtime,
             ConsumerOptions options,
             Map<TopicPartition, ConsumerPartition> assigned,
-            ConsumerGroup group) {
+            GroupParticipant group) {
         this.runtime = runtime;
         this.options = options;
         this.assigned = assigned;

@@ -25,8 +25,8 @@ import io.lograft.broker.group.runtime.CoordinatorRuntime;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.transport.ReplicationServer;
+import io.lograft.broker.service.DirectoryOperations;
 import io.lograft.broker.service.LeadershipBarrier;
-import io.lograft.broker.service.LogDirectories;
 import io.lograft.broker.transport.PeerChannels;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +41,7 @@ final class NodeServices {
             PartitionRegistry registry,
             ReplicationServer followers,
             Clients clients,
-            LogDirectories directories) {
+            DirectoryOperations directories) {
         ImageFacts facts() {
             return clients.facts();
         }

@@ -18,7 +18,7 @@ final class LogChecks {
     private static final int SNAPSHOT_ENTRIES_MAX = 200_000;
 
     private final DumpOutput out;
-    private final Surroundings surroundings;
+    private final PartitionContext surroundings;
     private final Map<Long, ProducerStates.Entry> producers = new HashMap<>();
     private String snapshotPath = "";
     private long firstOffset;
@@ -28,7 +28,7 @@ final class LogChecks {
     private long gaps;
     private long gapOffsets;
 
-    LogChecks(DumpOutput out, Surroundings surroundings) {
+    LogChecks(DumpOutput out, PartitionContext surroundings) {
         this.out = out;
         this.surroundings = surroundings;
     }

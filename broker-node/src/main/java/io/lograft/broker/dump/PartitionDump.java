@@ -12,7 +12,7 @@ final class PartitionDump {
 
     private final DumpOutput out;
     private final DumpOptions options;
-    private final Surroundings surroundings;
+    private final PartitionContext surroundings;
     private final LogChecks checks;
     private final String directory;
 
@@ -20,7 +20,7 @@ final class PartitionDump {
         this.out = out;
         this.options = out.options();
         this.directory = directory;
-        this.surroundings = Surroundings.of(directory, options.isCompacted());
+        this.surroundings = PartitionContext.of(directory, options.isCompacted());
         this.checks = new LogChecks(out, surroundings);
     }
 
@@ -119,7 +119,7 @@ final class PartitionDump {
         if (options.hasRange() || !isPartition || surroundings.durableOffset() <= end) {
             return;
         }
-        long durable = Surroundings.durableOffset(FileNames.parent(directory), FileNames.of(directory), directory);
+        long durable = PartitionContext.durableOffset(FileNames.parent(directory), FileNames.of(directory), directory);
         if (Math.min(durable, surroundings.durableOffset()) > end) {
             out.problem(
                     directory,

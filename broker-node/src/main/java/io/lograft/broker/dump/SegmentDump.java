@@ -26,14 +26,14 @@ final class SegmentDump {
 
     private final DumpOutput out;
     private final DumpOptions options;
-    private final Surroundings surroundings;
+    private final PartitionContext surroundings;
     private final LogChecks checks;
     private String path;
     private long base;
     private Frame suspect;
     private boolean isTorn;
 
-    SegmentDump(DumpOutput out, Surroundings surroundings, LogChecks checks) {
+    SegmentDump(DumpOutput out, PartitionContext surroundings, LogChecks checks) {
         this.out = out;
         this.options = out.options();
         this.surroundings = surroundings;

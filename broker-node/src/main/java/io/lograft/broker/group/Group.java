@@ -52,5 +52,5 @@ public interface Group {
     /** Time has passed. */
     void tick(GroupContext context);
 
-    GroupDescription describe();
+    GroupOverview describe();
 }

@@ -58,5 +58,5 @@ public sealed interface GroupReply {
     record Offsets(SortedMap<PartitionId, CommittedOffset> offsets) implements GroupReply {}
 
     /** To Describe. */
-    record Described(GroupDescription description) implements GroupReply {}
+    record Described(GroupOverview description) implements GroupReply {}
 }

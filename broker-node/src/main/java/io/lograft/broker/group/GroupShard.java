@@ -154,8 +154,8 @@ public final class GroupShard {
         return offsets.hasAny(groupId) ? new GroupReply.Described(withOffsetsOnly(groupId)) : expiry.unknown(groupId, turn);
     }
 
-    private static GroupDescription withOffsetsOnly(String groupId) {
-        return new GroupDescription(groupId, GroupKind.CONSUMER, "Empty", "consumer", 0, "", List.of());
+    private static GroupOverview withOffsetsOnly(String groupId) {
+        return new GroupOverview(groupId, GroupKind.CONSUMER, "Empty", "consumer", 0, "", List.of());
     }
 
     private GroupReply delete(String groupId, Turn turn) {
@@ -236,8 +236,8 @@ public final class GroupShard {
     }
 
     /** All groups here that have members or offsets, by id. */
-    public Collection<GroupDescription> list() {
-        SortedMap<String, GroupDescription> listed = new TreeMap<>();
+    public Collection<GroupOverview> list() {
+        SortedMap<String, GroupOverview> listed = new TreeMap<>();
         for (String groupId : offsets.groups()) {
             listed.put(groupId, withOffsetsOnly(groupId));
         }

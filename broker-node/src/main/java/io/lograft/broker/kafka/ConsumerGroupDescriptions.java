@@ -1,7 +1,7 @@
 package io.lograft.broker.kafka;
 
-import io.lograft.broker.group.GroupDescription;
 import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord.HeldPartition;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
@@ -51,7 +51,7 @@ final class ConsumerGroupDescriptions implements RequestHandler {
         if (!(reply instanceof GroupReply.Described found)) {
             return answer.setErrorCode(MembershipHandlers.code(reply));
         }
-        GroupDescription group = GroupAdminHandlers.asKafkaKnows(found.description());
+        GroupOverview group = GroupAdminHandlers.asKafkaKnows(found.description());
         if (group.kind() != GroupKind.CONSUMER) {
             return answer.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code())
                     .setErrorMessage("the members of group '" + groupId + "' assign among themselves");
@@ -64,7 +64,7 @@ final class ConsumerGroupDescriptions implements RequestHandler {
         return answer;
     }
 
-    private Member described(GroupDescription.Member member) {
+    private Member described(GroupOverview.Member member) {
         String pattern = member.subscription().pattern();
         return new Member()
                 .setMemberId(member.identity().memberId())

@@ -1,7 +1,7 @@
 package io.lograft.broker.kafka;
 
-import io.lograft.broker.group.GroupDescription;
 import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.service.GroupCoordination;
@@ -39,8 +39,8 @@ final class GroupAdminHandlers {
                 call.answer(response.setErrorCode(Errors.COORDINATOR_LOAD_IN_PROGRESS.code()));
                 return;
             }
-            for (GroupDescription each : found) {
-                GroupDescription group = asKafkaKnows(each);
+            for (GroupOverview each : found) {
+                GroupOverview group = asKafkaKnows(each);
                 if (isWanted(request.statesFilter(), group.state())
                         && isWanted(request.typesFilter(), group.kind().toString())) {
                     response.groups()
@@ -56,9 +56,9 @@ final class GroupAdminHandlers {
     }
 
     /** Kafka calls a group without members of any protocol a classic one. */
-    static GroupDescription asKafkaKnows(GroupDescription group) {
+    static GroupOverview asKafkaKnows(GroupOverview group) {
         return group.hasOnlyOffsets()
-                ? new GroupDescription(group.groupId(), GroupKind.CLASSIC, group.state(), "", 0, "", List.of())
+                ? new GroupOverview(group.groupId(), GroupKind.CLASSIC, group.state(), "", 0, "", List.of())
                 : group;
     }
 
@@ -83,11 +83,11 @@ final class GroupAdminHandlers {
             boolean isUnknown = code == Errors.GROUP_ID_NOT_FOUND.code();
             return answer.setGroupState(isUnknown ? "Dead" : "").setErrorCode(isUnknown && !canBeUnknown ? 0 : code);
         }
-        GroupDescription group = asKafkaKnows(found.description());
+        GroupOverview group = asKafkaKnows(found.description());
         answer.setGroupState(group.state())
                 .setProtocolType(group.protocolType())
                 .setProtocolData(group.protocolName());
-        for (GroupDescription.Member member : group.members()) {
+        for (GroupOverview.Member member : group.members()) {
             answer.members()
                     .add(new DescribedGroupMember()
                             .setMemberId(member.identity().memberId())

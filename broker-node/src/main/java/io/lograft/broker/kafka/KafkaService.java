@@ -9,10 +9,10 @@ import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.service.AccessChanges;
 import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.service.DirectoryOperations;
 import io.lograft.broker.service.GroupCoordination;
 import io.lograft.broker.service.LeadershipBarrier;
 import io.lograft.broker.service.Leaderships;
-import io.lograft.broker.service.LogDirectories;
 import io.lograft.broker.service.PartitionChanges;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.ProduceLimits;
@@ -83,7 +83,7 @@ public final class KafkaService {
             GroupCoordination groups,
             PartitionChanges changes,
             QuorumReader quorum,
-            LogDirectories directories,
+            DirectoryOperations directories,
             Topics topics,
             Settings settings,
             Security security,

@@ -1,9 +1,9 @@
 package io.lograft.broker.kafka;
 
-import io.lograft.broker.service.LogDirectories;
-import io.lograft.broker.service.LogDirectories.Directory;
-import io.lograft.broker.service.LogDirectories.Move;
-import io.lograft.broker.service.LogDirectories.MoveState;
+import io.lograft.broker.service.DirectoryOperations;
+import io.lograft.broker.service.DirectoryOperations.Directory;
+import io.lograft.broker.service.DirectoryOperations.Move;
+import io.lograft.broker.service.DirectoryOperations.MoveState;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
@@ -33,9 +33,9 @@ final class LogDirHandlers {
     private static final long LAG_UNKNOWN = -1;
 
     private final ClusterView cluster;
-    private final LogDirectories directories;
+    private final DirectoryOperations directories;
 
-    LogDirHandlers(ClusterView cluster, LogDirectories directories) {
+    LogDirHandlers(ClusterView cluster, DirectoryOperations directories) {
         this.cluster = cluster;
         this.directories = directories;
     }
@@ -77,7 +77,7 @@ final class LogDirHandlers {
                                 .setOffsetLag(LAG_UNKNOWN));
             }
         }
-        boolean isOffline = directory.state() == LogDirectories.State.OFFLINE;
+        boolean isOffline = directory.state() == DirectoryOperations.State.OFFLINE;
         return new DescribeLogDirsResult()
                 .setLogDir(directory.path())
                 .setErrorCode(isOffline ? Errors.KAFKA_STORAGE_ERROR.code() : 0)

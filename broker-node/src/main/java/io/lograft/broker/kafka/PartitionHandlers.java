@@ -2,7 +2,7 @@ package io.lograft.broker.kafka;
 
 import io.lograft.broker.service.PartitionChanges;
 import io.lograft.metadata.command.CommandReply;
-import io.lograft.metadata.command.LeaderElection;
+import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.control.RuntimeSettings;
 import io.lograft.metadata.image.PartitionImage;
@@ -53,7 +53,7 @@ final class PartitionHandlers {
 
     void elect(Call call) {
         ElectLeadersRequestData request = call.request();
-        LeaderElection election = request.electionType() == UNCLEAN ? LeaderElection.UNCLEAN : LeaderElection.PREFERRED;
+        ElectionKind election = request.electionType() == UNCLEAN ? ElectionKind.UNCLEAN : ElectionKind.PREFERRED;
         if (request.electionType() != PREFERRED && request.electionType() != UNCLEAN) {
             call.answer(new ElectLeadersResponseData().setErrorCode(Errors.INVALID_REQUEST.code()));
             return;

@@ -1,6 +1,6 @@
 package io.lograft.broker.service;
 
-import io.lograft.broker.group.GroupDescription;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.runtime.CoordinatorRuntime;
@@ -76,7 +76,7 @@ public final class GroupCoordination {
     }
 
     /** All groups that are coordinated here; fails where not all can be told now. */
-    public CompletableFuture<List<GroupDescription>> list() {
+    public CompletableFuture<List<GroupOverview>> list() {
         return coordinators.list();
     }
 

@@ -1,7 +1,7 @@
 package io.lograft.broker.service;
 
 import io.lograft.metadata.command.CommandReply;
-import io.lograft.metadata.command.LeaderElection;
+import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.control.TopicRules;
@@ -68,7 +68,7 @@ public final class PartitionChanges {
     // ---- elections
 
     /** {@code numbers}: the partitions, all of the topic where it is empty. */
-    public CompletableFuture<Outcome> elect(String topicName, List<Integer> numbers, LeaderElection election) {
+    public CompletableFuture<Outcome> elect(String topicName, List<Integer> numbers, ElectionKind election) {
         Optional<TopicImage> topic = state.image().topic(topicName);
         if (topic.isEmpty()) {
             return CompletableFuture.completedFuture(Outcome.refused(ErrorCode.UNKNOWN_TOPIC, unknown(topicName)));
@@ -80,7 +80,7 @@ public final class PartitionChanges {
         List<Integer> wanted = numbers.isEmpty()
                 ? IntStream.range(0, topic.get().partitions().size()).boxed().toList()
                 : numbers;
-        if (election == LeaderElection.UNCLEAN) {
+        if (election == ElectionKind.UNCLEAN) {
             LOG.warn("an operator asks for unclean leaders of topic {}, partitions {}", topicName, wanted);
         }
         List<PartitionId> ids = wanted.stream()

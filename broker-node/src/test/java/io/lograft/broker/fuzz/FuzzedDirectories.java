@@ -1,6 +1,6 @@
 package io.lograft.broker.fuzz;
 
-import io.lograft.broker.service.LogDirectories;
+import io.lograft.broker.service.DirectoryOperations;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Two directories; each move succeeds or fails at once, and one to a place without a name finds the broker stopping. */
-public final class FuzzedDirectories implements LogDirectories {
+public final class FuzzedDirectories implements DirectoryOperations {
     private final List<Move> moves = new ArrayList<>();
 
     @Override

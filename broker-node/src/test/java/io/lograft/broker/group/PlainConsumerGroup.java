@@ -134,8 +134,8 @@ final class PlainConsumerGroup implements Group {
     }
 
     @Override
-    public GroupDescription describe() {
-        return new GroupDescription(
+    public GroupOverview describe() {
+        return new GroupOverview(
                 groupId,
                 kind(),
                 isEmpty() ? "Empty" : "Stable",
@@ -143,7 +143,7 @@ final class PlainConsumerGroup implements Group {
                 epoch,
                 "",
                 members.values().stream()
-                        .map(state -> new GroupDescription.Member(
+                        .map(state -> new GroupOverview.Member(
                                 state.identity(),
                                 epoch,
                                 state.joinedAtMs(),

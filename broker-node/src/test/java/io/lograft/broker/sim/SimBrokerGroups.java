@@ -1,7 +1,7 @@
 package io.lograft.broker.sim;
 
 import io.lograft.broker.concurrent.Clock;
-import io.lograft.broker.group.GroupDescription;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest;
@@ -186,13 +186,13 @@ final class SimBrokerGroups implements SimCoordination {
     }
 
     @Override
-    public Optional<GroupDescription> describe(String groupId) {
+    public Optional<GroupOverview> describe(String groupId) {
         SimProcess process = cluster.partitionImage(partition)
                 .map(image -> cluster.process(image.leader()))
                 .orElse(null);
         SimReplica replica = process == null ? null : process.replica(partition);
         Seat seat = replica == null ? null : seats.get(replica);
-        List<Collection<GroupDescription>> known = new ArrayList<>();
+        List<Collection<GroupOverview>> known = new ArrayList<>();
         if (seat != null) {
             // Answered at once, or not at all while it loads.
             seat.shard().list(known::add);

@@ -34,7 +34,7 @@ final class GroupTools {
 
     private GroupTools() {}
 
-    static Translation groups(List<String> arguments, Surroundings surroundings) {
+    static Translation groups(List<String> arguments, ToolLookups surroundings) {
         ToolLine line = GROUPS.parse(arguments);
         return switch (line.action("list", "describe", "delete", "reset-offsets")) {
             case "list" -> {
@@ -78,7 +78,7 @@ final class GroupTools {
     }
 
     private static Translation each(
-            ToolLine line, Surroundings surroundings, java.util.function.Function<String, Step> step) {
+            ToolLine line, ToolLookups surroundings, java.util.function.Function<String, Step> step) {
         List<String> groups = line.has("all-groups") ? surroundings.groups(line) : line.all("group");
         if (groups.isEmpty() && !line.has("all-groups")) {
             throw new WrongToolUsageException("kafka-consumer-groups.sh needs --group or --all-groups");
@@ -86,7 +86,7 @@ final class GroupTools {
         return new Translation(groups.stream().map(step).toList(), line.notes());
     }
 
-    private static Step reset(ToolLine line, String group, Surroundings surroundings, UnaryOperator<String> shape) {
+    private static Step reset(ToolLine line, String group, ToolLookups surroundings, UnaryOperator<String> shape) {
         ToolLine.Command command = line.command("group", "reset-offsets", group)
                 .withIf(line.has("to-earliest"), "--to-earliest")
                 .withIf(line.has("to-latest"), "--to-latest")

@@ -30,7 +30,7 @@ public final class KafkaTools {
     private static final int DONE = 0;
     private static final int FAILED = 1;
 
-    private static final SortedMap<String, BiFunction<List<String>, Surroundings, Translation>> TOOLS =
+    private static final SortedMap<String, BiFunction<List<String>, ToolLookups, Translation>> TOOLS =
             new TreeMap<>(Map.ofEntries(
                     Map.entry("kafka-topics", TopicTools::topics),
                     Map.entry("kafka-configs", TopicTools::configs),
@@ -84,7 +84,7 @@ public final class KafkaTools {
     }
 
     /** What a command line is here; throws {@link WrongToolUsageException}. */
-    static Translation translate(String tool, List<String> arguments, Surroundings surroundings) {
+    static Translation translate(String tool, List<String> arguments, ToolLookups surroundings) {
         if (tool.equals("kafka-run-class") && !arguments.isEmpty()) {
             String className = arguments.get(0);
             String named = CLASSES.getOrDefault(className.substring(className.lastIndexOf('.') + 1), className);
@@ -187,7 +187,7 @@ public final class KafkaTools {
     }
 
     /** Asks the cluster, and reads files. */
-    private final class Lookups implements Surroundings {
+    private final class Lookups implements ToolLookups {
         @Override
         public List<String> topics(ToolLine line) {
             return names(line.command("topic", "list"), "name");

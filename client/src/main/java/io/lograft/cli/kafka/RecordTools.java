@@ -74,7 +74,7 @@ final class RecordTools {
 
     private RecordTools() {}
 
-    static Translation produce(List<String> arguments, Surroundings surroundings) {
+    static Translation produce(List<String> arguments, ToolLookups surroundings) {
         ToolLine line = PRODUCER.parse(arguments);
         Map<String, String> reader = properties(line.all("property"));
         if (Boolean.parseBoolean(reader.getOrDefault("parse.headers", "false"))) {
@@ -117,7 +117,7 @@ final class RecordTools {
         return all;
     }
 
-    static Translation consume(List<String> arguments, Surroundings surroundings) {
+    static Translation consume(List<String> arguments, ToolLookups surroundings) {
         ToolLine line = CONSUMER.parse(arguments);
         Map<String, String> consumer = properties(line.all("consumer-property"));
         Optional<String> group = line.last("group").or(() -> Optional.ofNullable(consumer.remove("group.id")));
@@ -157,7 +157,7 @@ final class RecordTools {
         return new ConsoleFormat(properties);
     }
 
-    static Translation measureProducer(List<String> arguments, Surroundings surroundings) {
+    static Translation measureProducer(List<String> arguments, ToolLookups surroundings) {
         ToolLine line = PRODUCER_PERFORMANCE.parse(arguments);
         List<String> words = new ArrayList<>(line.all("producer-props"));
         words.addAll(line.plain()); // One option takes all that follow it.
@@ -177,7 +177,7 @@ final class RecordTools {
         return new Translation(List.of(step(command, PerformanceShapes::produced)), notes);
     }
 
-    static Translation measureConsumer(List<String> arguments, Surroundings surroundings) {
+    static Translation measureConsumer(List<String> arguments, ToolLookups surroundings) {
         ToolLine line = CONSUMER_PERFORMANCE.parse(arguments);
         Optional<String> idleSeconds = line.last("timeout")
                 .map(ms -> Long.toString(Math.max(1, (long) Math.ceil(number("timeout", ms) / 1000))));

@@ -24,7 +24,7 @@ final class ReplicaTools {
 
     private ReplicaTools() {}
 
-    static Translation reassign(List<String> arguments, Surroundings surroundings) {
+    static Translation reassign(List<String> arguments, ToolLookups surroundings) {
         ToolLine line = REASSIGNMENT.parse(arguments);
         return switch (line.action("generate", "execute", "verify", "cancel", "list")) {
             case "generate" ->

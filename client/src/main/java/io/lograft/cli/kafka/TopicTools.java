@@ -67,7 +67,7 @@ final class TopicTools {
 
     private TopicTools() {}
 
-    static Translation topics(List<String> arguments, Surroundings surroundings) {
+    static Translation topics(List<String> arguments, ToolLookups surroundings) {
         ToolLine line = TOPICS.parse(arguments);
         return switch (line.action("create", "list", "describe", "alter", "delete")) {
             case "create" ->
@@ -128,7 +128,7 @@ final class TopicTools {
         return new Translation(steps, line.notes());
     }
 
-    static Translation configs(List<String> arguments, Surroundings surroundings) {
+    static Translation configs(List<String> arguments, ToolLookups surroundings) {
         ToolLine line = CONFIGS.parse(arguments);
         String type = line.last("entity-type").orElse("topics");
         if (!type.equals("topics")) {
@@ -180,7 +180,7 @@ final class TopicTools {
         return settings;
     }
 
-    static Translation offsets(List<String> arguments, Surroundings surroundings) {
+    static Translation offsets(List<String> arguments, ToolLookups surroundings) {
         ToolLine line = OFFSETS.parse(arguments);
         boolean isStart = switch (line.last("time").orElse("latest")) {
             case "-1", "latest" -> false;
@@ -214,7 +214,7 @@ final class TopicTools {
         }
     }
 
-    static Translation elections(List<String> arguments, Surroundings surroundings) {
+    static Translation elections(List<String> arguments, ToolLookups surroundings) {
         ToolLine line = ELECTION.parse(arguments);
         boolean isUnclean = line.needed("election-type").equalsIgnoreCase("unclean");
         List<Step> steps = new ArrayList<>();
@@ -239,7 +239,7 @@ final class TopicTools {
                 .withFailuresShown();
     }
 
-    static Translation deletions(List<String> arguments, Surroundings surroundings) {
+    static Translation deletions(List<String> arguments, ToolLookups surroundings) {
         ToolLine line = DELETION.parse(arguments);
         List<Step> steps = new ArrayList<>();
         for (JsonObject partition : partitions(surroundings.read(line.needed("offset-json-file")))) {
@@ -278,7 +278,7 @@ final class TopicTools {
     }
 
     /** The topics that {@code --topic} names, which may be a pattern; all without it. */
-    private static List<String> names(ToolLine line, Surroundings surroundings) {
+    private static List<String> names(ToolLine line, ToolLookups surroundings) {
         Optional<String> asked = line.last("topic");
         if (asked.isEmpty() && (line.has("alter") || line.has("delete"))) {
             throw new WrongToolUsageException(line.tool() + " needs --topic");
@@ -286,7 +286,7 @@ final class TopicTools {
         return asked.isEmpty() ? surroundings.topics(line) : matching(asked.get(), line, surroundings);
     }
 
-    private static List<String> matching(String asked, ToolLine line, Surroundings surroundings) {
+    private static List<String> matching(String asked, ToolLine line, ToolLookups surroundings) {
         if (NAME.matcher(asked).matches()) {
             return List.of(asked);
         }

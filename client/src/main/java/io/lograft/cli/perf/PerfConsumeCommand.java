@@ -70,7 +70,7 @@ final class PerfConsumeCommand implements Callable<Integer> {
         }
         try (Lograft cluster = context.connectAsApplicationsDo();
                 Consumer consumer = cluster.consumer(options.build())) {
-            TopicSettings settings = TopicSettings.of(cluster.admin().describeTopic(topic));
+            TopicGuarantees settings = TopicGuarantees.of(cluster.admin().describeTopic(topic));
             ConsumeRun run = new ConsumeRun(consumer, topic, records, isVerifying);
             Figures figures = measure(run, cpuOptions.open(cluster.admin()), context);
             print(context, settings, run, figures);
@@ -95,7 +95,7 @@ final class PerfConsumeCommand implements Callable<Integer> {
                 BrokerCpu.difference(brokersBefore, brokerCpu.seconds()));
     }
 
-    private void print(CliContext context, TopicSettings settings, ConsumeRun run, Figures figures) {
+    private void print(CliContext context, TopicGuarantees settings, ConsumeRun run, Figures figures) {
         PayloadAudit payloads = run.payloads();
         if (context.isJson()) {
             Map<String, Object> document = new LinkedHashMap<>();

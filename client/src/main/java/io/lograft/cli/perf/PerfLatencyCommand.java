@@ -94,7 +94,7 @@ final class PerfLatencyCommand implements Callable<Integer> {
         // Two connections, as if one application wrote and another one read.
         try (Lograft writing = context.connectAsApplicationsDo();
                 Lograft reading = context.connectAsApplicationsDo()) {
-            TopicSettings settings = writeOptions.prepare(writing.admin(), topic);
+            TopicGuarantees settings = writeOptions.prepare(writing.admin(), topic);
             try (Producer producer = writing.producer(options);
                     Consumer consumer = reading.consumer()) {
                 LatencyRun.Load load = load();
@@ -162,7 +162,7 @@ final class PerfLatencyCommand implements Callable<Integer> {
                 Duration.ofMillis(Math.round(arrivalSeconds * 1000)));
     }
 
-    private void print(CliContext context, TopicSettings settings, LatencyLedger ledger) {
+    private void print(CliContext context, TopicGuarantees settings, LatencyLedger ledger) {
         LatencyLedger.Outcome outcome = ledger.outcome();
         LatencyLedger.Outcome warmUp = ledger.warmUpOutcome();
         if (context.isJson()) {
@@ -195,7 +195,7 @@ final class PerfLatencyCommand implements Callable<Integer> {
     }
 
     private Map<String, Object> json(
-            TopicSettings settings, LatencyLedger ledger, LatencyLedger.Outcome outcome, LatencyLedger.Outcome warmUp) {
+            TopicGuarantees settings, LatencyLedger ledger, LatencyLedger.Outcome outcome, LatencyLedger.Outcome warmUp) {
         Map<String, Object> document = new LinkedHashMap<>();
         document.put("test", "latency");
         document.put("topic", topic);

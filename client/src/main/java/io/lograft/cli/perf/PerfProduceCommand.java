@@ -74,7 +74,7 @@ final class PerfProduceCommand implements Callable<Integer> {
         check();
         CliContext context = CliContext.of(spec);
         try (Lograft cluster = context.connectAsApplicationsDo()) {
-            TopicSettings settings = writeOptions.prepare(cluster.admin(), topic);
+            TopicGuarantees settings = writeOptions.prepare(cluster.admin(), topic);
             BrokerCpu brokerCpu = cpuOptions.open(cluster.admin());
             ProducerOptions options = writeOptions.producer(spec);
             try (RecordSink sink = isNamed ? RecordSink.named(cluster, options) : RecordSink.plain(cluster, options);
@@ -130,7 +130,7 @@ final class PerfProduceCommand implements Callable<Integer> {
                 BrokerCpu.difference(brokersBefore, brokerCpu.seconds()));
     }
 
-    private void print(CliContext context, TopicSettings settings, ProduceTally tally, Figures figures) {
+    private void print(CliContext context, TopicGuarantees settings, ProduceTally tally, Figures figures) {
         if (context.isJson()) {
             Map<String, Object> document = new LinkedHashMap<>();
             document.put("test", "produce");

@@ -50,11 +50,11 @@ final class WriteOptions {
     private Map<String, String> configs = Map.of();
 
     /** Makes the topic where that was asked for, and looks what it promises. */
-    TopicSettings prepare(Admin admin, String topic) {
+    TopicGuarantees prepare(Admin admin, String topic) {
         if (isCreating) {
             admin.createTopic(new NewTopic(topic, partitions, replicas, configs));
         }
-        return TopicSettings.of(admin.describeTopic(topic));
+        return TopicGuarantees.of(admin.describeTopic(topic));
     }
 
     /** The options of a producer; wrong usage of the command where they make no sense. */
@@ -72,11 +72,11 @@ final class WriteOptions {
         return acks;
     }
 
-    String text(TopicSettings settings) {
+    String text(TopicGuarantees settings) {
         return settings.text() + "; acks " + acksWord() + ", compression " + compression.label();
     }
 
-    Map<String, Object> json(TopicSettings settings, CommandSpec spec) {
+    Map<String, Object> json(TopicGuarantees settings, CommandSpec spec) {
         Map<String, Object> all = new LinkedHashMap<>(Json.object("acks", acksWord()));
         all.putAll(settings.json());
         all.put("idempotent", acks != Acks.NONE);

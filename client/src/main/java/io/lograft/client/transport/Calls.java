@@ -5,9 +5,9 @@ import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
-import io.lograft.client.core.BrokerAddress;
 import io.lograft.client.core.Failure;
 import io.lograft.client.core.RetryPolicy;
+import io.lograft.client.core.ServerAddress;
 import io.lograft.model.ErrorCode;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.RemoteError;
@@ -27,7 +27,7 @@ public final class Calls {
     private final ClientLoop loop;
     private final Connections connections;
     private final long connectTimeoutMs;
-    private BrokerAddress lastGood;
+    private ServerAddress lastGood;
 
     Calls(ClientLoop loop, Connections connections, long connectTimeoutMs) {
         this.loop = loop;
@@ -143,9 +143,9 @@ public final class Calls {
         }
 
         private void next() {
-            List<BrokerAddress> candidates = connections.candidates();
+            List<ServerAddress> candidates = connections.candidates();
             int first = Math.max(0, candidates.indexOf(lastGood));
-            BrokerAddress address = candidates.get((first + count) % candidates.size());
+            ServerAddress address = candidates.get((first + count) % candidates.size());
             count++;
             long timeoutMs = Math.max(1, Math.min(patience.attemptMsMax(), deadlineMs - ClientLoop.nowMs()));
             unary(connections.channelAt(address), question.method(), question.request(), timeoutMs, reply -> {
@@ -161,7 +161,7 @@ public final class Calls {
             });
         }
 
-        private void onFailure(BrokerAddress address, Failure failure, int candidateCount) {
+        private void onFailure(ServerAddress address, Failure failure, int candidateCount) {
             mayBeDone |= failure.code() == ErrorCode.REQUEST_TIMED_OUT || failure.code() == ErrorCode.OUTCOME_UNKNOWN;
             long delayMs = count % candidateCount != 0 ? 0 : RetryPolicy.REQUESTS.delayMs(count / candidateCount + 2);
             if (!patience.mayPass().test(failure.code())) {

@@ -2,7 +2,7 @@ package io.lograft.client.transport;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
-import io.lograft.client.core.BrokerAddress;
+import io.lograft.client.core.ServerAddress;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -65,7 +65,7 @@ public final class ClientLoop implements AutoCloseable {
         return loop.inEventLoop();
     }
 
-    ManagedChannel channel(BrokerAddress address, int connectTimeoutMs, ChannelSecurity security) {
+    ManagedChannel channel(ServerAddress address, int connectTimeoutMs, ChannelSecurity security) {
         return security.applyTo(NettyChannelBuilder.forAddress(address.host(), address.port()))
                 .eventLoopGroup(group)
                 .channelType(channelType)

@@ -6,8 +6,8 @@ import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
-import io.lograft.client.core.BrokerAddress;
 import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.ServerAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -25,9 +25,9 @@ public final class Connections {
     private static final long RETRY_AFTER_MS = 1_000;
 
     private final ClientLoop loop;
-    private final List<BrokerAddress> bootstrap;
+    private final List<ServerAddress> bootstrap;
     private final ChannelSecurity security;
-    private final Map<BrokerAddress, Link> links = new LinkedHashMap<>();
+    private final Map<ServerAddress, Link> links = new LinkedHashMap<>();
     private final Map<String, MethodDescriptor<?, ?>> relayed = new HashMap<>();
     private ClusterView view = ClusterView.EMPTY;
     private boolean isClosed;
@@ -59,7 +59,7 @@ public final class Connections {
         }
     }
 
-    Connections(ClientLoop loop, List<BrokerAddress> bootstrap, ChannelSecurity security) {
+    Connections(ClientLoop loop, List<ServerAddress> bootstrap, ChannelSecurity security) {
         this.security = security;
         this.loop = loop;
         this.bootstrap = List.copyOf(bootstrap);
@@ -70,15 +70,15 @@ public final class Connections {
     }
 
     /** Notes which broker answered on the channel of an address. */
-    void learn(BrokerAddress address, int brokerId) {
+    void learn(ServerAddress address, int brokerId) {
         link(address).brokerId = brokerId;
     }
 
     /** Addresses at which some broker may answer: the bootstrap ones, then the others known. */
-    List<BrokerAddress> candidates() {
-        List<BrokerAddress> addresses = new ArrayList<>(bootstrap);
+    List<ServerAddress> candidates() {
+        List<ServerAddress> addresses = new ArrayList<>(bootstrap);
         for (ClusterView.Broker broker : view.brokers().values()) {
-            BrokerAddress address = new BrokerAddress(broker.host(), broker.port());
+            ServerAddress address = new ServerAddress(broker.host(), broker.port());
             if (!broker.isFenced() && !addresses.contains(address)) {
                 addresses.add(address);
             }
@@ -87,7 +87,7 @@ public final class Connections {
     }
 
     /** The channel of an address; an unreachable one starts to connect again. */
-    Channel channelAt(BrokerAddress address) {
+    Channel channelAt(ServerAddress address) {
         Link link = link(address);
         if (!link.isReachable(ClientLoop.nowMs())) {
             link.retriedMs = ClientLoop.nowMs();
@@ -113,7 +113,7 @@ public final class Connections {
 
     private <Q, R> ClientCall<Q, R> route(int brokerId, MethodDescriptor<Q, R> method, CallOptions options) {
         ClusterView.Broker broker = view.brokers().get(brokerId);
-        Link direct = broker == null ? null : link(new BrokerAddress(broker.host(), broker.port()));
+        Link direct = broker == null ? null : link(new ServerAddress(broker.host(), broker.port()));
         if (direct != null && direct.isReachable(ClientLoop.nowMs())) {
             return direct.channel.newCall(method, options);
         }
@@ -140,7 +140,7 @@ public final class Connections {
                 name, n -> method.toBuilder().setFullMethodName(n).build());
     }
 
-    private Link link(BrokerAddress address) {
+    private Link link(ServerAddress address) {
         Link link = links.computeIfAbsent(address, a -> new Link(loop.channel(a, CONNECT_TIMEOUT_MS, security)));
         if (isClosed) {
             link.channel.shutdownNow();

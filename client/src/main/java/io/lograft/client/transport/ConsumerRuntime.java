@@ -3,7 +3,7 @@ package io.lograft.client.transport;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
 import io.lograft.client.core.fetch.FetchCredit;
-import io.lograft.client.core.fetch.OffsetReset;
+import io.lograft.client.core.fetch.LogEdge;
 import io.lograft.client.core.fetch.PartitionReader;
 import io.lograft.client.core.fetch.ReaderEffect;
 import io.lograft.client.core.fetch.ReaderEvent;
@@ -64,7 +64,7 @@ public final class ConsumerRuntime {
      * @param maxPartitionBytes greatest size of one partition's data in one answer
      * @param outOfRange where to go from an offset that does not exist; null: report it
      */
-    public record Settings(long prefetchBytes, int maxPartitionBytes, OffsetReset outOfRange) {}
+    public record Settings(long prefetchBytes, int maxPartitionBytes, LogEdge outOfRange) {}
 
     /** One partition being read. */
     private static final class Lane {
@@ -80,7 +80,7 @@ public final class ConsumerRuntime {
         private long generation;
         private LongConsumer onPositioned = offset -> {};
 
-        private Lane(TopicPartition partition, OffsetReset outOfRange, long firstNumber) {
+        private Lane(TopicPartition partition, LogEdge outOfRange, long firstNumber) {
             this.partition = partition;
             this.reader = new PartitionReader(outOfRange, firstNumber);
         }

@@ -4,12 +4,12 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Status;
-import io.lograft.client.core.BrokerAddress;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
 import io.lograft.client.core.MetadataCache;
 import io.lograft.client.core.Patience;
 import io.lograft.client.core.RetryPolicy;
+import io.lograft.client.core.ServerAddress;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.DescribeClusterRequest;
@@ -150,7 +150,7 @@ public final class Metadata {
         if (other != null) {
             other.cancel("it gave no answer in time");
         }
-        BrokerAddress address = nextAddress();
+        ServerAddress address = nextAddress();
         if (address.equals(watch.address)) {
             address = nextAddress();
         }
@@ -179,8 +179,8 @@ public final class Metadata {
         watch.open();
     }
 
-    private BrokerAddress nextAddress() {
-        List<BrokerAddress> candidates = connections.candidates();
+    private ServerAddress nextAddress() {
+        List<ServerAddress> candidates = connections.candidates();
         return candidates.get(attempts++ % candidates.size());
     }
 
@@ -230,12 +230,12 @@ public final class Metadata {
 
     /** One watch stream to one broker. */
     private final class Watch extends ClientCall.Listener<WatchMetadataResponse> {
-        private final BrokerAddress address;
+        private final ServerAddress address;
         private final Channel channel;
         private final ClientCall<WatchMetadataRequest, WatchMetadataResponse> call;
         private boolean hasAnswered;
 
-        private Watch(BrokerAddress address) {
+        private Watch(ServerAddress address) {
             this.address = address;
             this.channel = connections.channelAt(address);
             this.call = channel.newCall(MetadataServiceGrpc.getWatchMetadataMethod(), CallOptions.DEFAULT);

@@ -3,8 +3,8 @@ package io.lograft.client.transport;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
 import io.lograft.client.core.RetryPolicy;
+import io.lograft.client.core.fetch.LogEdge;
 import io.lograft.client.core.fetch.LogPlace;
-import io.lograft.client.core.fetch.OffsetReset;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
@@ -85,7 +85,7 @@ public final class OffsetLookup {
 
     /** The offset of a place in the log of one partition, or the failure that stood in the way. */
     public CompletableFuture<Calls.Reply<Long>> find(TopicPartition partition, LogPlace place, long timeoutMs) {
-        Question end = place.end() == OffsetReset.EARLIEST ? new Earliest() : new Latest();
+        Question end = place.end() == LogEdge.EARLIEST ? new Earliest() : new Latest();
         long deadlineMs = ClientLoop.nowMs() + timeoutMs;
         return offset(partition, end, timeoutMs).thenCompose(atEnd -> {
             if (atEnd.failure() != null || !place.isByTime()) {

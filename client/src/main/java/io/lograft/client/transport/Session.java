@@ -1,9 +1,9 @@
 package io.lograft.client.transport;
 
 import io.grpc.ManagedChannel;
-import io.lograft.client.core.BrokerAddress;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
+import io.lograft.client.core.ServerAddress;
 import io.lograft.proto.v1.DescribeTopicsRequest;
 import io.lograft.proto.v1.DescribeTopicsResponse;
 import io.lograft.proto.v1.MetadataServiceGrpc;
@@ -29,7 +29,7 @@ public final class Session implements AutoCloseable {
     private final boolean isEncrypted;
 
     /** A session with the cluster that these brokers belong to; one live one is enough, which has to be found in time. */
-    public Session(List<BrokerAddress> bootstrap, long connectTimeoutMs, ChannelSecurity security) {
+    public Session(List<ServerAddress> bootstrap, long connectTimeoutMs, ChannelSecurity security) {
         isEncrypted = security.isEncrypted();
         connections = new Connections(loop, bootstrap, security);
         metadata = new Metadata(loop, connections);

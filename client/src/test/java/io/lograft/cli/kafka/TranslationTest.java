@@ -23,7 +23,7 @@ class TranslationTest {
     private static final Pattern WORD = Pattern.compile("'([^']*)'|\"([^\"]*)\"|[^\\s'\"]+");
 
     /** A cluster with two topics and a group, and a file of each kind. */
-    private static final Surroundings SURROUNDINGS = new Surroundings() {
+    private static final ToolLookups SURROUNDINGS = new ToolLookups() {
         @Override
         public List<String> topics(ToolLine line) {
             return List.of("orders", "payments");

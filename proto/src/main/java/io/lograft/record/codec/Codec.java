@@ -5,7 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** One way to compress the records of a batch. Stateless, for any thread. */
+/** One way to compress the records of a batch. A codec without levels has level 0 only. Stateless, for any thread. */
 @Immutable
 public interface Codec {
 

@@ -3,8 +3,8 @@ package io.lograft.metadata.codec;
 import static io.lograft.metadata.codec.ProtoFields.brokerRef;
 import static io.lograft.metadata.codec.ProtoFields.topicId;
 
+import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.HandOverRequest;
-import io.lograft.metadata.command.LeaderElection;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.StoredCommand;
@@ -63,17 +63,17 @@ final class LeadershipCodec {
         return new PartitionId(topicId(stored.getTopicId()), stored.getPartition());
     }
 
-    private static StoredElection election(LeaderElection election) {
+    private static StoredElection election(ElectionKind election) {
         return switch (election) {
             case PREFERRED -> StoredElection.STORED_ELECTION_PREFERRED;
             case UNCLEAN -> StoredElection.STORED_ELECTION_UNCLEAN;
         };
     }
 
-    private static LeaderElection election(StoredElection stored) {
+    private static ElectionKind election(StoredElection stored) {
         return switch (stored) {
-            case STORED_ELECTION_PREFERRED -> LeaderElection.PREFERRED;
-            case STORED_ELECTION_UNCLEAN -> LeaderElection.UNCLEAN;
+            case STORED_ELECTION_PREFERRED -> ElectionKind.PREFERRED;
+            case STORED_ELECTION_UNCLEAN -> ElectionKind.UNCLEAN;
             case STORED_ELECTION_UNSPECIFIED, UNRECOGNIZED ->
                 throw new UnknownMetadataException("election " + stored + " is not known to this version");
         };

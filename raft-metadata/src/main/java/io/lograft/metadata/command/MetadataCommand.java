@@ -307,7 +307,7 @@ public sealed interface MetadataCommand {
     }
 
     /** An operator's wish about who leads; each partition is decided by itself, in the order of the list. */
-    record ElectLeaders(List<PartitionId> partitions, LeaderElection election) implements MetadataCommand {
+    record ElectLeaders(List<PartitionId> partitions, ElectionKind election) implements MetadataCommand {
         public ElectLeaders {
             partitions = List.copyOf(partitions);
         }

@@ -28,14 +28,14 @@ final class DirectoryChange {
     private final BrokerImage broker;
     private final ClusterImage image;
     private final LeaderChoice choice;
-    private final PartitionChanges changes;
+    private final PartitionDecisions changes;
     private final Set<PartitionId> named = new HashSet<>();
 
     private DirectoryChange(ClusterImage image, BrokerImage broker) {
         this.broker = broker;
         this.image = image;
         this.choice = new LeaderChoice(image);
-        this.changes = new PartitionChanges(image);
+        this.changes = new PartitionDecisions(image);
     }
 
     /** Replicas in a failed directory count as fenced; others take over from those in a full one where they can. */

@@ -22,12 +22,12 @@ import java.util.TreeSet;
 final class IsrChange {
     private final ClusterImage image;
     private final LeaderChoice choice;
-    private final PartitionChanges changes;
+    private final PartitionDecisions changes;
 
     private IsrChange(ClusterImage image) {
         this.image = image;
         this.choice = new LeaderChoice(image);
-        this.changes = new PartitionChanges(image);
+        this.changes = new PartitionDecisions(image);
     }
 
     static Decision decide(ClusterImage image, AlterIsr command) {

@@ -17,7 +17,7 @@ final class LeaderClaim {
             PartitionImage partition,
             BrokerRef leader,
             int leaderEpoch,
-            PartitionChanges.Refusal refusal) {
+            PartitionDecisions.Refusal refusal) {
         if (!partition.isLedBy(leader.id())) {
             return Optional.of(refusal.of(ErrorCode.NOT_LEADER, "the leader is " + partition.leader()));
         }

@@ -1,7 +1,7 @@
 package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.CommandReply;
-import io.lograft.metadata.command.LeaderElection;
+import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.MetadataCommand.ElectLeaders;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -18,12 +18,12 @@ import java.util.Optional;
 final class LeaderElections {
     private final ClusterImage image;
     private final LeaderChoice choice;
-    private final PartitionChanges changes;
+    private final PartitionDecisions changes;
 
     private LeaderElections(ClusterImage image) {
         this.image = image;
         this.choice = new LeaderChoice(image);
-        this.changes = new PartitionChanges(image);
+        this.changes = new PartitionDecisions(image);
     }
 
     static Decision decide(ClusterImage image, ElectLeaders command) {
@@ -36,7 +36,7 @@ final class LeaderElections {
                         (topic, partition) -> elections.decide(id, topic, partition, command.election())));
     }
 
-    private CommandReply decide(PartitionId id, TopicImage topic, PartitionImage partition, LeaderElection election) {
+    private CommandReply decide(PartitionId id, TopicImage topic, PartitionImage partition, ElectionKind election) {
         String name = topic.name() + "-" + id.partition();
         return switch (election) {
             case PREFERRED -> preferred(id, name, topic, partition);

@@ -28,12 +28,12 @@ import java.util.Optional;
 final class LeaderHandOver {
     private final ClusterImage image;
     private final LeaderChoice choice;
-    private final PartitionChanges changes;
+    private final PartitionDecisions changes;
 
     private LeaderHandOver(ClusterImage image) {
         this.image = image;
         this.choice = new LeaderChoice(image);
-        this.changes = new PartitionChanges(image);
+        this.changes = new PartitionDecisions(image);
     }
 
     static Decision decide(ClusterImage image, HandOverLeadership command) {

@@ -46,7 +46,7 @@ public final class MetadataControl {
             case MetadataCommand.DeleteTopic delete -> TopicChange.delete(image, delete);
             case MetadataCommand.AddPartitions add -> TopicChange.addPartitions(image, add);
             case MetadataCommand.AddMissingReplicas add -> MissingReplicas.decide(image);
-            case MetadataCommand.AlterTopic alter -> TopicSettings.alter(image, alter);
+            case MetadataCommand.AlterTopic alter -> TopicSettingsChange.alter(image, alter);
             case MetadataCommand.AlterAccess alter -> AccessChange.decide(image, alter);
             case MetadataCommand.AlterSettings alter -> RuntimeSettings.alter(image, alter);
             case MetadataCommand.AlterIsr alter -> IsrChange.decide(image, alter);

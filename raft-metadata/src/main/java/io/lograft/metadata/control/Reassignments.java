@@ -34,13 +34,13 @@ import java.util.Optional;
 final class Reassignments {
     private final ClusterImage image;
     private final LeaderChoice choice;
-    private final PartitionChanges changes;
+    private final PartitionDecisions changes;
     private final long throttleBytesPerSecond;
 
     private Reassignments(ClusterImage image, long throttleBytesPerSecond) {
         this.image = image;
         this.choice = new LeaderChoice(image);
-        this.changes = new PartitionChanges(image);
+        this.changes = new PartitionDecisions(image);
         this.throttleBytesPerSecond = throttleBytesPerSecond;
     }
 

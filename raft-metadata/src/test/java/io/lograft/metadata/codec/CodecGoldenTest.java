@@ -18,9 +18,9 @@ import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.DirectoryAssignment;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.HandOverRequest;
 import io.lograft.metadata.command.IsrProposal;
-import io.lograft.metadata.command.LeaderElection;
 import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
@@ -234,7 +234,7 @@ final class CodecGoldenTest {
                 new MetadataCommand.AllocateProducerIds(REF, 1000),
                 new MetadataCommand.ElectPreferredLeaders(10),
                 new MetadataCommand.HandOverLeadership(List.of(new HandOverRequest(PARTITION, REF, 4))),
-                new MetadataCommand.ElectLeaders(List.of(PARTITION), LeaderElection.UNCLEAN),
+                new MetadataCommand.ElectLeaders(List.of(PARTITION), ElectionKind.UNCLEAN),
                 new MetadataCommand.ReassignPartitions(
                         List.of(new PartitionTarget(PARTITION, List.of(new BrokerId(0), new BrokerId(4)))),
                         5_000,

@@ -4,7 +4,7 @@ import static io.lograft.metadata.control.MetadataWorld.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.command.CommandReply;
-import io.lograft.metadata.command.LeaderElection;
+import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.LostReplica.Cause;
 import io.lograft.metadata.command.MetadataCommand;
@@ -27,7 +27,7 @@ final class LeaderElectionsTest {
         world.start(1);
         world.propose(world.proposal(id, 1, 2, 3));
         assertThat(partition().leader()).isEqualTo(2);
-        assertThat(elect(LeaderElection.PREFERRED).isOk()).isTrue();
+        assertThat(elect(ElectionKind.PREFERRED).isOk()).isTrue();
         assertThat(partition().leader()).isEqualTo(1);
         assertThat(partition().leaderEpoch()).isEqualTo(2);
         assertThat(partition().isUnclean()).isFalse();
@@ -35,26 +35,26 @@ final class LeaderElectionsTest {
 
     @Test
     void thePreferredElectionSaysWhyItIsRefused() {
-        CommandReply notNeeded = elect(LeaderElection.PREFERRED);
+        CommandReply notNeeded = elect(ElectionKind.PREFERRED);
         assertThat(notNeeded.error()).isEqualTo(ErrorCode.ELECTION_NOT_NEEDED);
         world.fence(1);
-        CommandReply fenced = elect(LeaderElection.PREFERRED);
+        CommandReply fenced = elect(ElectionKind.PREFERRED);
         assertThat(fenced.error()).isEqualTo(ErrorCode.NO_ELIGIBLE_LEADER);
         assertThat(fenced.message()).contains("orders-0", "broker 1", "in-sync set [2, 3]");
         world.fence(2, 3);
-        CommandReply offline = elect(LeaderElection.PREFERRED);
+        CommandReply offline = elect(ElectionKind.PREFERRED);
         assertThat(offline.error()).isEqualTo(ErrorCode.NO_ELIGIBLE_LEADER);
         assertThat(offline.message()).contains("no leader");
     }
 
     @Test
     void anUncleanElectionIsRefusedWhereSomebodyLeadsOrNobodyLives() {
-        CommandReply led = elect(LeaderElection.UNCLEAN);
+        CommandReply led = elect(ElectionKind.UNCLEAN);
         assertThat(led.error()).isEqualTo(ErrorCode.ELECTION_NOT_NEEDED);
         assertThat(led.message()).contains("orders-0", "broker 1");
         world.fence(1, 2, 3);
         PartitionImage before = partition();
-        CommandReply nobody = elect(LeaderElection.UNCLEAN);
+        CommandReply nobody = elect(ElectionKind.UNCLEAN);
         assertThat(nobody.error()).isEqualTo(ErrorCode.NO_ELIGIBLE_LEADER);
         assertThat(partition()).isEqualTo(before);
     }
@@ -65,7 +65,7 @@ final class LeaderElectionsTest {
         world.propose(world.proposal(id, 1, 3));
         world.fence(1, 3);
         assertThat(partition().hasLeader()).isFalse();
-        assertThat(elect(LeaderElection.UNCLEAN).isOk()).isTrue();
+        assertThat(elect(ElectionKind.UNCLEAN).isOk()).isTrue();
         assertThat(partition().leader()).isEqualTo(2);
         assertThat(partition().isr()).isEqualTo(ids(2));
         assertThat(partition().eligible()).isEmpty();
@@ -80,7 +80,7 @@ final class LeaderElectionsTest {
         world.start(2, lost(1, 400));
         world.start(3, lost(1, 500));
         assertThat(partition().hasLeader()).isFalse();
-        assertThat(elect(LeaderElection.UNCLEAN).isOk()).isTrue();
+        assertThat(elect(ElectionKind.UNCLEAN).isOk()).isTrue();
         assertThat(partition().leader()).isEqualTo(3);
         assertThat(partition().lostMembers()).isEmpty();
     }
@@ -91,7 +91,7 @@ final class LeaderElectionsTest {
         world.start(1, lost(0, 900));
         world.start(2, lost(-1, 901));
         world.start(3, lost(-1, 0));
-        assertThat(elect(LeaderElection.UNCLEAN).isOk()).isTrue();
+        assertThat(elect(ElectionKind.UNCLEAN).isOk()).isTrue();
         assertThat(partition().leader()).isEqualTo(2);
     }
 
@@ -102,7 +102,7 @@ final class LeaderElectionsTest {
         world.start(3, lost(1, 500));
         world.fence(3);
         world.start(2, lost(0, 100));
-        assertThat(elect(LeaderElection.UNCLEAN).isOk()).isTrue();
+        assertThat(elect(ElectionKind.UNCLEAN).isOk()).isTrue();
         assertThat(partition().leader()).isEqualTo(1);
     }
 
@@ -111,7 +111,7 @@ final class LeaderElectionsTest {
         world.propose(world.proposal(id, 1));
         world.propose(world.proposal(id, 1, 3));
         world.fence(1, 3);
-        elect(LeaderElection.UNCLEAN);
+        elect(ElectionKind.UNCLEAN);
         world.start(1);
         assertThat(partition().leader()).isEqualTo(2);
         assertThat(partition().isr()).isEqualTo(ids(2));
@@ -132,7 +132,7 @@ final class LeaderElectionsTest {
         world.start(other, new LostReplica(os, Cause.UNFLUSHED_TAIL, 0, 100));
         assertThat(world.partition(os).hasLeader()).isFalse();
         assertThat(world.partition(os).isr()).isEqualTo(ids(leader));
-        CommandReply reply = world.submit(new MetadataCommand.ElectLeaders(List.of(os), LeaderElection.UNCLEAN));
+        CommandReply reply = world.submit(new MetadataCommand.ElectLeaders(List.of(os), ElectionKind.UNCLEAN));
         assertThat(parts(reply).get(0).isOk()).isTrue();
         assertThat(world.partition(os).leader()).isEqualTo(other);
     }
@@ -141,7 +141,7 @@ final class LeaderElectionsTest {
     void eachPartitionOfTheCommandHasItsOwnReply() {
         CommandReply reply = world.submit(new MetadataCommand.ElectLeaders(
                 List.of(id, new PartitionId(new TopicId(9, 9), 0), new PartitionId(id.topic(), 5)),
-                LeaderElection.PREFERRED));
+                ElectionKind.PREFERRED));
         assertThat(parts(reply))
                 .extracting(CommandReply::error)
                 .containsExactly(ErrorCode.ELECTION_NOT_NEEDED, ErrorCode.UNKNOWN_TOPIC, ErrorCode.UNKNOWN_PARTITION);
@@ -151,7 +151,7 @@ final class LeaderElectionsTest {
         return new LostReplica(id, Cause.DISK, lastEpoch, logEnd);
     }
 
-    private CommandReply elect(LeaderElection election) {
+    private CommandReply elect(ElectionKind election) {
         return parts(world.submit(new MetadataCommand.ElectLeaders(List.of(id), election)))
                 .get(0);
     }

@@ -3,8 +3,8 @@ package io.lograft.metadata.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.IsrProposal;
-import io.lograft.metadata.command.LeaderElection;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.Reassignment;
@@ -200,7 +200,7 @@ public final class MetadataInvariants {
     }
 
     private static boolean isOperatorsChoice(MetadataCommand command) {
-        return command instanceof MetadataCommand.ElectLeaders elect && elect.election() == LeaderElection.UNCLEAN;
+        return command instanceof MetadataCommand.ElectLeaders elect && elect.election() == ElectionKind.UNCLEAN;
     }
 
     /** The one exception but for an operator: every member lost no more than a tail that was never promised on disk. */

@@ -14,9 +14,9 @@ import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.DirectoryAssignment;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.HandOverRequest;
 import io.lograft.metadata.command.IsrProposal;
-import io.lograft.metadata.command.LeaderElection;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
@@ -280,7 +280,7 @@ final class RandomCommandsTest {
     }
 
     private static MetadataCommand elect(Random random, ClusterImage image) {
-        LeaderElection election = random.nextInt(3) == 0 ? LeaderElection.UNCLEAN : LeaderElection.PREFERRED;
+        ElectionKind election = random.nextInt(3) == 0 ? ElectionKind.UNCLEAN : ElectionKind.PREFERRED;
         List<PartitionId> partitions = new ArrayList<>();
         for (int count = random.nextInt(3); count >= 0; count--) {
             proposal(random, image).map(IsrProposal::partition).ifPresent(partitions::add);

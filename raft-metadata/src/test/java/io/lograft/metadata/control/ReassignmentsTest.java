@@ -4,9 +4,9 @@ import static io.lograft.metadata.control.MetadataWorld.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.HandOverRequest;
 import io.lograft.metadata.command.IsrProposal;
-import io.lograft.metadata.command.LeaderElection;
 import io.lograft.metadata.command.MetadataCommand.DrainBroker;
 import io.lograft.metadata.command.MetadataCommand.ElectLeaders;
 import io.lograft.metadata.command.MetadataCommand.HandOverLeadership;
@@ -169,7 +169,7 @@ final class ReassignmentsTest {
         int second = first % 3 + 1;
         reassign(second);
         world.fence(first);
-        world.submit(new ElectLeaders(List.of(id), LeaderElection.UNCLEAN));
+        world.submit(new ElectLeaders(List.of(id), ElectionKind.UNCLEAN));
         assertThat(partition().replicaIds()).isEqualTo(ids(second));
         assertThat(partition().reassignment()).isEmpty();
         assertThat(partition().isUnclean()).isTrue();

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lograft.broker.api.Failures;
 import io.lograft.broker.group.Bytes;
 import io.lograft.broker.group.CommittedOffset;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.model.ErrorCode;
@@ -115,7 +116,7 @@ final class GroupResponses {
                 .build();
     }
 
-    static GroupSummary summary(io.lograft.broker.group.GroupDescription group) {
+    static GroupSummary summary(GroupOverview group) {
         return GroupSummary.newBuilder()
                 .setGroupId(group.groupId())
                 .setState(group.state())
@@ -129,7 +130,7 @@ final class GroupResponses {
         GroupDescription.Builder description = GroupDescription.newBuilder().setGroupId(groupId);
         switch (reply) {
             case GroupReply.Described described -> {
-                io.lograft.broker.group.GroupDescription group = described.description();
+                GroupOverview group = described.description();
                 description
                         .setState(group.state())
                         .setCoordinator(coordinator)
@@ -145,7 +146,7 @@ final class GroupResponses {
         return description.build();
     }
 
-    private static MemberDescription member(io.lograft.broker.group.GroupDescription.Member member) {
+    private static MemberDescription member(GroupOverview.Member member) {
         MemberDescription.Builder told = MemberDescription.newBuilder()
                 .setMemberId(member.identity().memberId())
                 .setGroupInstanceId(member.identity().instanceId())

@@ -8,7 +8,7 @@ import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.service.PartitionChanges;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.CommandReply;
-import io.lograft.metadata.command.LeaderElection;
+import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.BrokerImage;
@@ -57,7 +57,7 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
 
     @Override
     public void electLeaders(ElectLeadersRequest request, StreamObserver<ElectLeadersResponse> client) {
-        Optional<LeaderElection> election = election(request);
+        Optional<ElectionKind> election = election(request);
         if (election.isEmpty()) {
             client.onError(GrpcErrors.exception(
                     ErrorCode.INVALID_REQUEST, "type is " + request.getType() + ", not a type of election"));
@@ -67,10 +67,10 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
                 .thenAccept(outcome -> answer(request.getTopic(), outcome, client));
     }
 
-    private static Optional<LeaderElection> election(ElectLeadersRequest request) {
+    private static Optional<ElectionKind> election(ElectLeadersRequest request) {
         return switch (request.getType()) {
-            case ELECTION_TYPE_PREFERRED -> Optional.of(LeaderElection.PREFERRED);
-            case ELECTION_TYPE_UNCLEAN -> Optional.of(LeaderElection.UNCLEAN);
+            case ELECTION_TYPE_PREFERRED -> Optional.of(ElectionKind.PREFERRED);
+            case ELECTION_TYPE_UNCLEAN -> Optional.of(ElectionKind.UNCLEAN);
             case ELECTION_TYPE_UNSPECIFIED, UNRECOGNIZED -> Optional.empty();
         };
     }

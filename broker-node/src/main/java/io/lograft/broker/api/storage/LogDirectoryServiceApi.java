@@ -3,7 +3,7 @@ package io.lograft.broker.api.storage;
 import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.api.Failures;
-import io.lograft.broker.service.LogDirectories;
+import io.lograft.broker.service.DirectoryOperations;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -29,12 +29,12 @@ public final class LogDirectoryServiceApi extends LogDirectoryServiceGrpc.LogDir
     private static final long RELAY_MS_MAX = 10_000;
 
     private final BrokerId self;
-    private final LogDirectories own;
+    private final DirectoryOperations own;
     private final Function<BrokerId, Optional<? extends Channel>> channels;
 
     /** Answers for this broker, and asks the others through these channels. */
     public LogDirectoryServiceApi(
-            BrokerId self, LogDirectories own, Function<BrokerId, Optional<? extends Channel>> channels) {
+            BrokerId self, DirectoryOperations own, Function<BrokerId, Optional<? extends Channel>> channels) {
         this.self = self;
         this.own = own;
         this.channels = channels;
@@ -121,9 +121,9 @@ public final class LogDirectoryServiceApi extends LogDirectoryServiceGrpc.LogDir
         }
     }
 
-    private DescribeLogDirectoriesResponse response(List<LogDirectories.Directory> directories) {
+    private DescribeLogDirectoriesResponse response(List<DirectoryOperations.Directory> directories) {
         DescribeLogDirectoriesResponse.Builder response = DescribeLogDirectoriesResponse.newBuilder();
-        for (LogDirectories.Directory directory : directories) {
+        for (DirectoryOperations.Directory directory : directories) {
             response.addDirectories(LogDirectory.newBuilder()
                     .setPath(directory.path())
                     .setDirectoryId(directory.id())
@@ -137,7 +137,7 @@ public final class LogDirectoryServiceApi extends LogDirectoryServiceGrpc.LogDir
         return response.build();
     }
 
-    private static ReplicaMove.Builder move(LogDirectories.Move move) {
+    private static ReplicaMove.Builder move(DirectoryOperations.Move move) {
         ReplicaMove.Builder message = ReplicaMove.newBuilder()
                 .setTopic(move.partition().topic())
                 .setPartition(move.partition().partition())
@@ -151,7 +151,7 @@ public final class LogDirectoryServiceApi extends LogDirectoryServiceGrpc.LogDir
         return message;
     }
 
-    private static LogDirectoryState state(LogDirectories.State state) {
+    private static LogDirectoryState state(DirectoryOperations.State state) {
         return switch (state) {
             case ONLINE -> LogDirectoryState.LOG_DIRECTORY_STATE_ONLINE;
             case FULL -> LogDirectoryState.LOG_DIRECTORY_STATE_FULL;
@@ -159,7 +159,7 @@ public final class LogDirectoryServiceApi extends LogDirectoryServiceGrpc.LogDir
         };
     }
 
-    private static ReplicaMoveState state(LogDirectories.MoveState state) {
+    private static ReplicaMoveState state(DirectoryOperations.MoveState state) {
         return switch (state) {
             case WAITING -> ReplicaMoveState.REPLICA_MOVE_STATE_WAITING;
             case COPYING -> ReplicaMoveState.REPLICA_MOVE_STATE_COPYING;

@@ -1,7 +1,7 @@
 package io.lograft.broker.app.storage;
 
 import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.service.LogDirectories;
+import io.lograft.broker.service.DirectoryOperations;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 
 /** What administrators see of the log directories, and do with them. Safe for use by several threads. */
 public record DirectoryAdmin(LogStorages storages, DirectoryHosts hosts, DirectoryMoves replicaMoves)
-        implements LogDirectories {
+        implements DirectoryOperations {
 
     @Override
     public CompletableFuture<List<Directory>> directories() {

@@ -8,7 +8,7 @@ import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.move.FutureReplicas;
 import io.lograft.broker.log.move.ReplicaCopy;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.service.LogDirectories;
+import io.lograft.broker.service.DirectoryOperations;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.DirectoryAssignment;
@@ -94,7 +94,7 @@ public final class DirectoryMoves implements AutoCloseable {
             MoveProgress progress) {}
 
     /** Those under way and the last ones. Any thread. */
-    public List<LogDirectories.Move> list() {
+    public List<DirectoryOperations.Move> list() {
         return view.stream().map(MoveProgress::now).toList();
     }
 

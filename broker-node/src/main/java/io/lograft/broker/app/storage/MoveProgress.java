@@ -1,7 +1,7 @@
 package io.lograft.broker.app.storage;
 
-import io.lograft.broker.service.LogDirectories;
-import io.lograft.broker.service.LogDirectories.MoveState;
+import io.lograft.broker.service.DirectoryOperations;
+import io.lograft.broker.service.DirectoryOperations.MoveState;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.model.TopicPartition;
 import java.util.Optional;
@@ -44,8 +44,8 @@ final class MoveProgress {
         return partition;
     }
 
-    LogDirectories.Move now() {
-        return new LogDirectories.Move(
+    DirectoryOperations.Move now() {
+        return new DirectoryOperations.Move(
                 partition, from, to, state, copiedBytes, totalBytes, Optional.ofNullable(failure));
     }
 }

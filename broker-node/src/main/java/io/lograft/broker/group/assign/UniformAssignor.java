@@ -18,7 +18,7 @@ import java.util.TreeSet;
  * members that read each other's topics, until no chain ends at a member with at least two fewer. Such an assignment is
  * as even as any can be (there is a chain whenever a more even one exists).
  */
-public final class UniformAssignor implements Assignor {
+public final class UniformAssignor implements CoordinatorAssignor {
     @Override
     public String name() {
         return "uniform";

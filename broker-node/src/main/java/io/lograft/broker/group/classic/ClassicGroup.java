@@ -2,8 +2,8 @@ package io.lograft.broker.group.classic;
 
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupContext;
-import io.lograft.broker.group.GroupDescription;
 import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
@@ -33,7 +33,7 @@ public final class ClassicGroup implements Group {
     private final Generations generations;
     private final JoinHandler joinHandler;
     private final SyncHandler syncHandler;
-    private final HeartbeatHandler heartbeatHandler;
+    private final ClassicHeartbeatHandler heartbeatHandler;
     private final LeaveHandler leaveHandler;
 
     /** Without members. */
@@ -44,7 +44,7 @@ public final class ClassicGroup implements Group {
         this.generations = new Generations(groupId, members, rebalance);
         this.joinHandler = new JoinHandler(members, rebalance);
         this.syncHandler = new SyncHandler(members, rebalance, generations);
-        this.heartbeatHandler = new HeartbeatHandler(members, rebalance, generations);
+        this.heartbeatHandler = new ClassicHeartbeatHandler(members, rebalance, generations);
         this.leaveHandler = new LeaveHandler(members, rebalance);
     }
 
@@ -169,10 +169,10 @@ public final class ClassicGroup implements Group {
     }
 
     @Override
-    public GroupDescription describe() {
-        List<GroupDescription.Member> described =
+    public GroupOverview describe() {
+        List<GroupOverview.Member> described =
                 members.all().stream().map(this::describe).toList();
-        return new GroupDescription(
+        return new GroupOverview(
                 groupId,
                 kind(),
                 rebalance.state().toString(),
@@ -182,8 +182,8 @@ public final class ClassicGroup implements Group {
                 described);
     }
 
-    private GroupDescription.Member describe(ClassicMember member) {
-        return new GroupDescription.Member(
+    private GroupOverview.Member describe(ClassicMember member) {
+        return new GroupOverview.Member(
                 member.identity(),
                 rebalance.generationId(),
                 member.joinedAtMs(),

@@ -3,8 +3,8 @@ package io.lograft.broker.group.consumer;
 import io.lograft.broker.group.Bytes;
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupContext;
-import io.lograft.broker.group.GroupDescription;
 import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupRecord.HeldPartition;
 import io.lograft.broker.group.GroupReply.Refused;
@@ -41,14 +41,14 @@ public final class ConsumerGroup implements Group {
     static final long CONNECTION_GRACE_MS = 1_000;
 
     private final String groupId;
-    private final Membership membership;
-    private final HeartbeatHandler heartbeats;
+    private final MemberAssignments membership;
+    private final ConsumerHeartbeatHandler heartbeats;
 
     /** Has no members yet. */
     public ConsumerGroup(String groupId) {
         this.groupId = groupId;
-        membership = new Membership(groupId);
-        heartbeats = new HeartbeatHandler(groupId, membership);
+        membership = new MemberAssignments(groupId);
+        heartbeats = new ConsumerHeartbeatHandler(groupId, membership);
     }
 
     @Override
@@ -83,7 +83,7 @@ public final class ConsumerGroup implements Group {
     @Override
     public void abandoned(long requestId, GroupContext context) {
         for (Member member : membership.members().view()) {
-            Session session = member.session();
+            MemberSession session = member.session();
             if (session.waiting().filter(wait -> wait.requestId() == requestId).isPresent()) {
                 session.connectionLost();
                 if (!member.state().identity().isStatic()) {
@@ -196,8 +196,8 @@ public final class ConsumerGroup implements Group {
     }
 
     @Override
-    public GroupDescription describe() {
-        return new GroupDescription(
+    public GroupOverview describe() {
+        return new GroupOverview(
                 groupId,
                 kind(),
                 state(),
@@ -214,13 +214,13 @@ public final class ConsumerGroup implements Group {
         return membership.isSettled() ? "Stable" : "Reconciling";
     }
 
-    private GroupDescription.Member describe(Member member) {
+    private GroupOverview.Member describe(Member member) {
         GroupRecord.ConsumerMemberState state = member.state();
         List<HeldPartition> owned = Stream.concat(
                         state.holdings().assigned().stream(), state.holdings().revoking().stream())
                 .sorted(Comparator.comparing(HeldPartition::partition))
                 .toList();
-        return new GroupDescription.Member(
+        return new GroupOverview.Member(
                 state.identity(),
                 state.memberEpoch(),
                 state.joinedAtMs(),

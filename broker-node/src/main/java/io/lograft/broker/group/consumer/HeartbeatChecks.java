@@ -7,7 +7,7 @@ import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.Subscription;
 import io.lograft.broker.group.Timeouts;
 import io.lograft.broker.group.TopicPattern;
-import io.lograft.broker.group.assign.Assignor;
+import io.lograft.broker.group.assign.CoordinatorAssignor;
 import io.lograft.model.ErrorCode;
 import java.util.Optional;
 
@@ -86,9 +86,9 @@ final class HeartbeatChecks {
             return invalid("the names of all topics have " + characters + " characters together, at most "
                     + TOPIC_CHARACTERS_MAX + " are allowed");
         }
-        if (Assignor.named(subscription.assignor()).isEmpty()) {
+        if (CoordinatorAssignor.named(subscription.assignor()).isEmpty()) {
             return invalid("no assignor '" + shortened(subscription.assignor()) + "'; there are "
-                    + Assignor.ALL.stream().map(Assignor::name).toList());
+                    + CoordinatorAssignor.ALL.stream().map(CoordinatorAssignor::name).toList());
         }
         return TopicPattern.mistake(subscription.pattern())
                 .map(mistake -> new Refused(ErrorCode.INVALID_REQUEST, mistake));

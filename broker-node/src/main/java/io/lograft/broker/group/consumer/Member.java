@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 
 /** A member: its state as the last record has it, and its session. */
 final class Member {
-    private final Session session = new Session();
+    private final MemberSession session = new MemberSession();
     private final Map<PartitionId, Integer> heldSinceEpochs = new TreeMap<>();
     private ConsumerMemberState state;
     private Optional<ConsumerHeartbeat> lastHeartbeat = Optional.empty();
@@ -48,7 +48,7 @@ final class Member {
         return state;
     }
 
-    Session session() {
+    MemberSession session() {
         return session;
     }
 

@@ -3,8 +3,8 @@ package io.lograft.broker.group.consumer;
 import io.lograft.broker.group.GroupRecord.ConsumerMemberState;
 import io.lograft.broker.group.GroupRecord.HeldPartition;
 import io.lograft.broker.group.TopicCatalog;
-import io.lograft.broker.group.assign.Assignor;
 import io.lograft.broker.group.assign.AssignorInput;
+import io.lograft.broker.group.assign.CoordinatorAssignor;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.Collection;
@@ -21,13 +21,13 @@ import java.util.stream.Collectors;
  * at that time, so that another coordinator comes to a target that moves as little. Immutable.
  */
 final class Target {
-    static final Target NONE = new Target(Interest.NONE, Assignor.ALL.getFirst(), new TreeMap<>());
+    static final Target NONE = new Target(Interest.NONE, CoordinatorAssignor.ALL.getFirst(), new TreeMap<>());
 
     private final Interest interest;
-    private final Assignor assignor;
+    private final CoordinatorAssignor assignor;
     private final SortedMap<String, SortedSet<PartitionId>> byMember;
 
-    private Target(Interest interest, Assignor assignor, SortedMap<String, SortedSet<PartitionId>> byMember) {
+    private Target(Interest interest, CoordinatorAssignor assignor, SortedMap<String, SortedSet<PartitionId>> byMember) {
         this.interest = interest;
         this.assignor = assignor;
         this.byMember = byMember;
@@ -46,20 +46,20 @@ final class Target {
                     new AssignorInput.Member(
                             member.identity().instanceId(), interest.topics().get(id), held));
         }
-        Assignor assignor = wantedByMost(members);
+        CoordinatorAssignor assignor = wantedByMost(members);
         return new Target(interest, assignor, assignor.assign(new AssignorInput(inputs, interest.partitionCounts())));
     }
 
     /** The first of all where several are wanted by equally many. */
-    private static Assignor wantedByMost(Collection<ConsumerMemberState> members) {
-        return Assignor.ALL.stream()
-                .max(Comparator.comparingLong((Assignor assignor) -> members.stream()
-                                .filter(member -> Assignor.named(
+    private static CoordinatorAssignor wantedByMost(Collection<ConsumerMemberState> members) {
+        return CoordinatorAssignor.ALL.stream()
+                .max(Comparator.comparingLong((CoordinatorAssignor assignor) -> members.stream()
+                                .filter(member -> CoordinatorAssignor.named(
                                                 member.subscription().assignor())
                                         .filter(assignor::equals)
                                         .isPresent())
                                 .count())
-                        .thenComparingInt(assignor -> -Assignor.ALL.indexOf(assignor)))
+                        .thenComparingInt(assignor -> -CoordinatorAssignor.ALL.indexOf(assignor)))
                 .orElseThrow();
     }
 

@@ -2,7 +2,7 @@ package io.lograft.broker.group.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
-import io.lograft.broker.group.GroupDescription;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupSettings;
@@ -194,10 +194,10 @@ public final class CoordinatorRuntime implements PartitionRegistry.Watcher {
      * loaded after a while, and with a {@link RejectedExecutionException} where a loop has too much to do: a list that
      * silently lacks some would be worse.
      */
-    public CompletableFuture<List<GroupDescription>> list() {
-        List<CompletableFuture<Collection<GroupDescription>>> parts = new ArrayList<>();
+    public CompletableFuture<List<GroupOverview>> list() {
+        List<CompletableFuture<Collection<GroupOverview>>> parts = new ArrayList<>();
         for (Hosted hosted : shards.values()) {
-            CompletableFuture<Collection<GroupDescription>> part = new CompletableFuture<>();
+            CompletableFuture<Collection<GroupOverview>> part = new CompletableFuture<>();
             parts.add(part);
             if (!hosted.loop().tryExecute(() -> hosted.shard().list(part::complete))) {
                 part.completeExceptionally(
@@ -208,7 +208,7 @@ public final class CoordinatorRuntime implements PartitionRegistry.Watcher {
                 .orTimeout(LIST_WITHIN_MS, TimeUnit.MILLISECONDS)
                 .thenApply(done -> parts.stream()
                         .flatMap(part -> part.join().stream())
-                        .sorted(Comparator.comparing(GroupDescription::groupId))
+                        .sorted(Comparator.comparing(GroupOverview::groupId))
                         .toList());
     }
 

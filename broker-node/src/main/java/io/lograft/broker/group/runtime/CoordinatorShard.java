@@ -1,7 +1,7 @@
 package io.lograft.broker.group.runtime;
 
-import io.lograft.broker.group.GroupDescription;
 import io.lograft.broker.group.GroupEffect;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupShard;
@@ -220,7 +220,7 @@ final class CoordinatorShard {
     }
 
     /** The groups here; none where another broker leads by now. Waits until the shard is loaded. */
-    void list(Consumer<Collection<GroupDescription>> reply) {
+    void list(Consumer<Collection<GroupOverview>> reply) {
         if (state == State.LOADING && whenLoaded.size() < REQUESTS_MAX) {
             whenLoaded.add(() -> list(reply));
         } else {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** What holds of assignors for any group; thousands of random ones. */
 class AssignorPropertiesTest {
     private static final int ROUNDS = 2_000;
-    private final Assignor uniform = new UniformAssignor();
+    private final CoordinatorAssignor uniform = new UniformAssignor();
 
     private static AssignorInput any(Random random) {
         SortedMap<TopicId, Integer> counts = Inputs.topics(random, 6, 12);
@@ -37,7 +37,7 @@ class AssignorPropertiesTest {
     void everyPartitionGoesToOneWhoReadsIt() {
         for (int seed = 0; seed < ROUNDS; seed++) {
             AssignorInput input = any(new Random(seed));
-            for (Assignor assignor : Assignor.ALL) {
+            for (CoordinatorAssignor assignor : CoordinatorAssignor.ALL) {
                 SortedMap<String, SortedSet<PartitionId>> assigned = assignor.assign(input);
                 assertThat(assigned.keySet())
                         .as("seed %s", seed)
@@ -199,7 +199,7 @@ class AssignorPropertiesTest {
 
     @Test
     void rangeIsKafkas() {
-        Assignor range = new RangeAssignor();
+        CoordinatorAssignor range = new CoordinatorRangeAssignor();
         var kafkas = new org.apache.kafka.clients.consumer.RangeAssignor();
         for (int seed = 0; seed < ROUNDS; seed++) {
             AssignorInput input = any(new Random(seed));
@@ -235,7 +235,7 @@ class AssignorPropertiesTest {
                 Inputs.equal(100, counts),
                 Inputs.mixed(new Random(1), 100, counts),
                 Inputs.withRandomHoldings(new Random(2), Inputs.mixed(new Random(1), 100, counts)))) {
-            for (Assignor assignor : Assignor.ALL) {
+            for (CoordinatorAssignor assignor : CoordinatorAssignor.ALL) {
                 long beganNs = System.nanoTime();
                 assertThat(assignor.assign(input)).hasSize(100);
                 long tookMs = (System.nanoTime() - beganNs) / 1_000_000;

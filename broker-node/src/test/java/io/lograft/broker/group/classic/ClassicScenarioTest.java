@@ -2,8 +2,8 @@ package io.lograft.broker.group.classic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.group.GroupDescription;
 import io.lograft.broker.group.GroupEffect;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.Timeouts;
@@ -167,7 +167,7 @@ class ClassicScenarioTest {
             };
         }
 
-        private void describe(GroupDescription group) {
+        private void describe(GroupOverview group) {
             say(group.state() + ", generation " + group.generation()
                     + group.members().stream()
                             .map(member -> ", " + member.identity().memberId() + "=" + member.assignment())

@@ -2,9 +2,9 @@ package io.lograft.broker.group.classic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.group.GroupDescription;
 import io.lograft.broker.group.GroupEffect;
 import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Joined;
@@ -193,7 +193,7 @@ final class GroupHarness {
     }
 
     /** Empty where there is no such group. */
-    Optional<GroupDescription> describe() {
+    Optional<GroupOverview> describe() {
         return shard.list().stream()
                 .filter(group -> group.groupId().equals(GROUP))
                 .findFirst();

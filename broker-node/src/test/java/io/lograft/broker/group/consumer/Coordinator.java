@@ -1,8 +1,8 @@
 package io.lograft.broker.group.consumer;
 
-import io.lograft.broker.group.GroupDescription;
 import io.lograft.broker.group.GroupEffect;
 import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
@@ -129,7 +129,7 @@ final class Coordinator {
         return log;
     }
 
-    GroupDescription describe() {
+    GroupOverview describe() {
         return ((GroupReply.Described) call(new GroupRequest.Describe(GROUP))).description();
     }
 

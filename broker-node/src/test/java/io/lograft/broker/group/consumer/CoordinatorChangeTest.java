@@ -3,7 +3,7 @@ package io.lograft.broker.group.consumer;
 import static io.lograft.broker.group.consumer.Coordinator.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.group.GroupDescription;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -29,7 +29,7 @@ class CoordinatorChangeTest {
             two.settle();
             three.settle();
         }
-        GroupDescription before = coordinator.describe();
+        GroupOverview before = coordinator.describe();
         assertThat(before.state()).isEqualTo("Stable");
         int records = coordinator.log().size();
         coordinator.changeCoordinator();

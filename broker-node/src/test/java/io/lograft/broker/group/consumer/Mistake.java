@@ -2,8 +2,8 @@ package io.lograft.broker.group.consumer;
 
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupContext;
-import io.lograft.broker.group.GroupDescription;
 import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupRecord.ConsumerMemberState;
 import io.lograft.broker.group.GroupRecord.Holdings;
@@ -68,7 +68,7 @@ enum Mistake {
                     .filter(member -> member.identity()
                             .memberId()
                             .equals(heartbeat.identity().memberId()))
-                    .mapToInt(GroupDescription.Member::memberEpoch)
+                    .mapToInt(GroupOverview.Member::memberEpoch)
                     .findFirst()
                     .orElse(0);
             return heartbeat.memberEpoch() <= 0 || present == 0
@@ -139,7 +139,7 @@ enum Mistake {
         }
 
         @Override
-        public GroupDescription describe() {
+        public GroupOverview describe() {
             return group.describe();
         }
     }

@@ -1,8 +1,8 @@
 package io.lograft.broker.group.consumer;
 
 import io.lograft.broker.group.Group;
-import io.lograft.broker.group.GroupDescription;
 import io.lograft.broker.group.GroupEffect;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord.HeldPartition;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
@@ -136,7 +136,7 @@ final class SimGroup {
 
     /** Nobody hangs: all that is subscribed is read, each partition by the one who shall. */
     private void checkSettled() {
-        GroupDescription described = describe();
+        GroupOverview described = describe();
         checks.that(described.state().equals("Stable"), () -> "still not stable: " + described);
         checks.that(described.members().size() == alive().size(), () -> "members are " + described.members());
         TreeSet<PartitionId> read = new TreeSet<>();
@@ -171,7 +171,7 @@ final class SimGroup {
         return partitions;
     }
 
-    private GroupDescription describe() {
+    private GroupOverview describe() {
         List<GroupEffect> effects = new ArrayList<>();
         coordinator
                 .shard()

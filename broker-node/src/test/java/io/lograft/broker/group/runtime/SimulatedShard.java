@@ -1,6 +1,6 @@
 package io.lograft.broker.group.runtime;
 
-import io.lograft.broker.group.GroupDescription;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupShard;
@@ -47,7 +47,7 @@ public final class SimulatedShard {
     }
 
     /** On the loop. */
-    public void list(Consumer<Collection<GroupDescription>> reply) {
+    public void list(Consumer<Collection<GroupOverview>> reply) {
         shard.list(reply);
     }
 

@@ -1,6 +1,6 @@
 package io.lograft.broker.group.sim;
 
-import io.lograft.broker.group.GroupDescription;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.sim.world.SimulationFailure;
 import java.util.HashMap;
@@ -36,9 +36,9 @@ final class GroupChecker {
     }
 
     /** What the coordinator has in mind. */
-    void decided(GroupDescription group, SimKind kind) {
+    void decided(GroupOverview group, SimKind kind) {
         Map<Integer, String> owners = new HashMap<>();
-        for (GroupDescription.Member member : group.members()) {
+        for (GroupOverview.Member member : group.members()) {
             String memberId = member.identity().memberId();
             for (int partition : kind.held(member)) {
                 String other = owners.put(partition, memberId);

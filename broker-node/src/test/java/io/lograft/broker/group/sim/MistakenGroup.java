@@ -3,8 +3,8 @@ package io.lograft.broker.group.sim;
 import io.lograft.broker.group.Bytes;
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupContext;
-import io.lograft.broker.group.GroupDescription;
 import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Joined;
@@ -76,7 +76,7 @@ final class MistakenGroup implements Group {
                         member.memberId(), member.instanceId(), group.describe().generation());
             case FORMER_NOT_FENCED ->
                 group.describe().members().stream()
-                        .map(GroupDescription.Member::identity)
+                        .map(GroupOverview.Member::identity)
                         .filter(each -> each.isStatic() && each.instanceId().equals(member.instanceId()))
                         .findFirst()
                         .map(each -> new MemberRef(each.memberId(), each.instanceId(), member.generation()))
@@ -149,7 +149,7 @@ final class MistakenGroup implements Group {
     }
 
     @Override
-    public GroupDescription describe() {
+    public GroupOverview describe() {
         return group.describe();
     }
 

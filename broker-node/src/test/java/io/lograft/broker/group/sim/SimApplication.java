@@ -1,8 +1,8 @@
 package io.lograft.broker.group.sim;
 
 import io.lograft.client.core.Failure;
+import io.lograft.client.core.fetch.LogEdge;
 import io.lograft.client.core.fetch.LogPlace;
-import io.lograft.client.core.fetch.OffsetReset;
 import io.lograft.client.core.group.Arrivals;
 import io.lograft.client.core.group.CommitPoint;
 import io.lograft.model.PartitionId;
@@ -99,7 +99,7 @@ final class SimApplication {
         }
         member.awaitStart(start.id());
         LogPlace place = process.mutation() == GroupMutation.NEW_PARTITIONS_FROM_THEIR_END
-                ? LogPlace.at(OffsetReset.LATEST)
+                ? LogPlace.at(LogEdge.LATEST)
                 : start.fromNowOn();
         boolean isSlow = process.world().chance(0.1);
         process.after(process.world().between(1, isSlow ? 4_000 : 50), () -> {

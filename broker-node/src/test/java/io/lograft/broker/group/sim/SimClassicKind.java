@@ -2,8 +2,8 @@ package io.lograft.broker.group.sim;
 
 import io.lograft.broker.group.Bytes;
 import io.lograft.broker.group.Group;
-import io.lograft.broker.group.GroupDescription;
 import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.classic.ClassicGroup;
 import java.util.Collection;
 import java.util.Set;
@@ -31,7 +31,7 @@ final class SimClassicKind implements SimKind {
     }
 
     @Override
-    public Set<Integer> held(GroupDescription.Member member) {
+    public Set<Integer> held(GroupOverview.Member member) {
         return decode(member.assignment());
     }
 

@@ -1,8 +1,8 @@
 package io.lograft.broker.group.sim;
 
 import io.lograft.broker.group.Group;
-import io.lograft.broker.group.GroupDescription;
 import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.consumer.ConsumerGroup;
 import java.util.Set;
 import java.util.TreeSet;
@@ -29,7 +29,7 @@ final class SimConsumerKind implements SimKind {
     }
 
     @Override
-    public Set<Integer> held(GroupDescription.Member member) {
+    public Set<Integer> held(GroupOverview.Member member) {
         Set<Integer> partitions = new TreeSet<>();
         member.owned().forEach(held -> partitions.add(held.partition().partition()));
         return partitions;

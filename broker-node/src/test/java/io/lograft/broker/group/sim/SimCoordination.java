@@ -1,6 +1,6 @@
 package io.lograft.broker.group.sim;
 
-import io.lograft.broker.group.GroupDescription;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import java.util.Optional;
@@ -21,7 +21,7 @@ public interface SimCoordination {
     void change();
 
     /** The group as its coordinator has it; empty while there is no coordinator, or no such group. */
-    Optional<GroupDescription> describe(String groupId);
+    Optional<GroupOverview> describe(String groupId);
 
     /** The time of day, whatever clocks say. */
     long rightTimeMs();

@@ -1,7 +1,7 @@
 package io.lograft.broker.group.sim;
 
-import io.lograft.broker.group.GroupDescription;
 import io.lograft.broker.group.GroupEffect;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Refused;
@@ -110,7 +110,7 @@ final class SimCoordinator implements SimCoordination {
                 case GroupEffect.Reply reply -> decide(reply.requestId(), reply.reply());
             }
         }
-        for (GroupDescription group : shard.list()) {
+        for (GroupOverview group : shard.list()) {
             groups.checker().decided(group, groups.kindOf(group.groupId()));
         }
         checkWaits();
@@ -285,7 +285,7 @@ final class SimCoordinator implements SimCoordination {
     }
 
     @Override
-    public Optional<GroupDescription> describe(String groupId) {
+    public Optional<GroupOverview> describe(String groupId) {
         return shard == null
                 ? Optional.empty()
                 : shard.list().stream()

@@ -1,7 +1,7 @@
 package io.lograft.broker.group.sim;
 
 import io.lograft.broker.group.Group;
-import io.lograft.broker.group.GroupDescription;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.Timeouts;
 import io.lograft.broker.group.TopicCatalog;
 import io.lograft.broker.sim.world.SimWorld;
@@ -244,11 +244,11 @@ public final class SimGroupClients {
     }
 
     private Optional<String> unrest(String groupId) {
-        Optional<GroupDescription> known = coordination.describe(groupId);
+        Optional<GroupOverview> known = coordination.describe(groupId);
         if (known.isEmpty()) {
             return Optional.of("nobody coordinates " + groupId + ", or it is gone");
         }
-        GroupDescription group = known.get();
+        GroupOverview group = known.get();
         List<SimMember> members = seats.stream()
                 .filter(seat -> seat.groupId().equals(groupId))
                 .flatMap(seat -> seat.alive().stream())

@@ -1,8 +1,8 @@
 package io.lograft.broker.group.sim;
 
 import io.lograft.broker.group.Group;
-import io.lograft.broker.group.GroupDescription;
 import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupOverview;
 import java.util.Set;
 
 /** What a kind of group brings to the simulation. */
@@ -15,7 +15,7 @@ interface SimKind {
     SimMember member(SimProcess process, SimPlace place);
 
     /** Which partitions the coordinator has given to a member. */
-    Set<Integer> held(GroupDescription.Member member);
+    Set<Integer> held(GroupOverview.Member member);
 
     /** A request that waits for longer waits for ever. */
     long longestWaitMs();

@@ -1,8 +1,8 @@
 package io.lograft.broker.group.sim;
 
 import io.lograft.broker.sim.world.SimWorld;
+import io.lograft.client.core.fetch.LogEdge;
 import io.lograft.client.core.fetch.LogPlace;
-import io.lograft.client.core.fetch.OffsetReset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -62,7 +62,7 @@ final class SimRecords {
 
     /** As a leader answers for a reader that is told to begin there. */
     long find(int partition, LogPlace place) {
-        if (place.end() == OffsetReset.EARLIEST) {
+        if (place.end() == LogEdge.EARLIEST) {
             return 0;
         }
         List<Long> records = partitions.get(partition);

@@ -2,8 +2,8 @@ package io.lograft.broker.group.sim;
 
 import io.lograft.broker.group.Bytes;
 import io.lograft.broker.group.Group;
-import io.lograft.broker.group.GroupDescription;
 import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.client.assign.Assignor;
 import io.lograft.client.assign.ConsumerProtocol;
 import io.lograft.client.assign.CooperativeStickyAssignor;
@@ -71,7 +71,7 @@ final class SimSdkKind implements SimKind {
     }
 
     @Override
-    public Set<Integer> held(GroupDescription.Member member) {
+    public Set<Integer> held(GroupOverview.Member member) {
         if (!isClassic()) {
             return protocol.held(member);
         }

@@ -19,11 +19,11 @@ import io.lograft.client.core.group.Beginnings;
 import io.lograft.client.core.group.ClassicCall;
 import io.lograft.client.core.group.CommitPoint;
 import io.lograft.client.core.group.CommitQueue;
-import io.lograft.client.core.group.GroupEffect;
-import io.lograft.client.core.group.GroupEvent;
+import io.lograft.client.core.group.MemberEffect;
+import io.lograft.client.core.group.MemberEvent;
 import io.lograft.client.core.group.Membership;
 import io.lograft.client.core.group.StartCommits;
-import io.lograft.client.core.group.Subscription;
+import io.lograft.client.core.group.TopicSelection;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -96,13 +96,13 @@ final class SimSdkMember implements SimMember {
         for (int i = 0; i < extraTopics; i++) {
             topics.add("extra-" + i);
         }
-        Subscription subscription = Subscription.toTopics(topics);
+        TopicSelection subscription = TopicSelection.toTopics(topics);
         if (!isReading) {
             isReading = true;
             firstCount = (int) view.index();
         }
         beginnings.subscribed(subscription, view);
-        step(new GroupEvent.Subscribed(subscription));
+        step(new MemberEvent.Subscribed(subscription));
     }
 
     // ---- metadata
@@ -118,7 +118,7 @@ final class SimSdkMember implements SimMember {
         view = viewOf(process.partitionCount());
         beginnings.see(view);
         if (isClassic) {
-            step(new GroupEvent.ViewChanged(view));
+            step(new MemberEvent.ViewChanged(view));
         }
         deliver();
     }
@@ -140,8 +140,8 @@ final class SimSdkMember implements SimMember {
 
     // ---- membership
 
-    private void step(GroupEvent event) {
-        List<GroupEffect> effects = new ArrayList<>();
+    private void step(MemberEvent event) {
+        List<MemberEffect> effects = new ArrayList<>();
         int epochBefore = membership.memberEpoch();
         membership.on(event, process.world().nowMs(), effects);
         if (isClassic && epochBefore != membership.memberEpoch()) {
@@ -156,39 +156,39 @@ final class SimSdkMember implements SimMember {
 
     private void tickIfDue() {
         if (membership.dueMs(process.world().nowMs()) <= process.world().nowMs()) {
-            step(new GroupEvent.Tick(GroupEvent.Tick.POLLING));
+            step(new MemberEvent.Tick(MemberEvent.Tick.POLLING));
         }
     }
 
-    private void execute(GroupEffect effect) {
-        if (effect instanceof GroupEffect.Send send) {
+    private void execute(MemberEffect effect) {
+        if (effect instanceof MemberEffect.Send send) {
             heartbeat(send);
-        } else if (effect instanceof GroupEffect.Call call) {
+        } else if (effect instanceof MemberEffect.Call call) {
             call(call.number(), call.call());
-        } else if (effect instanceof GroupEffect.Assign assign) {
+        } else if (effect instanceof MemberEffect.Assign assign) {
             arrivals.add(assign.partitions());
             fetchStarts();
-        } else if (effect instanceof GroupEffect.Revoke revoke) {
+        } else if (effect instanceof MemberEffect.Revoke revoke) {
             revoke(revoke);
-        } else if (effect instanceof GroupEffect.Lose lose) {
+        } else if (effect instanceof MemberEffect.Lose lose) {
             Set<PartitionId> known = arrivals.lose(lose.partitions());
             starts(queued -> starts.forget(starts.open(), queued));
             queue(queued -> commits.failAll(new Failure(ErrorCode.UNKNOWN_MEMBER, "no member now"), queued));
             application.lose(known);
-        } else if (effect instanceof GroupEffect.Fail fail) {
+        } else if (effect instanceof MemberEffect.Fail fail) {
             if (fail.failure().code() != ErrorCode.FENCED_INSTANCE_ID) {
                 throw new SimulationFailure("broken: " + process.name() + " is out: " + fail.failure());
             }
             process.fenced();
-        } else if (effect instanceof GroupEffect.Left) {
+        } else if (effect instanceof MemberEffect.Left) {
             onLeft.run();
         }
     }
 
-    private void revoke(GroupEffect.Revoke revoke) {
+    private void revoke(MemberEffect.Revoke revoke) {
         Set<PartitionId> unseen = arrivals.takeBack(revoke.partitions());
         if (!unseen.isEmpty()) {
-            process.after(0, () -> step(new GroupEvent.GaveUp(revoke.stay(), unseen)));
+            process.after(0, () -> step(new MemberEvent.GaveUp(revoke.stay(), unseen)));
         }
         Set<PartitionId> known = new TreeSet<>(revoke.partitions());
         known.removeAll(unseen);
@@ -196,7 +196,7 @@ final class SimSdkMember implements SimMember {
             application.revoke(
                     known,
                     isCommitted -> whenStartsAreCommitted(
-                            known, isCommitted, () -> step(new GroupEvent.GaveUp(revoke.stay(), known))));
+                            known, isCommitted, () -> step(new MemberEvent.GaveUp(revoke.stay(), known))));
         }
     }
 
@@ -207,7 +207,7 @@ final class SimSdkMember implements SimMember {
             arrivals.clear();
             beginnings.unsubscribed();
             isReading = false;
-            whenStartsAreCommitted(starts.open(), isCommitted, () -> step(GroupEvent.Unsubscribed.INSTANCE));
+            whenStartsAreCommitted(starts.open(), isCommitted, () -> step(MemberEvent.Unsubscribed.INSTANCE));
         });
     }
 
@@ -230,7 +230,7 @@ final class SimSdkMember implements SimMember {
                 : new MemberRef(membership.memberId(), place.instanceId(), epoch);
     }
 
-    private void heartbeat(GroupEffect.Send send) {
+    private void heartbeat(MemberEffect.Send send) {
         GroupRequest request = new GroupRequest.ConsumerHeartbeat(
                 place.groupId(),
                 identity(membership.memberId()),
@@ -245,13 +245,13 @@ final class SimSdkMember implements SimMember {
         ask(send.number(), request, send.maxWaitMs() + CALL_MS, reply -> {
             if (!(reply instanceof GroupReply.Assigned assigned)) {
                 // It has left.
-                return new GroupEvent.Answered(send.number(), Membership.NO_EPOCH, Set.of(), 1);
+                return new MemberEvent.Answered(send.number(), Membership.NO_EPOCH, Set.of(), 1);
             }
             tookAll(assigned.memberEpoch(), assigned.assignment());
             if (send.memberEpoch() == Membership.NO_EPOCH) {
                 process.mayLoseCoordinator();
             }
-            return new GroupEvent.Answered(
+            return new MemberEvent.Answered(
                     send.number(), assigned.memberEpoch(), assigned.assignment(), assigned.heartbeatIntervalMs());
         });
     }
@@ -261,13 +261,13 @@ final class SimSdkMember implements SimMember {
         partitions.forEach(partition -> process.checker().took(place.groupId(), epoch, partition.partition(), owner));
     }
 
-    private void ask(long number, GroupRequest request, long timeoutMs, Function<GroupReply, GroupEvent> answered) {
+    private void ask(long number, GroupRequest request, long timeoutMs, Function<GroupReply, MemberEvent> answered) {
         process.send(
                 request,
                 timeoutMs,
                 reply -> step(
                         reply instanceof Refused refused
-                                ? new GroupEvent.Refused(number, failure(refused))
+                                ? new MemberEvent.Refused(number, failure(refused))
                                 : answered.apply(reply)));
     }
 
@@ -296,7 +296,7 @@ final class SimSdkMember implements SimMember {
                 Set<PartitionId> ids = new TreeSet<>();
                 partitions.forEach(partition -> ids.add(SimTopic.partition(partition.partition())));
                 tookAll(sync.generation(), ids);
-                return new GroupEvent.Synced(number, partitions);
+                return new MemberEvent.Synced(number, partitions);
             });
         } else if (call instanceof ClassicCall.Heartbeat heartbeat) {
             MemberRef self = new MemberRef(heartbeat.memberId(), place.instanceId(), heartbeat.generation());
@@ -304,7 +304,7 @@ final class SimSdkMember implements SimMember {
                     number,
                     new GroupRequest.Heartbeat(place.groupId(), self),
                     CALL_MS,
-                    reply -> new GroupEvent.Heard(number));
+                    reply -> new MemberEvent.Heard(number));
         } else if (call instanceof ClassicCall.Describe) {
             ask(number, new GroupRequest.Describe(place.groupId()), CALL_MS, reply -> {
                 List<TopicPartition> partitions = new ArrayList<>();
@@ -313,15 +313,15 @@ final class SimSdkMember implements SimMember {
                         .members()
                         .forEach(member ->
                                 SimSdkKind.assignment(member.assignment()).forEach(partitions::add));
-                return new GroupEvent.Described(number, partitions);
+                return new MemberEvent.Described(number, partitions);
             });
         } else if (call instanceof ClassicCall.Leave leave) {
             MemberRef self = new MemberRef(leave.memberId(), place.instanceId(), -1);
-            ask(number, new GroupRequest.Leave(place.groupId(), self), CALL_MS, reply -> new GroupEvent.Heard(number));
+            ask(number, new GroupRequest.Leave(place.groupId(), self), CALL_MS, reply -> new MemberEvent.Heard(number));
         }
     }
 
-    private GroupEvent joined(long number, GroupReply.Joined joined) {
+    private MemberEvent joined(long number, GroupReply.Joined joined) {
         process.mayLoseCoordinator();
         Map<String, MemberSubscription> members = new HashMap<>();
         joined.members().forEach(member -> {
@@ -330,7 +330,7 @@ final class SimSdkMember implements SimMember {
             members.put(
                     member.memberId(), member.instanceId().isEmpty() ? told : told.withInstanceId(member.instanceId()));
         });
-        return new GroupEvent.Joined(
+        return new MemberEvent.Joined(
                 number,
                 joined.generationId(),
                 joined.protocolName(),

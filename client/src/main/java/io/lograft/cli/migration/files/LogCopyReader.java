@@ -24,7 +24,7 @@ public final class LogCopyReader implements AutoCloseable {
     private final boolean isSnapshot;
     private final LegacyConverter converter = new LegacyConverter(CONVERTED_BYTES, 0);
     private final Deque<RecordBatch> converted = new ArrayDeque<>();
-    private SegmentFrames frames;
+    private KafkaSegmentFrames frames;
     /** True where {@link #frames} is at one that has not been used yet. */
     private boolean isAtFrame;
     /** What comes after the converted batches; null for nothing special. */
@@ -83,7 +83,7 @@ public final class LogCopyReader implements AutoCloseable {
                 return false;
             }
             Path next = segments.poll();
-            frames = new SegmentFrames(next, isSnapshot ? 0 : LogCopy.baseOffset(next), WINDOW_BYTES);
+            frames = new KafkaSegmentFrames(next, isSnapshot ? 0 : LogCopy.baseOffset(next), WINDOW_BYTES);
         }
         return true;
     }

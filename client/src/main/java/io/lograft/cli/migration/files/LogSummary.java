@@ -55,7 +55,7 @@ public record LogSummary(
 
         private void segment(Path segment) throws IOException {
             endOffset = Math.max(endOffset, LogCopy.baseOffset(segment));
-            try (SegmentFrames frames = new SegmentFrames(segment, LogCopy.baseOffset(segment), WINDOW_BYTES)) {
+            try (KafkaSegmentFrames frames = new KafkaSegmentFrames(segment, LogCopy.baseOffset(segment), WINDOW_BYTES)) {
                 while (frames.advance()) {
                     if (frames.isOldFormat()) {
                         recordCount++;
@@ -67,7 +67,7 @@ public record LogSummary(
             }
         }
 
-        private void take(SegmentFrames frames) throws IOException {
+        private void take(KafkaSegmentFrames frames) throws IOException {
             BatchHeader header = frames.header();
             if (header.isControl()) {
                 if (header.recordCount() > 0) {
@@ -83,7 +83,7 @@ public record LogSummary(
         }
 
         /** The marker's key has a version and a type, 1 for a commit. */
-        private static boolean isCommit(SegmentFrames frames) throws IOException {
+        private static boolean isCommit(KafkaSegmentFrames frames) throws IOException {
             RecordBatch batch = RecordBatch.at(frames.bytes(), 0);
             RecordCursor records = batch.records();
             if (!batch.verifyCrc() || !records.advance() || records.record().keySizeBytes() < 2 * Short.BYTES) {

@@ -31,7 +31,7 @@ public final class PartitionReader {
         READING
     }
 
-    private final OffsetReset outOfRange;
+    private final LogEdge outOfRange;
     private State state = State.IDLE;
     private int leader = NO_LEADER;
     private int leaderEpoch = -1;
@@ -49,7 +49,7 @@ public final class PartitionReader {
      * @param outOfRange where to go from an offset that does not exist; null: report it
      * @param firstNumber above all numbers that readers of the same partition had before, as their data may still come
      */
-    public PartitionReader(OffsetReset outOfRange, long firstNumber) {
+    public PartitionReader(LogEdge outOfRange, long firstNumber) {
         this.outOfRange = outOfRange;
         this.number = firstNumber;
     }

@@ -1,8 +1,8 @@
 package io.lograft.client.core.group;
 
 import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.fetch.LogEdge;
 import io.lograft.client.core.fetch.LogPlace;
-import io.lograft.client.core.fetch.OffsetReset;
 import io.lograft.model.PartitionId;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,13 +23,13 @@ public final class Beginnings {
     /** Each topic as it was when its reading began. */
     private final Map<String, ClusterView.Topic> found = new HashMap<>();
 
-    private Subscription subscription;
+    private TopicSelection subscription;
     /** Nothing was known of the cluster yet when it subscribed. */
     private boolean isBlind;
 
     /** From now on these topics are read; those that were read before keep their beginnings. */
-    public void subscribed(Subscription wanted, ClusterView view) {
-        Subscription before = isBlind ? null : subscription;
+    public void subscribed(TopicSelection wanted, ClusterView view) {
+        TopicSelection before = isBlind ? null : subscription;
         subscription = wanted;
         isBlind = view.isEmpty();
         found.keySet().removeIf(topic -> !wanted.covers(topic));
@@ -72,8 +72,8 @@ public final class Beginnings {
                         || partition.partition() >= then.partitions().size()
                         || (committedMs != NEVER && then.isAddedAfter(partition.partition(), committedMs)));
         if (isLater) {
-            return LogPlace.at(OffsetReset.EARLIEST);
+            return LogPlace.at(LogEdge.EARLIEST);
         }
-        return committedMs == NEVER ? LogPlace.at(OffsetReset.LATEST) : LogPlace.writtenSince(committedMs);
+        return committedMs == NEVER ? LogPlace.at(LogEdge.LATEST) : LogPlace.writtenSince(committedMs);
     }
 }

@@ -8,26 +8,26 @@ import java.util.Map;
 /** What a member of the classic protocol sends to the coordinator. */
 public sealed interface ClassicCall {
 
-    /** Joins, or joins again; answered with {@link GroupEvent.Joined}, perhaps late. */
+    /** Joins, or joins again; answered with {@link MemberEvent.Joined}, perhaps late. */
     record Join(String memberId, MemberSubscription subscription, List<String> assignors) implements ClassicCall {
         public Join {
             assignors = List.copyOf(assignors);
         }
     }
 
-    /** Asks for the assignment, and as the leader brings all; answered with {@link GroupEvent.Synced}, perhaps late. */
+    /** Asks for the assignment, and as the leader brings all; answered with {@link MemberEvent.Synced}, perhaps late. */
     record Sync(int generation, String memberId, Map<String, List<TopicPartition>> assignments) implements ClassicCall {
         public Sync {
             assignments = Map.copyOf(assignments);
         }
     }
 
-    /** Still there; answered with {@link GroupEvent.Heard}. */
+    /** Still there; answered with {@link MemberEvent.Heard}. */
     record Heartbeat(int generation, String memberId) implements ClassicCall {}
 
-    /** Goes; answered with {@link GroupEvent.Heard}. */
+    /** Goes; answered with {@link MemberEvent.Heard}. */
     record Leave(String memberId) implements ClassicCall {}
 
-    /** Asks which partitions the generation has been given; answered with {@link GroupEvent.Described}. */
+    /** Asks which partitions the generation has been given; answered with {@link MemberEvent.Described}. */
     record Describe() implements ClassicCall {}
 }

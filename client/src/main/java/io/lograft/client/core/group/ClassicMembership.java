@@ -97,20 +97,20 @@ public final class ClassicMembership extends MemberLifecycle {
     }
 
     @Override
-    void onProtocolEvent(GroupEvent event, long nowMs, List<GroupEffect> effects) {
-        if (event instanceof GroupEvent.Joined joined) {
+    void onProtocolEvent(MemberEvent event, long nowMs, List<MemberEffect> effects) {
+        if (event instanceof MemberEvent.Joined joined) {
             onJoined(joined, nowMs, effects);
-        } else if (event instanceof GroupEvent.Synced synced) {
+        } else if (event instanceof MemberEvent.Synced synced) {
             onSynced(synced, nowMs, effects);
-        } else if (event instanceof GroupEvent.Heard heard) {
+        } else if (event instanceof MemberEvent.Heard heard) {
             onHeard(heard, nowMs, effects);
-        } else if (event instanceof GroupEvent.Described described) {
+        } else if (event instanceof MemberEvent.Described described) {
             onDescribed(described, nowMs, effects);
-        } else if (event instanceof GroupEvent.Refused refused) {
+        } else if (event instanceof MemberEvent.Refused refused) {
             onRefused(refused, nowMs, effects);
-        } else if (event instanceof GroupEvent.GaveUp gaveUp) {
+        } else if (event instanceof MemberEvent.GaveUp gaveUp) {
             onGaveUp(gaveUp, nowMs);
-        } else if (event instanceof GroupEvent.ViewChanged changed) {
+        } else if (event instanceof MemberEvent.ViewChanged changed) {
             view = changed.view();
             assignKnown(effects);
             rejoinIfOutdated(nowMs, effects);
@@ -118,7 +118,7 @@ public final class ClassicMembership extends MemberLifecycle {
     }
 
     @Override
-    void onResubscribed(long nowMs, List<GroupEffect> effects) {
+    void onResubscribed(long nowMs, List<MemberEffect> effects) {
         // In the other states the subscription is compared once the member is stable.
         if (state == State.STABLE) {
             rejoin(nowMs, effects);
@@ -134,7 +134,7 @@ public final class ClassicMembership extends MemberLifecycle {
 
     /** A static member leaves nothing: its place is kept until its session is over. */
     @Override
-    void leave(long nowMs, List<GroupEffect> effects) {
+    void leave(long nowMs, List<MemberEffect> effects) {
         boolean isJoining = state == State.JOINING && memberId.isEmpty();
         forgetAssignment();
         generation = NO_EPOCH;
@@ -146,14 +146,14 @@ public final class ClassicMembership extends MemberLifecycle {
         } // Else: the coordinator is about to tell the id to leave with.
     }
 
-    private void left(long nowMs, List<GroupEffect> effects) {
+    private void left(long nowMs, List<MemberEffect> effects) {
         memberId = "";
         finishLeaving(nowMs, effects);
     }
 
     // ---- joining
 
-    private void onJoined(GroupEvent.Joined joined, long nowMs, List<GroupEffect> effects) {
+    private void onJoined(MemberEvent.Joined joined, long nowMs, List<MemberEffect> effects) {
         if (!requests.awaits(joined.number())) {
             return;
         }
@@ -179,7 +179,7 @@ public final class ClassicMembership extends MemberLifecycle {
     }
 
     /** As the leader. */
-    private void assign(GroupEvent.Joined joined) {
+    private void assign(MemberEvent.Joined joined) {
         groupTopics = new TreeSet<>();
         joined.members().values().forEach(member -> groupTopics.addAll(member.topics()));
         if (joined.skipsAssignment()) {
@@ -206,7 +206,7 @@ public final class ClassicMembership extends MemberLifecycle {
         return seen;
     }
 
-    private void onSynced(GroupEvent.Synced synced, long nowMs, List<GroupEffect> effects) {
+    private void onSynced(MemberEvent.Synced synced, long nowMs, List<MemberEffect> effects) {
         if (!requests.awaits(synced.number()) || state != State.SYNCING) {
             return;
         }
@@ -231,16 +231,16 @@ public final class ClassicMembership extends MemberLifecycle {
         rejoinIfOutdated(nowMs, effects);
     }
 
-    private void revoke(Set<PartitionId> partitions, List<GroupEffect> effects) {
+    private void revoke(Set<PartitionId> partitions, List<MemberEffect> effects) {
         Set<PartitionId> fresh = new TreeSet<>(partitions);
         fresh.removeAll(givingUp);
         givingUp.addAll(fresh);
         if (!fresh.isEmpty()) {
-            effects.add(new GroupEffect.Revoke(stay, fresh));
+            effects.add(new MemberEffect.Revoke(stay, fresh));
         }
     }
 
-    private void assignKnown(List<GroupEffect> effects) {
+    private void assignKnown(List<MemberEffect> effects) {
         Set<PartitionId> added = new TreeSet<>();
         for (TopicPartition partition : List.copyOf(unknown)) {
             Optional<PartitionId> id = idOf(partition);
@@ -253,7 +253,7 @@ public final class ClassicMembership extends MemberLifecycle {
             }
         }
         if (!added.isEmpty()) {
-            effects.add(new GroupEffect.Assign(stay, added));
+            effects.add(new MemberEffect.Assign(stay, added));
         }
     }
 
@@ -275,7 +275,7 @@ public final class ClassicMembership extends MemberLifecycle {
         return topics;
     }
 
-    private void rejoinIfOutdated(long nowMs, List<GroupEffect> effects) {
+    private void rejoinIfOutdated(long nowMs, List<MemberEffect> effects) {
         boolean isOutdated = state == State.STABLE
                 && !isJoinDue
                 && (!topics().equals(joinedTopics)
@@ -286,7 +286,7 @@ public final class ClassicMembership extends MemberLifecycle {
     }
 
     /** The group rebalances, or has to. */
-    private void rejoin(long nowMs, List<GroupEffect> effects) {
+    private void rejoin(long nowMs, List<MemberEffect> effects) {
         isJoinDue = true;
         Set<String> topics = topics();
         Set<PartitionId> going = new TreeSet<>();
@@ -305,7 +305,7 @@ public final class ClassicMembership extends MemberLifecycle {
         }
     }
 
-    private void onGaveUp(GroupEvent.GaveUp gaveUp, long nowMs) {
+    private void onGaveUp(MemberEvent.GaveUp gaveUp, long nowMs) {
         if (gaveUp.stay() != stay) {
             return;
         }
@@ -314,7 +314,7 @@ public final class ClassicMembership extends MemberLifecycle {
         joinIfReady(nowMs);
     }
 
-    private void onHeard(GroupEvent.Heard heard, long nowMs, List<GroupEffect> effects) {
+    private void onHeard(MemberEvent.Heard heard, long nowMs, List<MemberEffect> effects) {
         if (!requests.awaits(heard.number())) {
             return;
         }
@@ -331,7 +331,7 @@ public final class ClassicMembership extends MemberLifecycle {
      * The leader that was here before may have died before the topics changed, so what they look like now says nothing of
      * the assignment.
      */
-    private void onDescribed(GroupEvent.Described described, long nowMs, List<GroupEffect> effects) {
+    private void onDescribed(MemberEvent.Described described, long nowMs, List<MemberEffect> effects) {
         if (!requests.awaits(described.number())) {
             return;
         }
@@ -345,7 +345,7 @@ public final class ClassicMembership extends MemberLifecycle {
         rejoinIfOutdated(nowMs, effects);
     }
 
-    private void onRefused(GroupEvent.Refused refused, long nowMs, List<GroupEffect> effects) {
+    private void onRefused(MemberEvent.Refused refused, long nowMs, List<MemberEffect> effects) {
         if (!requests.awaits(refused.number())) {
             return;
         }
@@ -376,7 +376,7 @@ public final class ClassicMembership extends MemberLifecycle {
         }
     }
 
-    private void expelled(ErrorCode code, long nowMs, List<GroupEffect> effects) {
+    private void expelled(ErrorCode code, long nowMs, List<MemberEffect> effects) {
         boolean isRepeated = state == State.JOINING;
         if (code == ErrorCode.UNKNOWN_MEMBER) {
             memberId = "";
@@ -388,17 +388,17 @@ public final class ClassicMembership extends MemberLifecycle {
         }
     }
 
-    private void fail(Failure failure, List<GroupEffect> effects) {
+    private void fail(Failure failure, List<MemberEffect> effects) {
         loseAll(effects);
         state = State.OUT;
         memberId = "";
-        effects.add(new GroupEffect.Fail(failure));
+        effects.add(new MemberEffect.Fail(failure));
     }
 
     @Override
-    void loseAll(List<GroupEffect> effects) {
+    void loseAll(List<MemberEffect> effects) {
         if (!owned.isEmpty()) {
-            effects.add(new GroupEffect.Lose(new TreeSet<>(owned.values())));
+            effects.add(new MemberEffect.Lose(new TreeSet<>(owned.values())));
         }
         generation = NO_EPOCH;
         forgetAssignment();
@@ -417,7 +417,7 @@ public final class ClassicMembership extends MemberLifecycle {
     // ---- sending
 
     @Override
-    GroupEffect nextRequest(long number, long nowMs) {
+    MemberEffect nextRequest(long number, long nowMs) {
         ClassicCall call = switch (state) {
             case JOINING -> joinCall();
             case SYNCING -> new ClassicCall.Sync(generation, memberId, assignments);
@@ -426,7 +426,7 @@ public final class ClassicMembership extends MemberLifecycle {
                 question == Question.DUE ? new ClassicCall.Describe() : new ClassicCall.Heartbeat(generation, memberId);
         };
         question = call instanceof ClassicCall.Describe ? Question.ON_ITS_WAY : question;
-        return new GroupEffect.Call(number, call);
+        return new MemberEffect.Call(number, call);
     }
 
     private ClassicCall.Join joinCall() {

@@ -62,18 +62,18 @@ public final class GroupMembership extends MemberLifecycle {
     }
 
     @Override
-    void onProtocolEvent(GroupEvent event, long nowMs, List<GroupEffect> effects) {
-        if (event instanceof GroupEvent.Answered answered) {
+    void onProtocolEvent(MemberEvent event, long nowMs, List<MemberEffect> effects) {
+        if (event instanceof MemberEvent.Answered answered) {
             onAnswered(answered, nowMs, effects);
-        } else if (event instanceof GroupEvent.Refused refused) {
+        } else if (event instanceof MemberEvent.Refused refused) {
             onRefused(refused, nowMs, effects);
-        } else if (event instanceof GroupEvent.GaveUp gaveUp) {
+        } else if (event instanceof MemberEvent.GaveUp gaveUp) {
             onGaveUp(gaveUp, nowMs);
         }
     }
 
     @Override
-    void onResubscribed(long nowMs, List<GroupEffect> effects) {
+    void onResubscribed(long nowMs, List<MemberEffect> effects) {
         requests.sendNow(nowMs);
     }
 
@@ -87,7 +87,7 @@ public final class GroupMembership extends MemberLifecycle {
     }
 
     @Override
-    void leave(long nowMs, List<GroupEffect> effects) {
+    void leave(long nowMs, List<MemberEffect> effects) {
         state = State.LEAVING;
         epoch = config.isStatic() ? LEAVE_FOR_A_WHILE : LEAVE;
         owned.clear();
@@ -95,7 +95,7 @@ public final class GroupMembership extends MemberLifecycle {
         requests.sendNow(nowMs);
     }
 
-    private void onAnswered(GroupEvent.Answered answer, long nowMs, List<GroupEffect> effects) {
+    private void onAnswered(MemberEvent.Answered answer, long nowMs, List<MemberEffect> effects) {
         if (answer.number() <= answeredNumber) {
             return;
         }
@@ -115,7 +115,7 @@ public final class GroupMembership extends MemberLifecycle {
     }
 
     /** The answer may be that to an earlier heartbeat than the newest; it is what the coordinator knew then. */
-    private void take(GroupEvent.Answered answer, long nowMs, List<GroupEffect> effects) {
+    private void take(MemberEvent.Answered answer, long nowMs, List<MemberEffect> effects) {
         Set<PartitionId> added = new TreeSet<>(answer.assignment());
         added.removeAll(owned);
         Set<PartitionId> revoked = new TreeSet<>(owned);
@@ -128,10 +128,10 @@ public final class GroupMembership extends MemberLifecycle {
         givingUp.addAll(revoked);
         state = givingUp.isEmpty() ? State.STABLE : State.REVOKING;
         if (!revoked.isEmpty()) {
-            effects.add(new GroupEffect.Revoke(stay, revoked));
+            effects.add(new MemberEffect.Revoke(stay, revoked));
         }
         if (!added.isEmpty()) {
-            effects.add(new GroupEffect.Assign(stay, added));
+            effects.add(new MemberEffect.Assign(stay, added));
         }
         if (state == State.REVOKING) {
             requests.sendAt(nowMs + intervalMs);
@@ -140,7 +140,7 @@ public final class GroupMembership extends MemberLifecycle {
         }
     }
 
-    private void onGaveUp(GroupEvent.GaveUp gaveUp, long nowMs) {
+    private void onGaveUp(MemberEvent.GaveUp gaveUp, long nowMs) {
         if (gaveUp.stay() != stay || !isMember()) {
             return;
         }
@@ -152,7 +152,7 @@ public final class GroupMembership extends MemberLifecycle {
         }
     }
 
-    private void onRefused(GroupEvent.Refused refused, long nowMs, List<GroupEffect> effects) {
+    private void onRefused(MemberEvent.Refused refused, long nowMs, List<MemberEffect> effects) {
         if (!requests.awaits(refused.number())) {
             return;
         }
@@ -177,7 +177,7 @@ public final class GroupMembership extends MemberLifecycle {
         } else {
             loseAll(effects);
             state = State.OUT;
-            effects.add(new GroupEffect.Fail(failure));
+            effects.add(new MemberEffect.Fail(failure));
         }
     }
 
@@ -186,18 +186,18 @@ public final class GroupMembership extends MemberLifecycle {
     }
 
     @Override
-    void loseAll(List<GroupEffect> effects) {
+    void loseAll(List<MemberEffect> effects) {
         if (!owned.isEmpty()) {
-            effects.add(new GroupEffect.Lose(owned));
+            effects.add(new MemberEffect.Lose(owned));
         }
         owned.clear();
         givingUp.clear();
     }
 
     @Override
-    GroupEffect nextRequest(long number, long nowMs) {
+    MemberEffect nextRequest(long number, long nowMs) {
         sentMs = nowMs;
         long waitMs = state == State.STABLE ? intervalMs : 0;
-        return new GroupEffect.Send(number, epoch, subscription, owned, waitMs);
+        return new MemberEffect.Send(number, epoch, subscription, owned, waitMs);
     }
 }

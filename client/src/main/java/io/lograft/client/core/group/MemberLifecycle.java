@@ -20,7 +20,7 @@ abstract class MemberLifecycle implements Membership {
     final MembershipConfig config;
     final RequestSchedule requests = new RequestSchedule();
     State state = State.OUT;
-    Subscription subscription;
+    TopicSelection subscription;
 
     private final PollPatience pollDeadline;
     private State afterLeaving = State.OUT;
@@ -31,22 +31,22 @@ abstract class MemberLifecycle implements Membership {
     }
 
     /** Handles the events whose meaning depends on the protocol. */
-    abstract void onProtocolEvent(GroupEvent event, long nowMs, List<GroupEffect> effects);
+    abstract void onProtocolEvent(MemberEvent event, long nowMs, List<MemberEffect> effects);
 
     /** The subscription has changed while the member is in the group. */
-    abstract void onResubscribed(long nowMs, List<GroupEffect> effects);
+    abstract void onResubscribed(long nowMs, List<MemberEffect> effects);
 
     /** Goes to {@code JOINING}. */
     abstract void join(long nowMs);
 
     /** Goes to {@code LEAVING}; {@link #finishLeaving} has to follow, at once or with the coordinator's answer. */
-    abstract void leave(long nowMs, List<GroupEffect> effects);
+    abstract void leave(long nowMs, List<MemberEffect> effects);
 
     /** Drops all partitions without a commit. */
-    abstract void loseAll(List<GroupEffect> effects);
+    abstract void loseAll(List<MemberEffect> effects);
 
     /** The request that the present state calls for. */
-    abstract GroupEffect nextRequest(long number, long nowMs);
+    abstract MemberEffect nextRequest(long number, long nowMs);
 
     @Override
     public boolean isStale() {
@@ -59,14 +59,14 @@ abstract class MemberLifecycle implements Membership {
     }
 
     @Override
-    public void on(GroupEvent event, long nowMs, List<GroupEffect> effects) {
-        if (event instanceof GroupEvent.Subscribed subscribed) {
+    public void on(MemberEvent event, long nowMs, List<MemberEffect> effects) {
+        if (event instanceof MemberEvent.Subscribed subscribed) {
             onSubscribed(subscribed.subscription(), nowMs, effects);
-        } else if (event instanceof GroupEvent.Unsubscribed) {
+        } else if (event instanceof MemberEvent.Unsubscribed) {
             onUnsubscribed(nowMs, effects);
-        } else if (event instanceof GroupEvent.PollsAgain) {
+        } else if (event instanceof MemberEvent.PollsAgain) {
             onPollsAgain(nowMs);
-        } else if (event instanceof GroupEvent.Tick tick) {
+        } else if (event instanceof MemberEvent.Tick tick) {
             onTick(tick, nowMs, effects);
         } else {
             onProtocolEvent(event, nowMs, effects);
@@ -84,7 +84,7 @@ abstract class MemberLifecycle implements Membership {
         return state == State.OUT || state == State.STALE ? Long.MAX_VALUE : requests.dueMs();
     }
 
-    private void onSubscribed(Subscription wanted, long nowMs, List<GroupEffect> effects) {
+    private void onSubscribed(TopicSelection wanted, long nowMs, List<MemberEffect> effects) {
         subscription = wanted;
         if (state == State.LEAVING) {
             afterLeaving = State.JOINING;
@@ -95,14 +95,14 @@ abstract class MemberLifecycle implements Membership {
         }
     }
 
-    private void onUnsubscribed(long nowMs, List<GroupEffect> effects) {
+    private void onUnsubscribed(long nowMs, List<MemberEffect> effects) {
         if (isMember()) {
             beginLeaving(State.OUT, nowMs, effects);
         } else if (state == State.LEAVING) {
             afterLeaving = State.OUT;
         } else {
             state = State.OUT;
-            effects.add(GroupEffect.Left.INSTANCE);
+            effects.add(MemberEffect.Left.INSTANCE);
         }
     }
 
@@ -114,7 +114,7 @@ abstract class MemberLifecycle implements Membership {
         }
     }
 
-    private void onTick(GroupEvent.Tick tick, long nowMs, List<GroupEffect> effects) {
+    private void onTick(MemberEvent.Tick tick, long nowMs, List<MemberEffect> effects) {
         pollDeadline.note(tick);
         if (pollDeadline.isOver(nowMs) && isMember()) {
             loseAll(effects);
@@ -128,13 +128,13 @@ abstract class MemberLifecycle implements Membership {
         join(nowMs);
     }
 
-    private void beginLeaving(State after, long nowMs, List<GroupEffect> effects) {
+    private void beginLeaving(State after, long nowMs, List<MemberEffect> effects) {
         afterLeaving = after;
         requests.resetBackoff();
         leave(nowMs, effects);
     }
 
-    final void finishLeaving(long nowMs, List<GroupEffect> effects) {
+    final void finishLeaving(long nowMs, List<MemberEffect> effects) {
         requests.stopWaiting();
         if (afterLeaving == State.JOINING) {
             joinFromOutside(nowMs);
@@ -142,7 +142,7 @@ abstract class MemberLifecycle implements Membership {
         }
         state = afterLeaving;
         if (state == State.OUT) {
-            effects.add(GroupEffect.Left.INSTANCE);
+            effects.add(MemberEffect.Left.INSTANCE);
         }
     }
 }

@@ -13,12 +13,12 @@ public interface Membership {
     /** The epoch or generation to commit with; {@link #NO_EPOCH} while it is no member. */
     int memberEpoch();
 
-    /** True where it has left because the application did not poll, so that {@link GroupEvent.PollsAgain} is due. */
+    /** True where it has left because the application did not poll, so that {@link MemberEvent.PollsAgain} is due. */
     boolean isStale();
 
-    /** When {@link GroupEvent.Tick} is due; Long.MAX_VALUE for never. */
+    /** When {@link MemberEvent.Tick} is due; Long.MAX_VALUE for never. */
     long dueMs(long nowMs);
 
     /** Takes an event in, and adds what is to be done to {@code effects}. */
-    void on(GroupEvent event, long nowMs, List<GroupEffect> effects);
+    void on(MemberEvent event, long nowMs, List<MemberEffect> effects);
 }

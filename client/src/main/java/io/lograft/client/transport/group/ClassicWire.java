@@ -6,8 +6,8 @@ import io.lograft.client.assign.ConsumerProtocol;
 import io.lograft.client.assign.MemberSubscription;
 import io.lograft.client.core.Failure;
 import io.lograft.client.core.group.ClassicCall;
-import io.lograft.client.core.group.GroupEffect;
-import io.lograft.client.core.group.GroupEvent;
+import io.lograft.client.core.group.MemberEffect;
+import io.lograft.client.core.group.MemberEvent;
 import io.lograft.client.transport.WireFailures;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
@@ -40,21 +40,21 @@ final class ClassicWire {
     private ClassicWire() {}
 
     /** A rebalance waits for the heartbeats of all members, so these come more often than the session needs. */
-    static long heartbeatMs(GroupSettings settings) {
+    static long heartbeatMs(MemberSettings settings) {
         return Math.max(1, Math.min(HEARTBEAT_MS_MAX, sessionMs(settings) / 3));
     }
 
-    private static int sessionMs(GroupSettings settings) {
+    private static int sessionMs(MemberSettings settings) {
         return settings.sessionTimeoutMs() == 0 ? SESSION_MS_DEFAULT : settings.sessionTimeoutMs();
     }
 
-    private static int rebalanceMs(GroupSettings settings) {
+    private static int rebalanceMs(MemberSettings settings) {
         return settings.rebalanceTimeoutMs() == 0 ? REBALANCE_MS_DEFAULT : settings.rebalanceTimeoutMs();
     }
 
     /** Makes a call; {@code done} gets the event that it ends with. */
     static void call(
-            Coordinator coordinator, GroupSettings settings, GroupEffect.Call effect, Consumer<GroupEvent> done) {
+            Coordinator coordinator, MemberSettings settings, MemberEffect.Call effect, Consumer<MemberEvent> done) {
         long number = effect.number();
         Caller caller = new Caller(coordinator, number, done);
         // The coordinator answers late on purpose: once all members have joined, or the leader has assigned.
@@ -79,7 +79,7 @@ final class ClassicWire {
                     .setGroupInstanceId(settings.instanceId())
                     .build();
             caller.call(
-                    GroupServiceGrpc.getHeartbeatMethod(), request, CALL_MS, answer -> new GroupEvent.Heard(number));
+                    GroupServiceGrpc.getHeartbeatMethod(), request, CALL_MS, answer -> new MemberEvent.Heard(number));
         } else if (effect.call() instanceof ClassicCall.Describe) {
             DescribeGroupsRequest request = DescribeGroupsRequest.newBuilder()
                     .addGroupIds(settings.groupId())
@@ -93,26 +93,26 @@ final class ClassicWire {
                     .setGroupInstanceId(settings.instanceId())
                     .build();
             caller.call(
-                    GroupServiceGrpc.getLeaveGroupMethod(), request, CALL_MS, answer -> new GroupEvent.Heard(number));
+                    GroupServiceGrpc.getLeaveGroupMethod(), request, CALL_MS, answer -> new MemberEvent.Heard(number));
         }
     }
 
     /** Calls that end with an event of one number. */
-    private record Caller(Coordinator coordinator, long number, Consumer<GroupEvent> done) {
+    private record Caller(Coordinator coordinator, long number, Consumer<MemberEvent> done) {
 
         private <Q, R> void call(
-                MethodDescriptor<Q, R> method, Q request, long timeoutMs, Function<R, GroupEvent> answered) {
+                MethodDescriptor<Q, R> method, Q request, long timeoutMs, Function<R, MemberEvent> answered) {
             coordinator.call(method, request, timeoutMs, reply -> {
                 if (reply.failure() != null) {
-                    done.accept(new GroupEvent.Refused(number, reply.failure()));
+                    done.accept(new MemberEvent.Refused(number, reply.failure()));
                     return;
                 }
-                GroupEvent event;
+                MemberEvent event;
                 try {
                     event = answered.apply(reply.answer());
                 } catch (IllegalArgumentException e) {
                     // Bytes of another member, which the coordinator does not look into.
-                    event = new GroupEvent.Refused(
+                    event = new MemberEvent.Refused(
                             number, new Failure(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, e.getMessage()));
                 }
                 done.accept(event);
@@ -120,7 +120,7 @@ final class ClassicWire {
         }
     }
 
-    private static JoinGroupRequest request(GroupSettings settings, ClassicCall.Join join) {
+    private static JoinGroupRequest request(MemberSettings settings, ClassicCall.Join join) {
         JoinGroupRequest.Builder request = JoinGroupRequest.newBuilder()
                 .setGroupId(settings.groupId())
                 .setSessionTimeoutMs(sessionMs(settings))
@@ -136,7 +136,7 @@ final class ClassicWire {
         return request.build();
     }
 
-    private static GroupEvent.Joined joined(long number, JoinGroupResponse answer) {
+    private static MemberEvent.Joined joined(long number, JoinGroupResponse answer) {
         Map<String, MemberSubscription> members = new HashMap<>();
         answer.getMembersList().forEach(member -> {
             MemberSubscription told =
@@ -145,7 +145,7 @@ final class ClassicWire {
                     member.getMemberId(),
                     member.getGroupInstanceId().isEmpty() ? told : told.withInstanceId(member.getGroupInstanceId()));
         });
-        return new GroupEvent.Joined(
+        return new MemberEvent.Joined(
                 number,
                 answer.getGenerationId(),
                 answer.getProtocolName(),
@@ -155,7 +155,7 @@ final class ClassicWire {
                 answer.getSkipAssignment());
     }
 
-    private static SyncGroupRequest request(GroupSettings settings, ClassicCall.Sync sync) {
+    private static SyncGroupRequest request(MemberSettings settings, ClassicCall.Sync sync) {
         SyncGroupRequest.Builder request = SyncGroupRequest.newBuilder()
                 .setGroupId(settings.groupId())
                 .setGenerationId(sync.generation())
@@ -168,15 +168,15 @@ final class ClassicWire {
         return request.build();
     }
 
-    private static GroupEvent.Synced synced(long number, SyncGroupResponse answer) {
-        return new GroupEvent.Synced(
+    private static MemberEvent.Synced synced(long number, SyncGroupResponse answer) {
+        return new MemberEvent.Synced(
                 number, ConsumerProtocol.assignment(answer.getAssignment().toByteArray()));
     }
 
-    private static GroupEvent described(long number, DescribeGroupsResponse answer) {
+    private static MemberEvent described(long number, DescribeGroupsResponse answer) {
         GroupDescription group = answer.getGroups(0);
         if (group.hasFailure()) {
-            return new GroupEvent.Refused(
+            return new MemberEvent.Refused(
                     number,
                     WireFailures.read(group.getFailure()));
         }
@@ -184,6 +184,6 @@ final class ClassicWire {
         group.getMembersList()
                 .forEach(member -> partitions.addAll(
                         ConsumerProtocol.assignment(member.getAssignment().toByteArray())));
-        return new GroupEvent.Described(number, partitions);
+        return new MemberEvent.Described(number, partitions);
     }
 }

@@ -31,7 +31,7 @@ final class GroupCommits {
     GroupCommits(
             ClientLoop loop,
             Coordinator coordinator,
-            GroupSettings settings,
+            MemberSettings settings,
             UnaryOperator<CommitOffsetsRequest.Builder> signature) {
         this.loop = loop;
         this.coordinator = coordinator;

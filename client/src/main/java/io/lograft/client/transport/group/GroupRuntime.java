@@ -7,12 +7,12 @@ import io.lograft.client.core.group.Arrivals;
 import io.lograft.client.core.group.Beginnings;
 import io.lograft.client.core.group.ClassicMembership;
 import io.lograft.client.core.group.CommitPoint;
-import io.lograft.client.core.group.GroupEffect;
-import io.lograft.client.core.group.GroupEvent;
 import io.lograft.client.core.group.GroupMembership;
+import io.lograft.client.core.group.MemberEffect;
+import io.lograft.client.core.group.MemberEvent;
 import io.lograft.client.core.group.Membership;
 import io.lograft.client.core.group.MembershipConfig;
-import io.lograft.client.core.group.Subscription;
+import io.lograft.client.core.group.TopicSelection;
 import io.lograft.client.transport.Calls;
 import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.Session;
@@ -51,7 +51,7 @@ public final class GroupRuntime {
 
     private final Session session;
     private final ClientLoop loop;
-    private final GroupSettings settings;
+    private final MemberSettings settings;
     private final Runnable onStep;
     private final Coordinator coordinator;
     private final GroupCommits commits;
@@ -60,7 +60,7 @@ public final class GroupRuntime {
     private final Queue<GroupStep> steps = new ConcurrentLinkedQueue<>();
     private final Consumer<ClusterView> onView = this::onView;
     /** Since when the application does not poll. */
-    private volatile long idleSinceMs = GroupEvent.Tick.POLLING;
+    private volatile long idleSinceMs = MemberEvent.Tick.POLLING;
 
     private volatile boolean isStale;
     private volatile Failure trouble;
@@ -79,7 +79,7 @@ public final class GroupRuntime {
     private boolean isClosed;
 
     /** Joins nothing yet; {@code onStep} is called on the client loop when there is a new step. */
-    public GroupRuntime(Session session, GroupSettings settings, Runnable onStep) {
+    public GroupRuntime(Session session, MemberSettings settings, Runnable onStep) {
         this.session = session;
         this.loop = session.loop();
         this.settings = settings;
@@ -105,11 +105,11 @@ public final class GroupRuntime {
     }
 
     /** Joins the group, or reads something else from now on. */
-    public void subscribe(Subscription subscription) {
+    public void subscribe(TopicSelection subscription) {
         idleSinceMs = ClientLoop.nowMs(); // Until it polls: one that never does is no use to its group.
         loop.execute(
                 () -> beginnings.subscribed(subscription, session.metadata().view()));
-        post(new GroupEvent.Subscribed(subscription));
+        post(new MemberEvent.Subscribed(subscription));
     }
 
     /** Leaves the group; completes when the coordinator knows, or cannot be told. */
@@ -124,9 +124,9 @@ public final class GroupRuntime {
             leaving = left;
             beginnings.unsubscribed();
             if (starts.open().isEmpty()) {
-                step(GroupEvent.Unsubscribed.INSTANCE);
+                step(MemberEvent.Unsubscribed.INSTANCE);
             } else {
-                starts.whenCommitted(starts.open(), () -> post(GroupEvent.Unsubscribed.INSTANCE));
+                starts.whenCommitted(starts.open(), () -> post(MemberEvent.Unsubscribed.INSTANCE));
             }
         });
         return left;
@@ -135,7 +135,7 @@ public final class GroupRuntime {
     /** The application reads these no more. */
     public void gaveUp(GroupStep.Revoked step) {
         loop.execute(() -> starts.whenCommitted(
-                step.partitions(), () -> post(new GroupEvent.GaveUp(step.stay(), step.partitions()))));
+                step.partitions(), () -> post(new MemberEvent.GaveUp(step.stay(), step.partitions()))));
     }
 
     /** The application reads these no more, and commits nothing of them. */
@@ -165,9 +165,9 @@ public final class GroupRuntime {
 
     /** The application is in poll. */
     public void pollStarted() {
-        idleSinceMs = GroupEvent.Tick.POLLING;
+        idleSinceMs = MemberEvent.Tick.POLLING;
         if (isStale) {
-            post(GroupEvent.PollsAgain.INSTANCE);
+            post(MemberEvent.PollsAgain.INSTANCE);
         }
     }
 
@@ -278,7 +278,7 @@ public final class GroupRuntime {
         });
     }
 
-    private void post(GroupEvent event) {
+    private void post(MemberEvent event) {
         loop.execute(() -> {
             if (!isClosed) {
                 step(event);
@@ -286,8 +286,8 @@ public final class GroupRuntime {
         });
     }
 
-    private void step(GroupEvent event) {
-        List<GroupEffect> effects = new ArrayList<>();
+    private void step(MemberEvent event) {
+        List<MemberEffect> effects = new ArrayList<>();
         int epochBefore = membership.memberEpoch();
         membership.on(event, ClientLoop.nowMs(), effects);
         if (settings.isClassic() && epochBefore != membership.memberEpoch()) {
@@ -313,35 +313,35 @@ public final class GroupRuntime {
             armedMs = Long.MAX_VALUE;
         }
         if (!isClosed) {
-            step(new GroupEvent.Tick(idleSinceMs));
+            step(new MemberEvent.Tick(idleSinceMs));
         }
     }
 
-    private void execute(GroupEffect effect) {
-        if (effect instanceof GroupEffect.Send send) {
+    private void execute(MemberEffect effect) {
+        if (effect instanceof MemberEffect.Send send) {
             send(send);
-        } else if (effect instanceof GroupEffect.Call call) {
+        } else if (effect instanceof MemberEffect.Call call) {
             ClassicWire.call(coordinator, settings, call, this::answered);
-        } else if (effect instanceof GroupEffect.Assign assign) {
+        } else if (effect instanceof MemberEffect.Assign assign) {
             arrivals.add(assign.partitions());
             fetchStarts();
-        } else if (effect instanceof GroupEffect.Revoke revoke) {
+        } else if (effect instanceof MemberEffect.Revoke revoke) {
             revoke(revoke);
-        } else if (effect instanceof GroupEffect.Lose lose) {
+        } else if (effect instanceof MemberEffect.Lose lose) {
             Set<PartitionId> known = arrivals.lose(lose.partitions());
             starts.forget(starts.open());
             commits.failAll(notAMember());
             if (!known.isEmpty()) {
                 add(new GroupStep.Lost(known));
             }
-        } else if (effect instanceof GroupEffect.Fail fail) {
+        } else if (effect instanceof MemberEffect.Fail fail) {
             add(new GroupStep.Failed(fail.failure()));
-        } else if (effect instanceof GroupEffect.Left) {
+        } else if (effect instanceof MemberEffect.Left) {
             leaving.complete(null);
         }
     }
 
-    private void send(GroupEffect.Send send) {
+    private void send(MemberEffect.Send send) {
         ConsumerHeartbeatRequest request = GroupWire.heartbeat(settings, membership.memberId(), send);
         long timeoutMs = send.maxWaitMs() + CALL_MS;
         coordinator.call(
@@ -351,7 +351,7 @@ public final class GroupRuntime {
                 reply -> answered(
                         reply.failure() == null
                                 ? GroupWire.answered(send.number(), reply.answer())
-                                : new GroupEvent.Refused(send.number(), reply.failure())));
+                                : new MemberEvent.Refused(send.number(), reply.failure())));
     }
 
     /** Why the coordinator does not take the member, or cannot be reached; empty where all is well. Any thread may ask. */
@@ -359,8 +359,8 @@ public final class GroupRuntime {
         return Optional.ofNullable(trouble);
     }
 
-    private void answered(GroupEvent event) {
-        trouble = event instanceof GroupEvent.Refused refused
+    private void answered(MemberEvent event) {
+        trouble = event instanceof MemberEvent.Refused refused
                         && refused.failure().code() != ErrorCode.REBALANCE_IN_PROGRESS
                 ? refused.failure()
                 : null;
@@ -369,10 +369,10 @@ public final class GroupRuntime {
         }
     }
 
-    private void revoke(GroupEffect.Revoke revoke) {
+    private void revoke(MemberEffect.Revoke revoke) {
         Set<PartitionId> unseen = arrivals.takeBack(revoke.partitions());
         if (!unseen.isEmpty()) {
-            post(new GroupEvent.GaveUp(revoke.stay(), unseen));
+            post(new MemberEvent.GaveUp(revoke.stay(), unseen));
         }
         Set<PartitionId> known = new TreeSet<>(revoke.partitions());
         known.removeAll(unseen);
@@ -417,7 +417,7 @@ public final class GroupRuntime {
     private void onView(ClusterView view) {
         beginnings.see(view);
         if (settings.isClassic() && !isClosed) {
-            step(new GroupEvent.ViewChanged(view));
+            step(new MemberEvent.ViewChanged(view));
         }
         deliver(view);
     }

@@ -2,8 +2,8 @@ package io.lograft.client.transport.group;
 
 import io.lograft.client.core.Failure;
 import io.lograft.client.core.group.CommitPoint;
-import io.lograft.client.core.group.GroupEffect;
-import io.lograft.client.core.group.GroupEvent;
+import io.lograft.client.core.group.MemberEffect;
+import io.lograft.client.core.group.MemberEvent;
 import io.lograft.client.transport.WireFailures;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -27,7 +27,7 @@ import java.util.TreeSet;
 final class GroupWire {
     private GroupWire() {}
 
-    static ConsumerHeartbeatRequest heartbeat(GroupSettings settings, String memberId, GroupEffect.Send send) {
+    static ConsumerHeartbeatRequest heartbeat(MemberSettings settings, String memberId, MemberEffect.Send send) {
         ConsumerHeartbeatRequest.Builder request = ConsumerHeartbeatRequest.newBuilder()
                 .setGroupId(settings.groupId())
                 .setMemberId(memberId)
@@ -54,13 +54,13 @@ final class GroupWire {
         return byTopic.values().stream().map(TopicPartitions.Builder::build).toList();
     }
 
-    static GroupEvent.Answered answered(long number, ConsumerHeartbeatResponse answer) {
+    static MemberEvent.Answered answered(long number, ConsumerHeartbeatResponse answer) {
         Set<PartitionId> assignment = new HashSet<>();
         for (TopicPartitions topic : answer.getAssignmentList()) {
             TopicId id = WireBytes.topicId(topic.getTopicId());
             topic.getPartitionsList().forEach(partition -> assignment.add(new PartitionId(id, partition)));
         }
-        return new GroupEvent.Answered(number, answer.getMemberEpoch(), assignment, answer.getHeartbeatIntervalMs());
+        return new MemberEvent.Answered(number, answer.getMemberEpoch(), assignment, answer.getHeartbeatIntervalMs());
     }
 
     static CommitOffsetsRequest.Builder commit(String groupId, Map<PartitionId, CommitPoint> points) {

@@ -3,8 +3,8 @@ package io.lograft.client.core.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.fetch.LogEdge;
 import io.lograft.client.core.fetch.LogPlace;
-import io.lograft.client.core.fetch.OffsetReset;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -25,7 +25,7 @@ class ArrivalsTest {
 
     @Test
     void aPartitionGetsToTheApplicationWithItsNameAndItsStart() {
-        beginnings.subscribed(Subscription.toTopics(List.of("orders")), view(2));
+        beginnings.subscribed(TopicSelection.toTopics(List.of("orders")), view(2));
         arrivals.add(Set.of(FIRST, SECOND));
         assertThat(arrivals.deliver(view(2), beginnings)).isEmpty();
         assertThat(arrivals.beginFetch()).isTrue();
@@ -37,7 +37,7 @@ class ArrivalsTest {
         assertThat(arrivals.deliver(view(2), beginnings))
                 .containsOnly(Map.entry(
                         new TopicPartition("orders", 1),
-                        new Arrivals.Start(SECOND, null, LogPlace.at(OffsetReset.LATEST))));
+                        new Arrivals.Start(SECOND, null, LogPlace.at(LogEdge.LATEST))));
         assertThat(arrivals.beginFetch()).isFalse();
     }
 

@@ -3,8 +3,8 @@ package io.lograft.client.core.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.fetch.LogEdge;
 import io.lograft.client.core.fetch.LogPlace;
-import io.lograft.client.core.fetch.OffsetReset;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.Collections;
@@ -14,10 +14,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class BeginningsTest {
-    private static final LogPlace START = LogPlace.at(OffsetReset.EARLIEST);
-    private static final LogPlace END = LogPlace.at(OffsetReset.LATEST);
+    private static final LogPlace START = LogPlace.at(LogEdge.EARLIEST);
+    private static final LogPlace END = LogPlace.at(LogEdge.LATEST);
     private static final TopicId ORDERS = new TopicId(1, 1);
-    private static final Subscription TO_ORDERS = Subscription.toTopics(List.of("orders"));
+    private static final TopicSelection TO_ORDERS = TopicSelection.toTopics(List.of("orders"));
 
     private final Beginnings beginnings = new Beginnings();
 
@@ -46,7 +46,7 @@ class BeginningsTest {
 
     @Test
     void aTopicThatIsCreatedLaterIsReadFromItsStart() {
-        beginnings.subscribed(Subscription.toPattern("ord.*"), view(Map.of("other", 1)));
+        beginnings.subscribed(TopicSelection.toPattern("ord.*"), view(Map.of("other", 1)));
 
         assertThat(place("orders", ORDERS, 0)).isEqualTo(START);
     }
@@ -55,7 +55,7 @@ class BeginningsTest {
     void anotherSubscriptionBeginsNowOnlyWithTopicsThatItAdds() {
         beginnings.subscribed(TO_ORDERS, view(Map.of("orders", 1, "bills", 1)));
 
-        beginnings.subscribed(Subscription.toTopics(List.of("orders", "bills")), view(Map.of("orders", 2, "bills", 2)));
+        beginnings.subscribed(TopicSelection.toTopics(List.of("orders", "bills")), view(Map.of("orders", 2, "bills", 2)));
 
         assertThat(place("orders", ORDERS, 1)).isEqualTo(START);
         assertThat(place("bills", ORDERS, 1)).isEqualTo(END);

@@ -9,23 +9,23 @@ import io.lograft.client.assign.MemberSubscription;
 import io.lograft.client.assign.RangeAssignor;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
-import io.lograft.client.core.group.GroupEffect.Assign;
-import io.lograft.client.core.group.GroupEffect.Call;
-import io.lograft.client.core.group.GroupEffect.Fail;
-import io.lograft.client.core.group.GroupEffect.Left;
-import io.lograft.client.core.group.GroupEffect.Lose;
-import io.lograft.client.core.group.GroupEffect.Revoke;
-import io.lograft.client.core.group.GroupEvent.Described;
-import io.lograft.client.core.group.GroupEvent.GaveUp;
-import io.lograft.client.core.group.GroupEvent.Heard;
-import io.lograft.client.core.group.GroupEvent.Joined;
-import io.lograft.client.core.group.GroupEvent.PollsAgain;
-import io.lograft.client.core.group.GroupEvent.Refused;
-import io.lograft.client.core.group.GroupEvent.Subscribed;
-import io.lograft.client.core.group.GroupEvent.Synced;
-import io.lograft.client.core.group.GroupEvent.Tick;
-import io.lograft.client.core.group.GroupEvent.Unsubscribed;
-import io.lograft.client.core.group.GroupEvent.ViewChanged;
+import io.lograft.client.core.group.MemberEffect.Assign;
+import io.lograft.client.core.group.MemberEffect.Call;
+import io.lograft.client.core.group.MemberEffect.Fail;
+import io.lograft.client.core.group.MemberEffect.Left;
+import io.lograft.client.core.group.MemberEffect.Lose;
+import io.lograft.client.core.group.MemberEffect.Revoke;
+import io.lograft.client.core.group.MemberEvent.Described;
+import io.lograft.client.core.group.MemberEvent.GaveUp;
+import io.lograft.client.core.group.MemberEvent.Heard;
+import io.lograft.client.core.group.MemberEvent.Joined;
+import io.lograft.client.core.group.MemberEvent.PollsAgain;
+import io.lograft.client.core.group.MemberEvent.Refused;
+import io.lograft.client.core.group.MemberEvent.Subscribed;
+import io.lograft.client.core.group.MemberEvent.Synced;
+import io.lograft.client.core.group.MemberEvent.Tick;
+import io.lograft.client.core.group.MemberEvent.Unsubscribed;
+import io.lograft.client.core.group.MemberEvent.ViewChanged;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -43,14 +43,14 @@ import org.junit.jupiter.api.Test;
 class ClassicMembershipTest {
     private static final TopicId ORDERS = new TopicId(1, 2);
     private static final TopicId BILLS = new TopicId(3, 4);
-    private static final Subscription TO_ORDERS = Subscription.toTopics(List.of("orders"));
+    private static final TopicSelection TO_ORDERS = TopicSelection.toTopics(List.of("orders"));
     private static final List<Assignor> EAGER = List.of(new RangeAssignor());
     private static final List<Assignor> COOPERATIVE = List.of(new CooperativeStickyAssignor());
     private static final ClassicCall HEARTBEAT_4 = new ClassicCall.Heartbeat(4, "me");
     private static final long HEARTBEAT_MS = 1_000;
     private static final long POLL_MS = 300_000;
 
-    private final List<GroupEffect> effects = new ArrayList<>();
+    private final List<MemberEffect> effects = new ArrayList<>();
     private ClassicMembership member;
     private long nowMs = 1_000;
 
@@ -114,7 +114,7 @@ class ClassicMembershipTest {
         Call join = call(on(new Subscribed(TO_ORDERS)));
         Call sync = call(on(new Joined(join.number(), 4, "range", "me", "me", both(), true)));
 
-        List<GroupEffect> synced = on(new Synced(sync.number(), partitions("orders", 0, 1)));
+        List<MemberEffect> synced = on(new Synced(sync.number(), partitions("orders", 0, 1)));
         Call question = (Call) synced.get(synced.size() - 1);
         assertThat(question.call()).isInstanceOf(ClassicCall.Describe.class);
         Call heartbeat = call(on(refused(question, ErrorCode.NOT_COORDINATOR)));
@@ -131,7 +131,7 @@ class ClassicMembershipTest {
         start("host-1", EAGER);
         Call join = call(on(new Subscribed(TO_ORDERS)));
         Call sync = call(on(new Joined(join.number(), 4, "range", "me", "me", both(), true)));
-        List<GroupEffect> synced = on(new Synced(sync.number(), partitions("orders", 0, 1)));
+        List<MemberEffect> synced = on(new Synced(sync.number(), partitions("orders", 0, 1)));
         Call question = (Call) synced.get(synced.size() - 1);
 
         assertThat(on(new Described(question.number(), partitions("orders", 0, 1, 2, 3))))
@@ -181,12 +181,12 @@ class ClassicMembershipTest {
         stable(7, "leader", 0, 1);
         Call join = call(on(refused(heartbeat(), ErrorCode.REBALANCE_IN_PROGRESS)));
 
-        List<GroupEffect> joined = on(joined(join, 9, "leader", Map.of()));
+        List<MemberEffect> joined = on(joined(join, 9, "leader", Map.of()));
         assertThat(joined).first().isEqualTo(new Lose(ids(ORDERS, 0, 1)));
         Call sync = (Call) joined.get(1);
         assertThat(sync.call()).isEqualTo(new ClassicCall.Sync(9, "me", Map.of()));
 
-        List<GroupEffect> synced = on(new Synced(sync.number(), partitions("orders", 0)));
+        List<MemberEffect> synced = on(new Synced(sync.number(), partitions("orders", 0)));
         assertThat(synced).first().isEqualTo(new Assign(2, ids(ORDERS, 0)));
         assertThat(((ClassicCall.Join) ((Call) synced.get(1)).call()).subscription())
                 .as("the group waits until it has given up the other one")
@@ -226,7 +226,7 @@ class ClassicMembershipTest {
     @Test
     void aPatternIsLookedUpInWhatIsKnown() {
         start("", COOPERATIVE);
-        Call join = call(on(new Subscribed(Subscription.toPattern("(orders|bills|__x)"))));
+        Call join = call(on(new Subscribed(TopicSelection.toPattern("(orders|bills|__x)"))));
         assertThat(((ClassicCall.Join) join.call()).subscription().topics()).containsExactly("orders");
         Call sync = call(on(joined(join, 1, "leader", Map.of())));
         on(new Synced(sync.number(), partitions("orders", 0)));
@@ -253,7 +253,7 @@ class ClassicMembershipTest {
         start("", COOPERATIVE);
         stable(7, "leader", 0, 1);
 
-        assertThat(on(new Subscribed(Subscription.toTopics(List.of("bills")))))
+        assertThat(on(new Subscribed(TopicSelection.toTopics(List.of("bills")))))
                 .containsExactly(new Revoke(1, ids(ORDERS, 0, 1)));
         Call join = call(on(new GaveUp(1, ids(ORDERS, 0, 1))));
         assertThat(((ClassicCall.Join) join.call()).subscription().topics()).containsExactly("bills");
@@ -263,10 +263,10 @@ class ClassicMembershipTest {
     void whoSubscribesAnewWhileItJoinsTellsSoAfterwards() {
         start("", COOPERATIVE);
         Call join = call(on(new Subscribed(TO_ORDERS)));
-        assertThat(on(new Subscribed(Subscription.toTopics(List.of("bills"))))).isEmpty();
+        assertThat(on(new Subscribed(TopicSelection.toTopics(List.of("bills"))))).isEmpty();
         Call sync = call(on(joined(join, 1, "leader", Map.of())));
 
-        List<GroupEffect> after = on(new Synced(sync.number(), partitions("orders", 0)));
+        List<MemberEffect> after = on(new Synced(sync.number(), partitions("orders", 0)));
 
         assertThat(after).containsExactly(new Assign(1, ids(ORDERS, 0)), new Revoke(1, ids(ORDERS, 0)));
     }
@@ -287,7 +287,7 @@ class ClassicMembershipTest {
         start("", COOPERATIVE);
         stable(7, "leader", 0, 1);
 
-        List<GroupEffect> after = on(refused(heartbeat(), ErrorCode.UNKNOWN_MEMBER));
+        List<MemberEffect> after = on(refused(heartbeat(), ErrorCode.UNKNOWN_MEMBER));
 
         assertThat(after.get(0)).isEqualTo(new Lose(ids(ORDERS, 0, 1)));
         assertThat(((Call) after.get(1)).call())
@@ -301,7 +301,7 @@ class ClassicMembershipTest {
         start("", COOPERATIVE);
         stable(7, "leader", 0);
 
-        List<GroupEffect> after = on(refused(heartbeat(), ErrorCode.ILLEGAL_GENERATION));
+        List<MemberEffect> after = on(refused(heartbeat(), ErrorCode.ILLEGAL_GENERATION));
 
         assertThat(after.get(0)).isEqualTo(new Lose(ids(ORDERS, 0)));
         assertThat(((ClassicCall.Join) ((Call) after.get(1)).call()).memberId()).isEqualTo("me");
@@ -361,7 +361,7 @@ class ClassicMembershipTest {
         long idleSinceMs = nowMs;
         nowMs += POLL_MS;
 
-        List<GroupEffect> after = on(new Tick(idleSinceMs));
+        List<MemberEffect> after = on(new Tick(idleSinceMs));
 
         assertThat(after.get(0)).isEqualTo(new Lose(ids(ORDERS, 0)));
         assertThat(member.isStale()).isTrue();
@@ -434,13 +434,13 @@ class ClassicMembershipTest {
         return new ClusterView.Topic(name, id, Collections.nCopies(partitions, new ClusterView.Partition(1, 1)));
     }
 
-    private List<GroupEffect> on(GroupEvent event) {
+    private List<MemberEffect> on(MemberEvent event) {
         effects.clear();
         member.on(event, nowMs, effects);
         return List.copyOf(effects);
     }
 
-    private static Call call(List<GroupEffect> effects) {
+    private static Call call(List<MemberEffect> effects) {
         assertThat(effects).hasSize(1).first().isInstanceOf(Call.class);
         return (Call) effects.get(0);
     }

@@ -3,19 +3,19 @@ package io.lograft.client.core.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.core.Failure;
-import io.lograft.client.core.group.GroupEffect.Assign;
-import io.lograft.client.core.group.GroupEffect.Fail;
-import io.lograft.client.core.group.GroupEffect.Left;
-import io.lograft.client.core.group.GroupEffect.Lose;
-import io.lograft.client.core.group.GroupEffect.Revoke;
-import io.lograft.client.core.group.GroupEffect.Send;
-import io.lograft.client.core.group.GroupEvent.Answered;
-import io.lograft.client.core.group.GroupEvent.GaveUp;
-import io.lograft.client.core.group.GroupEvent.PollsAgain;
-import io.lograft.client.core.group.GroupEvent.Refused;
-import io.lograft.client.core.group.GroupEvent.Subscribed;
-import io.lograft.client.core.group.GroupEvent.Tick;
-import io.lograft.client.core.group.GroupEvent.Unsubscribed;
+import io.lograft.client.core.group.MemberEffect.Assign;
+import io.lograft.client.core.group.MemberEffect.Fail;
+import io.lograft.client.core.group.MemberEffect.Left;
+import io.lograft.client.core.group.MemberEffect.Lose;
+import io.lograft.client.core.group.MemberEffect.Revoke;
+import io.lograft.client.core.group.MemberEffect.Send;
+import io.lograft.client.core.group.MemberEvent.Answered;
+import io.lograft.client.core.group.MemberEvent.GaveUp;
+import io.lograft.client.core.group.MemberEvent.PollsAgain;
+import io.lograft.client.core.group.MemberEvent.Refused;
+import io.lograft.client.core.group.MemberEvent.Subscribed;
+import io.lograft.client.core.group.MemberEvent.Tick;
+import io.lograft.client.core.group.MemberEvent.Unsubscribed;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -36,8 +36,8 @@ class GroupMembershipTest {
     private static final PartitionId A = new PartitionId(TOPIC, 0);
     private static final PartitionId B = new PartitionId(TOPIC, 1);
     private static final PartitionId C = new PartitionId(TOPIC, 2);
-    private static final Subscription ORDERS = Subscription.toTopics(List.of("orders"));
-    private static final Subscription BILLS = Subscription.toTopics(List.of("bills"));
+    private static final TopicSelection ORDERS = TopicSelection.toTopics(List.of("orders"));
+    private static final TopicSelection BILLS = TopicSelection.toTopics(List.of("bills"));
     private static final int INTERVAL_MS = 3_000;
     private static final long POLL_MS = 300_000;
 
@@ -50,7 +50,7 @@ class GroupMembershipTest {
         assertThat(join).isEqualTo(new Send(1, 0, ORDERS, Set.of(), 0));
         assertThat(member.memberEpoch()).isZero();
 
-        List<GroupEffect> effects = on(answer(join, 5, A, B));
+        List<MemberEffect> effects = on(answer(join, 5, A, B));
 
         assertThat(effects)
                 .containsExactly(new Assign(1, Set.of(A, B)), new Send(2, 5, ORDERS, Set.of(A, B), INTERVAL_MS));
@@ -219,7 +219,7 @@ class GroupMembershipTest {
         assertThat(member.dueMs(nowMs)).isEqualTo(nowMs + 1);
         nowMs++;
 
-        List<GroupEffect> effects = on(new Tick(idleSinceMs));
+        List<MemberEffect> effects = on(new Tick(idleSinceMs));
         assertThat(effects.get(0)).isEqualTo(new Lose(Set.of(A, B)));
         Send leave = (Send) effects.get(1);
         assertThat(leave.memberEpoch()).isEqualTo(GroupMembership.LEAVE);
@@ -249,7 +249,7 @@ class GroupMembershipTest {
         private final Random random;
         private final long seed;
         private final List<GroupMembership> members = new ArrayList<>();
-        private final List<List<GroupEffect>> mail = new ArrayList<>();
+        private final List<List<MemberEffect>> mail = new ArrayList<>();
         private final List<Set<PartitionId>> read = new ArrayList<>();
         private final Map<Integer, Set<PartitionId>> held = new HashMap<>();
         /** Those that do not know it yet; others may read what they read. */
@@ -302,11 +302,11 @@ class GroupMembershipTest {
             return all;
         }
 
-        private void on(int who, GroupEvent event) {
+        private void on(int who, MemberEvent event) {
             members.get(who).on(event, nowMs, mail.get(who));
         }
 
-        private void carryOut(int who, GroupEffect effect, boolean isCalm) {
+        private void carryOut(int who, MemberEffect effect, boolean isCalm) {
             if (effect instanceof Assign assign) {
                 assertThat(read.get(who)).as("seed %d", seed).doesNotContainAnyElementsOf(assign.partitions());
                 read.get(who).addAll(assign.partitions());
@@ -319,13 +319,13 @@ class GroupMembershipTest {
                 read.get(who).clear();
                 thrownOut.remove(who);
             } else if (effect instanceof Send send) {
-                GroupEvent answer = coordinate(who, send);
+                MemberEvent answer = coordinate(who, send);
                 boolean isLost = !isCalm && random.nextInt(5) == 0;
                 on(who, isLost ? new Refused(send.number(), new Failure(ErrorCode.UNAVAILABLE, "lost")) : answer);
             }
         }
 
-        private GroupEvent coordinate(int who, Send send) {
+        private MemberEvent coordinate(int who, Send send) {
             if (send.memberEpoch() == GroupMembership.JOIN) {
                 held.put(who, new TreeSet<>());
                 if (read.get(who).isEmpty() && mail.get(who).isEmpty()) {
@@ -367,13 +367,13 @@ class GroupMembershipTest {
         return new Refused(send.number(), new Failure(code, "no"));
     }
 
-    private List<GroupEffect> on(GroupEvent event) {
-        List<GroupEffect> effects = new ArrayList<>();
+    private List<MemberEffect> on(MemberEvent event) {
+        List<MemberEffect> effects = new ArrayList<>();
         member.on(event, nowMs, effects);
         return effects;
     }
 
-    private static Send onlySend(List<GroupEffect> effects) {
+    private static Send onlySend(List<MemberEffect> effects) {
         assertThat(effects).hasSize(1).first().isInstanceOf(Send.class);
         return (Send) effects.get(0);
     }

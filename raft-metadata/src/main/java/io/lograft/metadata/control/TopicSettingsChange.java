@@ -15,10 +15,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Changes the settings of a topic that is there. */
-final class TopicSettings {
+final class TopicSettingsChange {
     private static final String CLEANUP_POLICY = "cleanup.policy";
 
-    private TopicSettings() {}
+    private TopicSettingsChange() {}
 
     static Decision alter(ClusterImage image, AlterTopic command) {
         Optional<TopicImage> found = image.topic(command.name());

@@ -4,7 +4,7 @@ import io.lograft.model.PartitionId;
 import java.util.List;
 
 /** What there is to say about a group; both kinds use the words of the wire. */
-public record GroupDescription(
+public record GroupOverview(
         String groupId,
         GroupKind kind,
         String state,
@@ -12,7 +12,7 @@ public record GroupDescription(
         int generation,
         String protocolName,
         List<Member> members) {
-    public GroupDescription {
+    public GroupOverview {
         members = List.copyOf(members);
     }
 

@@ -21,13 +21,13 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Changes of a topic's settings. */
-final class TopicSettingsTest {
+final class TopicSettingsChangeTest {
     private static final TopicId ID = new TopicId(1, 1);
     private static final PartitionId FIRST = new PartitionId(ID, 0);
 
     private final MetadataWorld world = MetadataWorld.withBrokers(3);
 
-    TopicSettingsTest() {
+    TopicSettingsChangeTest() {
         create("orders", Map.of("retention.ms", "1000", "segment.ms", "50"), false);
     }
 

@@ -15,7 +15,7 @@ import java.util.List;
  * @param rebalanceTimeoutMs 0: the broker's default
  * @param maxPollIntervalMs a member whose application does not poll for so long leaves
  */
-public record GroupSettings(
+public record MemberSettings(
         String groupId,
         String instanceId,
         String clientId,
@@ -24,7 +24,7 @@ public record GroupSettings(
         int sessionTimeoutMs,
         int rebalanceTimeoutMs,
         long maxPollIntervalMs) {
-    public GroupSettings {
+    public MemberSettings {
         assignors = List.copyOf(assignors);
     }
 

@@ -12,18 +12,18 @@ import java.util.Map;
 import java.util.Set;
 
 /** What happens to a {@link Membership}. */
-public sealed interface GroupEvent {
+public sealed interface MemberEvent {
 
     /** The application wants to read this, from now on or instead of what it wanted before. */
-    record Subscribed(Subscription subscription) implements GroupEvent {}
+    record Subscribed(TopicSelection subscription) implements MemberEvent {}
 
     /** The application wants to read nothing any more, and has given all partitions up. */
-    record Unsubscribed() implements GroupEvent {
+    record Unsubscribed() implements MemberEvent {
         public static final Unsubscribed INSTANCE = new Unsubscribed();
     }
 
     /** The coordinator answered the heartbeat of this number. */
-    record Answered(long number, int memberEpoch, Set<PartitionId> assignment, int intervalMs) implements GroupEvent {
+    record Answered(long number, int memberEpoch, Set<PartitionId> assignment, int intervalMs) implements MemberEvent {
         public Answered {
             assignment = Set.copyOf(assignment);
         }
@@ -44,44 +44,44 @@ public sealed interface GroupEvent {
             String leaderId,
             Map<String, MemberSubscription> members,
             boolean skipsAssignment)
-            implements GroupEvent {
+            implements MemberEvent {
         public Joined {
             members = Collections.unmodifiableMap(new LinkedHashMap<>(members));
         }
     }
 
     /** The classic protocol: the coordinator answered the sync of this number. */
-    record Synced(long number, List<TopicPartition> partitions) implements GroupEvent {
+    record Synced(long number, List<TopicPartition> partitions) implements MemberEvent {
         public Synced {
             partitions = List.copyOf(partitions);
         }
     }
 
     /** The classic protocol: the partitions that all members have together, to the question of this number. */
-    record Described(long number, List<TopicPartition> partitions) implements GroupEvent {
+    record Described(long number, List<TopicPartition> partitions) implements MemberEvent {
         public Described {
             partitions = List.copyOf(partitions);
         }
     }
 
     /** The classic protocol: the coordinator took the heartbeat or leave of this number. */
-    record Heard(long number) implements GroupEvent {}
+    record Heard(long number) implements MemberEvent {}
 
     /** The classic protocol: what is known of the topics has changed. */
-    record ViewChanged(ClusterView view) implements GroupEvent {}
+    record ViewChanged(ClusterView view) implements MemberEvent {}
 
     /** The call of this number failed. */
-    record Refused(long number, Failure failure) implements GroupEvent {}
+    record Refused(long number, Failure failure) implements MemberEvent {}
 
-    /** The application has stopped to read these partitions, as {@link GroupEffect.Revoke} of this stay asked. */
-    record GaveUp(long stay, Set<PartitionId> partitions) implements GroupEvent {
+    /** The application has stopped to read these partitions, as {@link MemberEffect.Revoke} of this stay asked. */
+    record GaveUp(long stay, Set<PartitionId> partitions) implements MemberEvent {
         public GaveUp {
             partitions = Set.copyOf(partitions);
         }
     }
 
     /** The application polls again, after the member left because it did not. */
-    record PollsAgain() implements GroupEvent {
+    record PollsAgain() implements MemberEvent {
         public static final PollsAgain INSTANCE = new PollsAgain();
     }
 
@@ -90,7 +90,7 @@ public sealed interface GroupEvent {
      *
      * @param idleSinceMs since when the application does not poll; {@link #POLLING} if it does
      */
-    record Tick(long idleSinceMs) implements GroupEvent {
+    record Tick(long idleSinceMs) implements MemberEvent {
         public static final long POLLING = Long.MAX_VALUE;
     }
 }

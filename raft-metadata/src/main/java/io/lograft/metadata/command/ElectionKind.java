@@ -1,7 +1,7 @@
 package io.lograft.metadata.command;
 
 /** What an operator asks of a partition's leadership. */
-public enum LeaderElection {
+public enum ElectionKind {
     /** The first replica in assignment leads, if it is in sync. Loses nothing. */
     PREFERRED,
     /**

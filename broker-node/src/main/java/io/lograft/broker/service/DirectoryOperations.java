@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The log directories of this broker. Any thread; nothing blocks. */
-public interface LogDirectories {
+public interface DirectoryOperations {
 
     /** How a directory is. */
     enum State {

@@ -10,12 +10,12 @@ import java.util.Optional;
  *
  * <p>Owned by: the shard's loop.
  */
-final class HeartbeatHandler {
+final class ClassicHeartbeatHandler {
     private final ClassicMembers members;
     private final Rebalance rebalance;
     private final Generations generations;
 
-    HeartbeatHandler(ClassicMembers members, Rebalance rebalance, Generations generations) {
+    ClassicHeartbeatHandler(ClassicMembers members, Rebalance rebalance, Generations generations) {
         this.members = members;
         this.rebalance = rebalance;
         this.generations = generations;

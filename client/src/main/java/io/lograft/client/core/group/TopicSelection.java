@@ -10,8 +10,8 @@ import java.util.TreeSet;
  * @param topics names, sorted
  * @param pattern also reads topics whose whole name matches this RE2 expression; empty: none
  */
-public record Subscription(List<String> topics, String pattern) {
-    public Subscription {
+public record TopicSelection(List<String> topics, String pattern) {
+    public TopicSelection {
         topics = List.copyOf(new TreeSet<>(topics));
         if (topics.isEmpty() && pattern.isEmpty()) {
             throw new IllegalArgumentException("a subscription names topics or a pattern");
@@ -23,11 +23,11 @@ public record Subscription(List<String> topics, String pattern) {
         return topics.contains(topic) || (!pattern.isEmpty() && topic.matches(pattern));
     }
 
-    public static Subscription toTopics(Collection<String> topics) {
-        return new Subscription(List.copyOf(topics), "");
+    public static TopicSelection toTopics(Collection<String> topics) {
+        return new TopicSelection(List.copyOf(topics), "");
     }
 
-    public static Subscription toPattern(String pattern) {
-        return new Subscription(List.of(), pattern);
+    public static TopicSelection toPattern(String pattern) {
+        return new TopicSelection(List.of(), pattern);
     }
 }

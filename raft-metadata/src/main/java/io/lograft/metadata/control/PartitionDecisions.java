@@ -18,7 +18,7 @@ import java.util.function.Function;
  * The changes of a command that is about several partitions, each of which is decided by itself: a later part sees what
  * an earlier one did to the same partition. Used by one thread, for one command.
  */
-final class PartitionChanges {
+final class PartitionDecisions {
 
     /** What becomes of one part whose partition exists. */
     interface Part {
@@ -28,7 +28,7 @@ final class PartitionChanges {
     private final ClusterImage image;
     private final Map<PartitionId, PartitionImage> changed = new TreeMap<>();
 
-    PartitionChanges(ClusterImage image) {
+    PartitionDecisions(ClusterImage image) {
         this.image = image;
     }
 

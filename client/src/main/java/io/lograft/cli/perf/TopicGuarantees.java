@@ -11,15 +11,15 @@ import java.util.Map;
  * @param minInsyncReplicas as the topic has it; {@code unknown} where the cluster does not say
  * @param flushMode commit or os, as the topic has it; {@code unknown} where the cluster does not say
  */
-record TopicSettings(int partitionCount, int replicationFactor, String minInsyncReplicas, String flushMode) {
+record TopicGuarantees(int partitionCount, int replicationFactor, String minInsyncReplicas, String flushMode) {
     private static final String UNKNOWN = "unknown";
 
-    static TopicSettings of(TopicDescription topic) {
+    static TopicGuarantees of(TopicDescription topic) {
         int replicas = topic.partitions().stream()
                 .mapToInt(partition -> partition.replicas().size())
                 .min()
                 .orElse(0);
-        return new TopicSettings(
+        return new TopicGuarantees(
                 topic.partitions().size(),
                 replicas,
                 topic.configs().getOrDefault("min.insync.replicas", UNKNOWN),

@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Where a broker listens. */
-public record BrokerAddress(String host, int port) {
+public record ServerAddress(String host, int port) {
     private static final int DEFAULT_PORT = 7400;
 
-    public BrokerAddress {
+    public ServerAddress {
         if (host.isBlank() || port < 1 || port > 65_535) {
             throw new IllegalArgumentException("'" + host + ":" + port + "' is not HOST:PORT");
         }
@@ -18,8 +18,8 @@ public record BrokerAddress(String host, int port) {
      * Reads {@code host:port,host:port,…}; a port that is left out is 7400, an empty part counts for nothing, an IPv6
      * address stands in brackets. Throws IllegalArgumentException for anything else.
      */
-    public static List<BrokerAddress> parseList(String text) {
-        List<BrokerAddress> addresses = new ArrayList<>();
+    public static List<ServerAddress> parseList(String text) {
+        List<ServerAddress> addresses = new ArrayList<>();
         for (String part : text.split(",", -1)) {
             if (!part.isBlank()) {
                 addresses.add(parse(part.trim()));
@@ -31,7 +31,7 @@ public record BrokerAddress(String host, int port) {
         return List.copyOf(addresses);
     }
 
-    private static BrokerAddress parse(String text) {
+    private static ServerAddress parse(String text) {
         int colon = text.lastIndexOf(':');
         boolean hasPort = colon >= 0 && !text.endsWith("]");
         String host = hasPort ? text.substring(0, colon) : text;
@@ -41,7 +41,7 @@ public record BrokerAddress(String host, int port) {
             throw new IllegalArgumentException("'" + text + "' is not HOST:PORT");
         }
         try {
-            return new BrokerAddress(host, hasPort ? Integer.parseInt(text.substring(colon + 1)) : DEFAULT_PORT);
+            return new ServerAddress(host, hasPort ? Integer.parseInt(text.substring(colon + 1)) : DEFAULT_PORT);
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException("'" + text + "' is not HOST:PORT", e);
         }

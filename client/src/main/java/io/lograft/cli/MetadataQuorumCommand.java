@@ -21,17 +21,17 @@ import picocli.CommandLine.Spec;
         name = "metadata",
         description = "Show, change, save and bring back the metadata quorum.",
         subcommands = {
-            MetadataCommand.Status.class,
-            MetadataCommand.TransferLeader.class,
-            MetadataCommand.AddVoter.class,
-            MetadataCommand.RemoveVoter.class,
-            MetadataCommand.Upgrade.class,
+            MetadataQuorumCommand.Status.class,
+            MetadataQuorumCommand.TransferLeader.class,
+            MetadataQuorumCommand.AddVoter.class,
+            MetadataQuorumCommand.RemoveVoter.class,
+            MetadataQuorumCommand.Upgrade.class,
             BackupCommands.Save.class,
             BackupCommands.Restore.class,
             BackupCommands.Recover.class,
             BackupCommands.Resume.class
         })
-final class MetadataCommand extends NounCommand {
+final class MetadataQuorumCommand extends NounCommand {
 
     /** {@code metadata status}. */
     @Command(

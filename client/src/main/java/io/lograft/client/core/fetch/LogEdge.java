@@ -1,7 +1,7 @@
 package io.lograft.client.core.fetch;
 
 /** Where to go where there is no valid position. */
-public enum OffsetReset {
+public enum LogEdge {
     EARLIEST,
     LATEST
 }

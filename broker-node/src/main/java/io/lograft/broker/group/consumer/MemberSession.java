@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** What the coordinator knows of a member while it is in charge, and the next one will not know. */
-final class Session {
+final class MemberSession {
     private static final int CHALLENGERS_MAX = 100;
 
     private final SortedMap<PartitionId, Long> giveUpByMs = new TreeMap<>();

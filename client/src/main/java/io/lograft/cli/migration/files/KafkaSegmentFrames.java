@@ -11,7 +11,7 @@ import java.nio.file.Path;
  * Walks the frames of one segment: batches of format version 2, or messages of the older ones, which have their offset, size
  * and version at the same places. Reads no more of the file than is asked for and the window takes.
  */
-final class SegmentFrames implements AutoCloseable {
+final class KafkaSegmentFrames implements AutoCloseable {
     private static final int SIZE_BYTES_MIN = BatchHeader.MAGIC_POSITION + 1;
 
     private final Path file;
@@ -33,7 +33,7 @@ final class SegmentFrames implements AutoCloseable {
      * @param firstOffset the least that the first frame may have
      * @param windowBytes read at once
      */
-    SegmentFrames(Path file, long firstOffset, int windowBytes) throws IOException {
+    KafkaSegmentFrames(Path file, long firstOffset, int windowBytes) throws IOException {
         this.file = file;
         this.channel = FileChannel.open(file);
         this.fileSize = channel.size();

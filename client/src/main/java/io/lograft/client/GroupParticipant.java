@@ -4,13 +4,13 @@ import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
 import io.lograft.client.core.group.Arrivals;
 import io.lograft.client.core.group.CommitPoint;
-import io.lograft.client.core.group.Subscription;
+import io.lograft.client.core.group.TopicSelection;
 import io.lograft.client.transport.Calls;
 import io.lograft.client.transport.ClientObserver.RebalanceKind;
 import io.lograft.client.transport.Session;
 import io.lograft.client.transport.group.GroupRuntime;
-import io.lograft.client.transport.group.GroupSettings;
 import io.lograft.client.transport.group.GroupStep;
+import io.lograft.client.transport.group.MemberSettings;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
  * The application's side of a group: takes partitions in and gives them up between polls, tells the listener, and
  * commits. Owned by: the consumer's thread.
  */
-final class ConsumerGroup {
-    private static final Logger LOG = LoggerFactory.getLogger(ConsumerGroup.class);
+final class GroupParticipant {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupParticipant.class);
     private static final long CLOSE_MS_MAX = 5_000;
     private static final RebalanceListener NOBODY = new RebalanceListener() {};
 
@@ -54,12 +54,12 @@ final class ConsumerGroup {
     private CompletableFuture<Failure> autoCommit = CompletableFuture.completedFuture(null);
     private RebalanceListener listener = NOBODY;
     /** Null while it is no member. */
-    private Subscription subscription;
+    private TopicSelection subscription;
 
     private Failure failure;
     private long autoCommitDueNs;
 
-    ConsumerGroup(Session session, AssignedPartitions reading, Runnable onStep, String groupId, ConsumerOptions options, long requestTimeoutMs) {
+    GroupParticipant(Session session, AssignedPartitions reading, Runnable onStep, String groupId, ConsumerOptions options, long requestTimeoutMs) {
         this.session = session;
         this.reading = reading;
         this.groupId = groupId;
@@ -67,7 +67,7 @@ final class ConsumerGroup {
         this.questions = new OffsetQuestions(session, requestTimeoutMs);
         this.autoCommitNs = options.autoCommit().toNanos();
         this.autoCommitDueNs = System.nanoTime() + autoCommitNs;
-        GroupSettings settings = new GroupSettings(
+        MemberSettings settings = new MemberSettings(
                 groupId,
                 options.groupInstanceId(),
                 options.clientId(),
@@ -84,7 +84,7 @@ final class ConsumerGroup {
     }
 
     /** What it is subscribed to; null for nothing. */
-    Subscription subscription() {
+    TopicSelection subscription() {
         return subscription;
     }
 
@@ -93,7 +93,7 @@ final class ConsumerGroup {
         return isSubscribed() ? runtime.trouble() : Optional.empty();
     }
 
-    void subscribe(Subscription wanted, RebalanceListener newListener) {
+    void subscribe(TopicSelection wanted, RebalanceListener newListener) {
         listener = newListener == null ? NOBODY : newListener;
         failure = null;
         subscription = wanted;

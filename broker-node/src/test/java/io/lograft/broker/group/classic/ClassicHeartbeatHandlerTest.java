@@ -6,7 +6,7 @@ import io.lograft.broker.group.Timeouts;
 import io.lograft.model.ErrorCode;
 import org.junit.jupiter.api.Test;
 
-class HeartbeatHandlerTest {
+class ClassicHeartbeatHandlerTest {
     private final GroupHarness group = new GroupHarness();
     private final ClassicClient a = group.client("a");
     private final ClassicClient b = group.client("b");

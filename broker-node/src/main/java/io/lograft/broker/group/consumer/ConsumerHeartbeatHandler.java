@@ -15,14 +15,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Decides about the one request of this protocol: joins, goes on, leaves, or leaves for a while. */
-final class HeartbeatHandler {
+final class ConsumerHeartbeatHandler {
     /** How long an answer waits that the same heartbeat got before, so that a member that asks in a loop does no harm. */
     static final long REPEATED_WAIT_MS = 100;
 
     private final String groupId;
-    private final Membership membership;
+    private final MemberAssignments membership;
 
-    HeartbeatHandler(String groupId, Membership membership) {
+    ConsumerHeartbeatHandler(String groupId, MemberAssignments membership) {
         this.groupId = groupId;
         this.membership = membership;
     }
@@ -137,12 +137,12 @@ final class HeartbeatHandler {
      * member was heard of, or was silent for longer than a live one would be.
      */
     private Optional<Refused> refusalToReplace(Member member, ConsumerHeartbeat successor, GroupContext context) {
-        Session session = member.session();
+        MemberSession session = member.session();
         if (member.state().isAway() || session.isConnectionLost() || session.isSilent(context.nowMs())) {
             return Optional.empty();
         }
         boolean isAsked = session.waiting().isPresent();
-        long answerMs = isAsked ? 0 : Membership.longestWaitMs(member);
+        long answerMs = isAsked ? 0 : MemberAssignments.longestWaitMs(member);
         String id = successor.identity().memberId();
         if (session.isChallenged(id, context.nowMs() + answerMs + ConsumerGroup.CONNECTION_GRACE_MS)) {
             return Optional.of(fenced(id, successor.identity().instanceId(), member));
@@ -267,11 +267,11 @@ final class HeartbeatHandler {
     }
 
     private void answer(long requestId, ConsumerHeartbeat request, Member member, GroupContext context) {
-        Session session = member.session();
+        MemberSession session = member.session();
         Wait.Told told = Wait.Told.to(member);
-        Session.Repeatable exchange = new Session.Repeatable(request.memberEpoch(), request.owned(), told);
+        MemberSession.Repeatable exchange = new MemberSession.Repeatable(request.memberEpoch(), request.owned(), told);
         boolean isNews = !told.equals(new Wait.Told(request.memberEpoch(), request.owned()));
-        long waitMs = Math.min(request.maxWaitMs(), Membership.longestWaitMs(member));
+        long waitMs = Math.min(request.maxWaitMs(), MemberAssignments.longestWaitMs(member));
         if (isNews) {
             waitMs = session.isRepeated(exchange) ? Math.min(waitMs, REPEATED_WAIT_MS) : 0;
         }

@@ -16,7 +16,7 @@ import java.util.TreeSet;
  * instance id first, by it, then the others by their member id; the first ones get one more where it does not come out
  * even.
  */
-public final class RangeAssignor implements Assignor {
+public final class CoordinatorRangeAssignor implements CoordinatorAssignor {
     private static final Comparator<Map.Entry<String, AssignorInput.Member>> ORDER = Comparator.comparing(
                     (Map.Entry<String, AssignorInput.Member> entry) ->
                             entry.getValue().instanceId().isEmpty())

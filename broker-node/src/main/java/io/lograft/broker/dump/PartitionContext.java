@@ -19,7 +19,7 @@ import java.util.OptionalLong;
  * @param logStartOffset by the last checkpoint
  * @param epochs from the leader epoch checkpoint; empty where it is missing or damaged
  */
-record Surroundings(
+record PartitionContext(
         String directory,
         List<Long> bases,
         boolean isClean,
@@ -28,7 +28,7 @@ record Surroundings(
         long logStartOffset,
         Optional<EpochHistory> epochs) {
 
-    static Surroundings of(String directory, boolean isCompacted) throws IOException {
+    static PartitionContext of(String directory, boolean isCompacted) throws IOException {
         String name = FileNames.of(directory);
         String parent = FileNames.parent(directory);
         List<String> names = ReadOnlyFiles.list(directory).orElse(List.of());
@@ -38,7 +38,7 @@ record Surroundings(
                 || ReadOnlyFiles.exists(parent + "/" + FileNames.KAFKA_CLEAN);
         Optional<EpochHistory> epochs =
                 TextFile.checkpoint(directory + "/" + FileNames.EPOCHS).flatMap(EpochHistory::parse);
-        return new Surroundings(
+        return new PartitionContext(
                 directory,
                 FileNames.offsets(names, FileNames.LOG),
                 isPartition && isClean,

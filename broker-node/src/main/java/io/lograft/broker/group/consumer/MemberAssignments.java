@@ -23,7 +23,7 @@ import java.util.function.Predicate;
  * The members, what each shall have, and the steps by which they get there. Members are moved when they can be told: with
  * their heartbeat, or at once while one waits for its answer.
  */
-final class Membership {
+final class MemberAssignments {
     private static final int HEARTBEATS_PER_SESSION = 3;
     private static final int HEARTBEAT_MS_MAX = 3_000;
 
@@ -33,7 +33,7 @@ final class Membership {
     private int epoch;
     private long writtenAtMs;
 
-    Membership(String groupId) {
+    MemberAssignments(String groupId) {
         this.groupId = groupId;
     }
 

@@ -10,9 +10,9 @@ import java.util.SortedSet;
  * A way to spread partitions over members: every partition that somebody reads goes to one of those who read its topic.
  * The same input has the same result.
  */
-public sealed interface Assignor permits UniformAssignor, RangeAssignor {
+public sealed interface CoordinatorAssignor permits UniformAssignor, CoordinatorRangeAssignor {
     /** All there are; the first is the one for members without a wish. */
-    List<Assignor> ALL = List.of(new UniformAssignor(), new RangeAssignor());
+    List<CoordinatorAssignor> ALL = List.of(new UniformAssignor(), new CoordinatorRangeAssignor());
 
     /** As on the wire. */
     String name();
@@ -21,7 +21,7 @@ public sealed interface Assignor permits UniformAssignor, RangeAssignor {
     SortedMap<String, SortedSet<PartitionId>> assign(AssignorInput input);
 
     /** The one of this name; the first where it is empty. */
-    static Optional<Assignor> named(String name) {
+    static Optional<CoordinatorAssignor> named(String name) {
         return ALL.stream()
                 .filter(assignor -> name.isEmpty() || assignor.name().equals(name))
                 .findFirst();
