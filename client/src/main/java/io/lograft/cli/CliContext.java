@@ -30,7 +30,7 @@ public record CliContext(
         OutputFormat format,
         ResultStream out,
         PrintStream err,
-        OrderlyEnd end) {
+        GracefulExit end) {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
@@ -46,7 +46,7 @@ public record CliContext(
     }
 
     /** The same with the SDK's own timeouts, for runs that measure what applications get. */
-    public Lograft connectAsApplicationsDo() {
+    public Lograft connectWithSdkTimeouts() {
         return Lograft.connect(options(), credentials());
     }
 

@@ -84,9 +84,9 @@ public final class Main implements Callable<Integer> {
     private final Map<String, String> environment;
     private final ResultStream out;
     private final PrintStream err;
-    private final OrderlyEnd end;
+    private final GracefulExit end;
 
-    Main(Map<String, String> environment, ResultStream out, PrintStream err, OrderlyEnd end) {
+    Main(Map<String, String> environment, ResultStream out, PrintStream err, GracefulExit end) {
         this.environment = environment;
         this.out = out;
         this.err = err;
@@ -125,7 +125,7 @@ public final class Main implements Callable<Integer> {
     }
 
     private static int run(String[] args, Map<String, String> environment, ResultStream out, PrintStream err) {
-        try (OrderlyEnd end = new OrderlyEnd()) {
+        try (GracefulExit end = new GracefulExit()) {
             return new Main(environment, out, err, end).execute(args);
         }
     }

@@ -47,12 +47,12 @@ public final class PointInTime {
         return parse(text, ZoneOffset.UTC);
     }
 
-    private static Instant parse(String text, ZoneOffset unlessSaid) {
+    private static Instant parse(String text, ZoneOffset fallback) {
         String trimmed = text.strip();
         try {
             return NUMBER.matcher(trimmed).matches()
                     ? sinceEpoch(new BigDecimal(trimmed))
-                    : dateTime(trimmed, unlessSaid);
+                    : dateTime(trimmed, fallback);
         } catch (DateTimeException | ArithmeticException e) {
             throw new IllegalArgumentException("'" + text + "' is neither " + FORMS, e);
         }
@@ -72,16 +72,16 @@ public final class PointInTime {
         return Instant.ofEpochSecond(whole.longValueExact(), nanos);
     }
 
-    private static Instant dateTime(String text, ZoneOffset unlessSaid) {
+    private static Instant dateTime(String text, ZoneOffset fallback) {
         Matcher parts = DATE_TIME.matcher(text);
         String normal = parts.matches() ? parts.group(1) + "T" + parts.group(2) : text;
         var parsed = WITH_ZONE.parseBest(normal, OffsetDateTime::from, LocalDateTime::from);
         if (parsed instanceof OffsetDateTime zoned) {
             return zoned.toInstant();
         }
-        if (unlessSaid == null) {
+        if (fallback == null) {
             throw new IllegalArgumentException("'" + text + "' has no zone: add Z for UTC, or an offset like +01:00");
         }
-        return LocalDateTime.from(parsed).toInstant(unlessSaid);
+        return LocalDateTime.from(parsed).toInstant(fallback);
     }
 }

@@ -114,8 +114,8 @@ final class ProduceCommand extends ClusterVerb {
             context.err().println("Each line that you type becomes a record; Ctrl-D ends.");
         }
         try (Producer producer = cluster.producer(options);
-                HoldUpNotes waiting = new HoldUpNotes(producer, context.err())) {
-            waiting.lookEvery(HoldUpNotes.QUIET);
+                StallNotices waiting = new StallNotices(producer, context.err())) {
+            waiting.checkEvery(StallNotices.QUIET);
             context.end().onSignal(stdin::stop, PATIENCE, () -> producer.close(Duration.ZERO));
             do {
                 sendLines(producer, lines, records);

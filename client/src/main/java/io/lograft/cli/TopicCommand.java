@@ -74,12 +74,12 @@ final class TopicCommand extends NounCommand {
         int run(CliContext context, Lograft cluster) {
             Optional<TopicListing> existing = isOnlyNew ? find(cluster, name) : Optional.empty();
             if (existing.isPresent()) {
-                tell(context, existing.get(), "topic " + name + " exists already");
+                printResult(context, existing.get(), "topic " + name + " exists already");
                 return Main.DONE;
             }
             TopicListing created = cluster.admin().createTopic(newTopic());
             noteSeconds(context, configs);
-            tell(
+            printResult(
                     context,
                     created,
                     "created topic " + created.name() + " with " + Amount.of(created.partitionCount(), "partition")
@@ -256,7 +256,7 @@ final class TopicCommand extends NounCommand {
                 .findFirst();
     }
 
-    private static void tell(CliContext context, TopicListing topic, String text) {
+    private static void printResult(CliContext context, TopicListing topic, String text) {
         if (context.isJson()) {
             context.printJson(json(topic));
         } else {

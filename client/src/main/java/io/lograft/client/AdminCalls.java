@@ -39,7 +39,7 @@ final class AdminCalls {
     <Q, R, T> CompletableFuture<T> callLongRunning(Calls.Question<Q, R> question, Duration timeout, Function<R, T> decode) {
         CompletableFuture<T> done = new CompletableFuture<>();
         // The broker gives up first, so that its answer tells the outcome.
-        session.calls().anyBrokerPatiently(question, timeout.toMillis() + timeoutMs, reply -> AdminReplies.finish(done, reply, decode));
+        session.calls().anyBrokerLongRunning(question, timeout.toMillis() + timeoutMs, reply -> AdminReplies.finish(done, reply, decode));
         return done;
     }
 

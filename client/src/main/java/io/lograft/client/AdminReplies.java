@@ -193,7 +193,7 @@ final class AdminReplies {
                         .toList());
     }
 
-    static TopicListing made(TopicResult result) {
+    static TopicListing listing(TopicResult result) {
         return new TopicListing(
                 result.getName(),
                 WireBytes.topicId(result.getTopicId()),

@@ -68,7 +68,7 @@ final class AssignedPartitions {
         ConsumerPartition added = new ConsumerPartition(partition, runtime, ++startedCount << 32);
         assigned.put(partition, added);
         if (committed != null) {
-            added.goOnAt(committed.offset(), committed.leaderEpoch());
+            added.resumeAt(committed.offset(), committed.leaderEpoch());
         } else if (isFromNowOn()) {
             added.beginAt(fromNowOn, begins);
         } else if (reset != null) {

@@ -86,7 +86,7 @@ public final class Consumer implements AutoCloseable {
         this.warnings = new ConsumerWarnings(session);
         this.questions = new OffsetQuestions(session, requestTimeoutMs);
         this.assigned = new AssignedPartitions(runtime, reset);
-        this.group = groupId == null ? null : new GroupParticipant(session, assigned, this::stepCame, groupId, options, requestTimeoutMs);
+        this.group = groupId == null ? null : new GroupParticipant(session, assigned, this::signalStep, groupId, options, requestTimeoutMs);
         this.groupName = groupId == null ? "" : groupId;
         this.manual = new ManualAssignment(session, questions, assigned, group);
         this.feed = new RecordFeed(runtime, options, assigned.byName(), group);
@@ -188,7 +188,7 @@ public final class Consumer implements AutoCloseable {
         topics.forEach(topic -> all.addAll(partitionsOf(topic)));
         assign(all);
         manual.follow(topics);
-        runtime.watch(Set.copyOf(topics), feed::stepCame);
+        runtime.watch(Set.copyOf(topics), feed::signalStep);
     }
 
     /** The same for partitions that are written out. */
@@ -348,7 +348,7 @@ public final class Consumer implements AutoCloseable {
             group.serve();
         }
         manual.beginAdded();
-        warnings.look(assigned.byName().keySet(), group);
+        warnings.check(assigned.byName().keySet(), group);
         assigned.requirePositions();
     }
 
@@ -358,8 +358,8 @@ public final class Consumer implements AutoCloseable {
     }
 
     /** Makes a poll that waits look after the group. */
-    private void stepCame() {
-        feed.stepCame();
+    private void signalStep() {
+        feed.signalStep();
     }
 
     /** Commits how far {@link #poll} got in all partitions, and waits; a failure is a {@link LograftException}. */

@@ -88,7 +88,7 @@ final class ConsumerPartition {
     }
 
     void seek(long offset) {
-        goOnAt(offset, -1);
+        resumeAt(offset, -1);
     }
 
     /** The place where it is to go on is here. */
@@ -100,7 +100,7 @@ final class ConsumerPartition {
     }
 
     /** Goes on where a record of this leader epoch was the last one read, by whomever; -1 where that is not known. */
-    void goOnAt(long offset, int leaderEpoch) {
+    void resumeAt(long offset, int leaderEpoch) {
         position = offset;
         pendingPlace = null;
         failure = null;

@@ -1,7 +1,7 @@
 package io.lograft.client;
 
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.Troubles;
+import io.lograft.client.core.WarningSchedule;
 import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.Session;
 import io.lograft.model.TopicPartition;
@@ -17,24 +17,24 @@ import org.slf4j.LoggerFactory;
  */
 final class ConsumerWarnings {
     /** How often to look, at least while a poll waits. */
-    static final long LOOK_EVERY_NS = 1_000_000_000;
+    static final long CHECK_EVERY_NS = 1_000_000_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(Consumer.class);
 
     private final Session session;
-    private final Troubles troubles = new Troubles();
-    private long lookedNs = System.nanoTime();
+    private final WarningSchedule troubles = new WarningSchedule();
+    private long checkedNs = System.nanoTime();
 
     ConsumerWarnings(Session session) {
         this.session = session;
     }
 
     /** Looks whether all is well; {@code group} is null for a consumer without one. */
-    void look(Collection<TopicPartition> assigned, GroupParticipant group) {
-        if (System.nanoTime() - lookedNs < LOOK_EVERY_NS) {
+    void check(Collection<TopicPartition> assigned, GroupParticipant group) {
+        if (System.nanoTime() - checkedNs < CHECK_EVERY_NS) {
             return;
         }
-        lookedNs = System.nanoTime();
+        checkedNs = System.nanoTime();
         Map<String, String> wrong = new TreeMap<>();
         session.metadata()
                 .outage()
@@ -58,7 +58,7 @@ final class ConsumerWarnings {
                 wrong.put(partition.toString(), "partition " + partition + " has no leader; waiting for one");
             }
         }
-        troubles.toTell(wrong, ClientLoop.nowMs()).forEach(LOG::warn);
+        troubles.dueWarnings(wrong, ClientLoop.nowMs()).forEach(LOG::warn);
     }
 
     private static boolean hasNoLeader(ClusterView view, TopicPartition partition) {

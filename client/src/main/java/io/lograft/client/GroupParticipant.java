@@ -2,8 +2,8 @@ package io.lograft.client;
 
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
-import io.lograft.client.core.group.Arrivals;
 import io.lograft.client.core.group.CommitPoint;
+import io.lograft.client.core.group.PendingAssignments;
 import io.lograft.client.core.group.TopicSelection;
 import io.lograft.client.transport.Calls;
 import io.lograft.client.transport.ClientObserver.RebalanceKind;
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 final class GroupParticipant {
     private static final Logger LOG = LoggerFactory.getLogger(GroupParticipant.class);
     private static final long CLOSE_MS_MAX = 5_000;
-    private static final RebalanceListener NOBODY = new RebalanceListener() {};
+    private static final RebalanceListener NO_LISTENER = new RebalanceListener() {};
 
     private final Session session;
     private final AssignedPartitions reading;
@@ -52,7 +52,7 @@ final class GroupParticipant {
     private final Map<TopicPartition, Long> autoCommitted = new HashMap<>();
 
     private CompletableFuture<Failure> autoCommit = CompletableFuture.completedFuture(null);
-    private RebalanceListener listener = NOBODY;
+    private RebalanceListener listener = NO_LISTENER;
     /** Null while it is no member. */
     private TopicSelection subscription;
 
@@ -94,7 +94,7 @@ final class GroupParticipant {
     }
 
     void subscribe(TopicSelection wanted, RebalanceListener newListener) {
-        listener = newListener == null ? NOBODY : newListener;
+        listener = newListener == null ? NO_LISTENER : newListener;
         failure = null;
         subscription = wanted;
         runtime.subscribe(wanted);
@@ -189,7 +189,7 @@ final class GroupParticipant {
                 try {
                     lose(lost.partitions());
                 } finally {
-                    runtime.heardOf(lost);
+                    runtime.acknowledgeLoss(lost);
                 }
             } else if (step instanceof GroupStep.Failed failed) {
                 failure = failed.failure();
@@ -201,7 +201,7 @@ final class GroupParticipant {
         session.observers().tell(observer -> observer.rebalanced(groupId, change));
     }
 
-    private void assign(Map<TopicPartition, Arrivals.Start> partitions) {
+    private void assign(Map<TopicPartition, PendingAssignments.Start> partitions) {
         partitions.forEach((partition, start) -> {
             names.put(start.id(), partition);
             ids.put(partition, start.id());

@@ -2,8 +2,8 @@ package io.lograft.client;
 
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.fetch.LogEdge;
-import io.lograft.client.core.group.Beginnings;
 import io.lograft.client.core.group.CommitPoint;
+import io.lograft.client.core.group.StartPositions;
 import io.lograft.client.transport.Session;
 import io.lograft.client.transport.group.GroupRuntime;
 import io.lograft.model.PartitionId;
@@ -24,7 +24,7 @@ final class ManualAssignment {
     private final AssignedPartitions assigned;
     /** Null without a group. */
     private final GroupParticipant group;
-    private final Beginnings beginnings = new Beginnings();
+    private final StartPositions startPositions = new StartPositions();
 
     /** Topics of which all partitions are read, without a group that assigns them. */
     private Map<String, TopicId> whole = Map.of();
@@ -60,7 +60,7 @@ final class ManualAssignment {
 
     void clear() {
         whole = Map.of();
-        beginnings.unsubscribed();
+        startPositions.unsubscribed();
     }
 
     /** Begins with partitions that have come to topics that are read as a whole. */
@@ -82,16 +82,16 @@ final class ManualAssignment {
 
     private void begin(TopicPartition partition, GroupRuntime.Progress progress) {
         ClusterView.Topic topic = questions.awaitTopic(partition.topic());
-        beginnings.began(topic);
+        startPositions.began(topic);
         PartitionId id = new PartitionId(topic.id(), partition.partition());
         CommitPoint committed = progress.points().get(id);
         // An application may leave partitions out on purpose, so the commits count only for one that came later.
-        long oldestMs = progress.oldestMs().getOrDefault(topic.id(), Beginnings.NEVER);
-        long sinceMs = topic.isAddedAfter(id.partition(), oldestMs) ? oldestMs : Beginnings.NEVER;
+        long oldestMs = progress.oldestMs().getOrDefault(topic.id(), StartPositions.NEVER);
+        long sinceMs = topic.isAddedAfter(id.partition(), oldestMs) ? oldestMs : StartPositions.NEVER;
         if (group != null && committed == null && assigned.isFromNowOn()) {
             group.awaitStart(id);
         }
-        assigned.begin(partition, committed, beginnings.of(partition.topic(), id, sinceMs), offset -> {
+        assigned.begin(partition, committed, startPositions.of(partition.topic(), id, sinceMs), offset -> {
             if (group != null) {
                 group.foundStart(id, offset);
             }

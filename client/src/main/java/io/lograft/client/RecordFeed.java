@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Turns what the runtime fetched into records, for partitions that are still read where they were when it was asked for.
- * Owned by: the consumer's thread, but for {@link #wakeUp} and {@link #stepCame}.
+ * Owned by: the consumer's thread, but for {@link #wakeUp} and {@link #signalStep}.
  */
 final class RecordFeed {
     private static final Logger LOG = LoggerFactory.getLogger(Consumer.class);
@@ -55,7 +55,7 @@ final class RecordFeed {
     }
 
     /** Makes a poll that waits see to its duties. */
-    void stepCame() {
+    void signalStep() {
         runtime.chunks().add(signal(STEP));
     }
 
@@ -122,7 +122,7 @@ final class RecordFeed {
                 long quietNs = group == null ? leftNs : group.quietNs();
                 chunk = runtime.chunks()
                         .poll(
-                                Math.min(leftNs, Math.min(quietNs, ConsumerWarnings.LOOK_EVERY_NS)),
+                                Math.min(leftNs, Math.min(quietNs, ConsumerWarnings.CHECK_EVERY_NS)),
                                 TimeUnit.NANOSECONDS);
             }
             boolean isOver = chunk == null && deadlineNs - System.nanoTime() <= 0;

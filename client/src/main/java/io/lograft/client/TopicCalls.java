@@ -47,7 +47,7 @@ final class TopicCalls {
         return calls.call(question, reply -> reply.getResults(0))
                 .thenCompose(result -> result.hasFailure()
                         ? listed(result.getName())
-                        : CompletableFuture.completedFuture(AdminReplies.made(result)));
+                        : CompletableFuture.completedFuture(AdminReplies.listing(result)));
     }
 
     /** A topic that was made by an attempt whose answer did not come. */
@@ -80,7 +80,7 @@ final class TopicCalls {
                 AdminServiceGrpc.getAddPartitionsMethod(),
                 request,
                 reply -> AdminReplies.refusal(List.of(reply.getResult())));
-        return join(calls.call(question, reply -> AdminReplies.made(reply.getResult())));
+        return join(calls.call(question, reply -> AdminReplies.listing(reply.getResult())));
     }
 
     TopicListing alterTopic(String name, Map<String, String> set, Collection<String> remove) {
@@ -93,7 +93,7 @@ final class TopicCalls {
                 AdminServiceGrpc.getAlterTopicMethod(),
                 request,
                 reply -> AdminReplies.refusal(List.of(reply.getResult())));
-        return join(calls.call(question, reply -> AdminReplies.made(reply.getResult())));
+        return join(calls.call(question, reply -> AdminReplies.listing(reply.getResult())));
     }
 
     Map<TopicPartition, Long> deleteRecords(Map<TopicPartition, Long> beforeOffsets) {

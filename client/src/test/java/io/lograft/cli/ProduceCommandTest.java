@@ -144,10 +144,10 @@ class ProduceCommandTest {
             lines.write("2\n3\nhal".getBytes(StandardCharsets.UTF_8));
             lines.flush();
             process.toHandle().destroy();
-            String said = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
+            String printed = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
 
             assertThat(process.waitFor()).isEqualTo(143);
-            assertThat(said)
+            assertThat(printed)
                     .contains("3 records written to orders\n")
                     .contains("note: ended by a signal behind line 3; of the next line 3 bytes were read and not"
                             + " written\n");
@@ -163,12 +163,12 @@ class ProduceCommandTest {
         ByteArrayOutputStream notes = new ByteArrayOutputStream();
         try (Lograft cluster = Lograft.connect(fake.bootstrap());
                 Producer producer = cluster.producer();
-                HoldUpNotes waiting = new HoldUpNotes(producer, new PrintStream(notes, true, StandardCharsets.UTF_8))) {
+                StallNotices waiting = new StallNotices(producer, new PrintStream(notes, true, StandardCharsets.UTF_8))) {
             CompletableFuture<RecordMetadata> sent = producer.send(ProducerRecord.of("orders", "x"));
             while (producer.holdUps().isEmpty()) {
                 assertThat(sent).isNotDone();
             }
-            waiting.lookEvery(Duration.ofMillis(1));
+            waiting.checkEvery(Duration.ofMillis(1));
             while (notes.size() == 0) {
                 assertThat(sent).isNotDone();
             }

@@ -334,7 +334,7 @@ public final class BrokerMain {
         return config.metadata().voters().stream()
                 .filter(voter -> !voter.broker().equals(config.brokerId()))
                 .filter(voter -> !isTaken.test(new InetSocketAddress(AddressText.bare(voter.host()), voter.grpcPort())))
-                .map(voter -> (voter.broker().equals(MetadataConfig.SOMEONE) ? "a broker" : "voter " + voter.broker())
+                .map(voter -> (voter.broker().equals(MetadataConfig.UNKNOWN_VOTER) ? "a broker" : "voter " + voter.broker())
                         + " at " + AddressText.of(voter.host(), voter.grpcPort()))
                 .collect(Collectors.joining(" and "));
     }

@@ -51,7 +51,7 @@ final class StartupRelay implements SessionListener {
     @Override
     public void clockHeard(long controllerWallMs, long agreedWallMs) {
         boolean wasSound = isClockSound;
-        clocks.heard(controllerWallMs, agreedWallMs);
+        clocks.recordControllerTime(controllerWallMs, agreedWallMs);
         isClockSound = clocks.isSound();
         if (wasSound && !isClockSound) {
             LOG.warn(

@@ -23,7 +23,7 @@ public final class ClockAgreement implements Clock {
     public static final long NO_AGREEMENT = -1;
 
     /** What the controller told; {@code aheadMs} is the time of day less the monotonic clock. */
-    private record Reference(long aheadMs, long heardMs, Trust trust) {}
+    private record Reference(long aheadMs, long reportedMs, Trust trust) {}
 
     private enum Trust {
         /** Most brokers say so. */
@@ -53,7 +53,7 @@ public final class ClockAgreement implements Clock {
      * @param agreedWallMs what the clocks of most brokers say; 0 from a controller that does not compare them, {@link
      *     #NO_AGREEMENT} where they differ
      */
-    public void heard(long controllerWallMs, long agreedWallMs) {
+    public void recordControllerTime(long controllerWallMs, long agreedWallMs) {
         long nowMs = own.nowMs();
         if (agreedWallMs > 0) {
             reference = new Reference(agreedWallMs - nowMs, nowMs, Trust.AGREED);
@@ -84,7 +84,7 @@ public final class ClockAgreement implements Clock {
         Reference told = reference;
         return told != null
                 && told.trust != Trust.NONE
-                && own.nowMs() - told.heardMs <= SILENCE_MS_MAX
+                && own.nowMs() - told.reportedMs <= SILENCE_MS_MAX
                 && isNear(told)
                 && isSettled();
     }

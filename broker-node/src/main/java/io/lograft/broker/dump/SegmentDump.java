@@ -141,7 +141,7 @@ final class SegmentDump {
 
     private void frame(Frame frame, Optional<IndexChecks> indexes) throws IOException {
         if (suspect != null && frame.isValid()) {
-            tellChecksum(suspect, false);
+            reportBadChecksum(suspect, false);
             suspect = null;
         }
         boolean isShown = options.isInRange(frame.baseOffset(), frame.lastOffset());
@@ -153,7 +153,7 @@ final class SegmentDump {
             if (surroundings.mayBeTorn(base, frame.baseOffset())) {
                 suspect = suspect == null ? frame : suspect;
             } else {
-                tellChecksum(frame, false);
+                reportBadChecksum(frame, false);
             }
             return;
         }
@@ -175,7 +175,7 @@ final class SegmentDump {
         }
     }
 
-    private void tellChecksum(Frame frame, boolean mayBeTorn) {
+    private void reportBadChecksum(Frame frame, boolean mayBeTorn) {
         String text = "the checksum of the batch of " + frame.sizeBytes() + " bytes does not match";
         if (mayBeTorn) {
             isTorn = true;
@@ -268,7 +268,7 @@ final class SegmentDump {
 
     private void end(ReadOnlyFile file, SegmentFrames frames, long nextOffset) throws IOException {
         if (suspect != null) {
-            tellChecksum(suspect, true);
+            reportBadChecksum(suspect, true);
         }
         if (frames.damage() == null) {
             return;

@@ -159,13 +159,13 @@ final class SdkReader implements RecordReader {
             records.add(PlainRecords.fromSdk(record));
         }
         if (listener != null) {
-            tellAdded();
+            announceAddedPartitions();
         }
         return records;
     }
 
     /** The topics of the client may have got partitions, which the consumer reads, too. */
-    private void tellAdded() {
+    private void announceAddedPartitions() {
         Map<TopicPartition, Long> added = new TreeMap<>();
         for (TopicPartition partition : consumer.assignment()) {
             if (told.add(partition)) {

@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 final class SubscribeCommits {
     private static final int UNDER_WAY_MAX = 64;
     private static final long WAIT_MS_MAX = 9_000;
-    private static final Failure NOTHING_HEARD = ErrorCodes.failure(
+    private static final Failure NO_ANSWER = ErrorCodes.failure(
             ErrorCode.REQUEST_TIMED_OUT, "the coordinator did not answer the commit for " + WAIT_MS_MAX + " ms");
 
     private final SubscribeSession session;
@@ -98,7 +98,7 @@ final class SubscribeCommits {
 
     private static void await(Commit commit) {
         commit.outcome()
-                .completeOnTimeout(NOTHING_HEARD, WAIT_MS_MAX, TimeUnit.MILLISECONDS)
+                .completeOnTimeout(NO_ANSWER, WAIT_MS_MAX, TimeUnit.MILLISECONDS)
                 .join();
     }
 }

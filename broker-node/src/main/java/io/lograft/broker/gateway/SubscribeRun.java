@@ -196,7 +196,7 @@ final class SubscribeRun implements RecordReader.Partitions {
         }
         commits.sendDone();
         if (!releasing.isEmpty() && !session.hasEnded()) {
-            tellLost(releasing);
+            sendLost(releasing);
         }
         releasing.clear();
     }
@@ -221,11 +221,11 @@ final class SubscribeRun implements RecordReader.Partitions {
     public void lost(Set<TopicPartition> partitions) {
         drop(partitions);
         if (!isLeaving) {
-            tellLost(partitions);
+            sendLost(partitions);
         }
     }
 
-    private void tellLost(Set<TopicPartition> partitions) {
+    private void sendLost(Set<TopicPartition> partitions) {
         SubscribeResponse.Builder told = SubscribeResponse.newBuilder();
         partitions.forEach(partition -> told.addLost(PlainRecords.partition(partition)));
         session.send(told.build());

@@ -15,7 +15,7 @@ final class CommitHandler {
 
     /** {@code group} is null for a group that has offsets only, or does not exist yet. */
     static GroupReply commit(CommitOffsets request, Group group, GroupContext context) {
-        if (request.member().isNobody()) {
+        if (request.member().isOutsider()) {
             if (group != null && !group.isEmpty()) {
                 return new GroupReply.Refused(
                         ErrorCode.GROUP_NOT_EMPTY,
@@ -36,7 +36,7 @@ final class CommitHandler {
         List<GroupReply.CommitResult> results = new ArrayList<>();
         for (GroupRequest.OffsetCommit offset : request.offsets()) {
             Optional<GroupReply.Refused> refusal = checked(offset, context)
-                    .or(() -> group == null || request.member().isNobody()
+                    .or(() -> group == null || request.member().isOutsider()
                             ? Optional.empty()
                             : group.refusalToCommit(request, offset));
             results.add(refusal.map(why -> new GroupReply.CommitResult(offset.partition(), why.code(), why.message()))

@@ -28,7 +28,7 @@ public interface Group {
      */
     void abandoned(long requestId, GroupContext context);
 
-    /** Why this member may not commit now; empty: it may. Never called for {@link GroupRequest.MemberRef#NOBODY}. */
+    /** Why this member may not commit now; empty: it may. Never called for {@link GroupRequest.MemberRef#OUTSIDER}. */
     Optional<GroupReply.Refused> refusalToCommit(CommitOffsets request, GroupContext context);
 
     /** The same for one of its partitions; the member as a whole may. */

@@ -104,7 +104,7 @@ public sealed interface GroupRequest {
         }
     }
 
-    /** How far the member got; from outside the group with {@link MemberRef#NOBODY}. */
+    /** How far the member got; from outside the group with {@link MemberRef#OUTSIDER}. */
     record CommitOffsets(String groupId, MemberRef member, List<OffsetCommit> offsets) implements GroupRequest {
         public CommitOffsets {
             offsets = List.copyOf(offsets);
@@ -132,9 +132,9 @@ public sealed interface GroupRequest {
 
     /** A member as it names itself: {@code generation} is the generation or member epoch that it knows. */
     record MemberRef(String memberId, String instanceId, int generation) {
-        public static final MemberRef NOBODY = new MemberRef("", "", -1);
+        public static final MemberRef OUTSIDER = new MemberRef("", "", -1);
 
-        public boolean isNobody() {
+        public boolean isOutsider() {
             return memberId.isEmpty() && instanceId.isEmpty() && generation < 0;
         }
     }

@@ -130,7 +130,7 @@ public final class TopicChanges {
             String name, Map<String, String> set, Collection<String> removed, boolean validateOnly) {
         SortedSet<String> emptied = TopicSettings.emptied(set);
         emptied.addAll(removed);
-        emptied.removeIf(TopicSettings::isOnlyKafkas);
+        emptied.removeIf(TopicSettings::isKafkaOnly);
         return submit(
                 name,
                 set,

@@ -51,12 +51,12 @@ final class TopicSettings {
     private TopicSettings() {}
 
     /** True for a setting of Kafka that no topic keeps here. */
-    static boolean isOnlyKafkas(String key) {
+    static boolean isKafkaOnly(String key) {
         return WITHOUT_MEANING.contains(key) || FIXED.containsKey(key) || FLUSH_BOUNDS.contains(key);
     }
 
     static boolean isPassedOver(String key, String value) {
-        return isOnlyKafkas(key) && FIXED.getOrDefault(key, value).equalsIgnoreCase(value);
+        return isKafkaOnly(key) && FIXED.getOrDefault(key, value).equalsIgnoreCase(value);
     }
 
     /** The values, without those that are empty or passed over. */

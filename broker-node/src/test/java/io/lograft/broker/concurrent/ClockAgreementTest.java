@@ -28,13 +28,13 @@ class ClockAgreementTest {
     }
 
     private void agreed(long agreedMs) {
-        agreement.heard(wallMs, agreedMs);
+        agreement.recordControllerTime(wallMs, agreedMs);
     }
 
     @Test
     void nobodyKnowsBeforeTheFirstAnswer() {
         assertThat(agreement.isSound()).isFalse();
-        agreement.heard(0, 0);
+        agreement.recordControllerTime(0, 0);
         assertThat(agreement.isSound()).isFalse();
         assertThat(agreement.wallMs()).isEqualTo(WALL_MS);
     }
@@ -71,7 +71,7 @@ class ClockAgreementTest {
 
     @Test
     void whereClocksDifferNoneIsBelieved() {
-        agreement.heard(WALL_MS, ClockAgreement.NO_AGREEMENT);
+        agreement.recordControllerTime(WALL_MS, ClockAgreement.NO_AGREEMENT);
         assertThat(agreement.isSound()).isFalse();
         assertThat(agreement.wallMs()).isEqualTo(WALL_MS);
     }
@@ -79,9 +79,9 @@ class ClockAgreementTest {
     /** A controller of an earlier version tells its own clock only, which may be the wrong one. */
     @Test
     void oneOtherClockIsComparedButNotGoneBy() {
-        agreement.heard(WALL_MS + 10, 0);
+        agreement.recordControllerTime(WALL_MS + 10, 0);
         assertThat(agreement.isSound()).isTrue();
-        agreement.heard(WALL_MS + TEN_DAYS_MS, 0);
+        agreement.recordControllerTime(WALL_MS + TEN_DAYS_MS, 0);
         assertThat(agreement.isSound()).isFalse();
         assertThat(agreement.wallMs()).isEqualTo(WALL_MS);
     }

@@ -117,7 +117,7 @@ class GroupShardTest {
     }
 
     private GroupReply commitFromOutside(String groupId, OffsetCommit... offsets) {
-        return ask(new CommitOffsets(groupId, MemberRef.NOBODY, List.of(offsets)));
+        return ask(new CommitOffsets(groupId, MemberRef.OUTSIDER, List.of(offsets)));
     }
 
     private GroupReply heartbeat(String groupId, String memberId, int epoch) {

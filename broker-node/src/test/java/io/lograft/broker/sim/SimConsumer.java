@@ -75,7 +75,7 @@ final class SimConsumer {
             case FetchVerdict.Refused refused -> {
                 if (refused.code() == ErrorCode.OFFSET_OUT_OF_RANGE && position < refused.logStartOffset()) {
                     long from = position;
-                    cluster.network().pipe(broker, id).send(() -> goOnAt(from, refused.logStartOffset()));
+                    cluster.network().pipe(broker, id).send(() -> resumeAt(from, refused.logStartOffset()));
                     return;
                 }
                 boolean isLoss = refused.code() == ErrorCode.LOG_TRUNCATED
@@ -99,7 +99,7 @@ final class SimConsumer {
     }
 
     /** What it was to read next is deleted. */
-    private void goOnAt(long from, long logStart) {
+    private void resumeAt(long from, long logStart) {
         if (from == position && !isGone) {
             if (logStart > cluster.checker().logStart(partition)) {
                 throw new SimulationFailure("P4 broken: a consumer at " + position + " is told that the log starts at "

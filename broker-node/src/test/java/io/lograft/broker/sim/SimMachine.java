@@ -80,7 +80,7 @@ final class SimMachine {
 
     /** What the controller found out about the clocks of all brokers. */
     void clocksCompared(long controllerWallMs, long agreedWallMs) {
-        clock.heard(controllerWallMs, agreedWallMs);
+        clock.recordControllerTime(controllerWallMs, agreedWallMs);
     }
 
     /** The time of day as its broker has it; nothing but the log's own times may depend on it. */

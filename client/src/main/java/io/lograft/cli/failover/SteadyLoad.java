@@ -62,7 +62,7 @@ final class SteadyLoad implements AutoCloseable {
             }
             long nowNs = System.nanoTime();
             own.acknowledged(dueNs, nowNs);
-            window.heard(partition, dueNs, nowNs);
+            window.recordProgress(partition, dueNs, nowNs);
         });
     }
 

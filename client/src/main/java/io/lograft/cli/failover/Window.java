@@ -66,7 +66,7 @@ final class Window {
     }
 
     /** The partition acknowledged something in this window, whenever that was sent. */
-    synchronized void heard(int partition, long dueNs, long nowNs) {
+    synchronized void recordProgress(int partition, long dueNs, long nowNs) {
         if (!isClosed) {
             endGap(partition, nowNs);
             newestDueNs[partition] = Math.max(newestDueNs[partition], dueNs);

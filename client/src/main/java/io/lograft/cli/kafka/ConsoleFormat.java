@@ -141,8 +141,8 @@ final class ConsoleFormat {
         return out.toByteArray();
     }
 
-    private boolean isAsked(String property, boolean unlessSaid) {
-        return Boolean.parseBoolean(properties.getOrDefault(property, Boolean.toString(unlessSaid)));
+    private boolean isAsked(String property, boolean fallback) {
+        return Boolean.parseBoolean(properties.getOrDefault(property, Boolean.toString(fallback)));
     }
 
     private void add(ByteArrayOutputStream out, byte[] field) {

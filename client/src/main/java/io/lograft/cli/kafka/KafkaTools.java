@@ -144,8 +144,8 @@ public final class KafkaTools {
 
     private int run(Step step, Shape.Whole shape) {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
-        ByteArrayOutputStream said = new ByteArrayOutputStream();
-        PrintStream notes = step.areFailuresShown() ? new PrintStream(said, true, StandardCharsets.UTF_8) : err;
+        ByteArrayOutputStream captured = new ByteArrayOutputStream();
+        PrintStream notes = step.areFailuresShown() ? new PrintStream(captured, true, StandardCharsets.UTF_8) : err;
         int status = status(Main.run(words(step), environment, printed, notes));
         String output = printed.toString(StandardCharsets.UTF_8);
         boolean isShown = !output.isEmpty() || status == DONE;
@@ -153,7 +153,7 @@ public final class KafkaTools {
             out.print(shape.print().apply(output));
             err.print(shape.aside().apply(output));
         } else {
-            err.print(said.toString(StandardCharsets.UTF_8));
+            err.print(captured.toString(StandardCharsets.UTF_8));
         }
         return isShown && step.areFailuresShown() ? DONE : status;
     }

@@ -85,7 +85,7 @@ public final class ReadyProbe {
             // Whoever listens there later with the same option is not kept away by what is left of this connection.
             socket.setReuseAddress(true);
             socket.connect(address, TIMEOUT_MS);
-            if (isWithItself(socket)) {
+            if (isSelfConnected(socket)) {
                 socket.setSoLinger(true, 0); // Ends it without a trace.
                 throw new ConnectException("nobody listens at " + address);
             }
@@ -96,7 +96,7 @@ public final class ReadyProbe {
         }
     }
 
-    private static boolean isWithItself(Socket socket) {
+    private static boolean isSelfConnected(Socket socket) {
         return socket.getLocalSocketAddress().equals(socket.getRemoteSocketAddress());
     }
 }

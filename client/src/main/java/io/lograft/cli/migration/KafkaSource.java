@@ -132,7 +132,7 @@ final class KafkaSource implements AutoCloseable {
             if (!live.isEmpty()) {
                 PartitionSource source = PartitionSource.of(live, committing);
                 partitions.put(partition.getKey(), source);
-                look(source);
+                inspect(source);
             }
         }
         if (partitions.isEmpty()) {
@@ -172,7 +172,7 @@ final class KafkaSource implements AutoCloseable {
         return live;
     }
 
-    private void look(PartitionSource source) {
+    private void inspect(PartitionSource source) {
         LogCopy copy = source.best().copy();
         if (copy.firstOffset() > copy.logStart()) {
             gaps.add(new Gap(

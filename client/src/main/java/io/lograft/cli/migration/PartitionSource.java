@@ -93,11 +93,11 @@ record PartitionSource(LogSummary best, List<LogCopy> others) {
                     damage = e;
                     damages.add(e.getMessage());
                 }
-                goOn();
+                continueAfterDamage();
             }
         }
 
-        private void goOn() throws IOException {
+        private void continueAfterDamage() throws IOException {
             if (isSkipping) {
                 batches.skipSegment();
                 return;

@@ -77,7 +77,7 @@ final class LatencyRun {
             sendAll(runId, progress);
             producer.flush();
             while (!ledger.isSettled(System.nanoTime())) {
-                lookAgainLater(progress);
+                pauseAndCheck(progress);
             }
             progress.show(ledger.acknowledgedCount(), System.nanoTime());
         } finally {
@@ -94,10 +94,10 @@ final class LatencyRun {
             payload.write(runId, number, value);
             ProduceRun.awaitNs(ledger.dueNs(number), System.nanoTime());
             while (!ledger.hasRoom(System.nanoTime())) {
-                lookAgainLater(progress);
+                pauseAndCheck(progress);
             }
             send(value);
-            lookAround(progress);
+            checkProgress(progress);
         }
     }
 
@@ -113,12 +113,12 @@ final class LatencyRun {
         });
     }
 
-    private void lookAgainLater(PerfProgress progress) {
+    private void pauseAndCheck(PerfProgress progress) {
         LockSupport.parkNanos(LOOK_AGAIN_NS);
-        lookAround(progress);
+        checkProgress(progress);
     }
 
-    private void lookAround(PerfProgress progress) {
+    private void checkProgress(PerfProgress progress) {
         if (readFailure != null) {
             throw readFailure;
         }

@@ -68,7 +68,7 @@ final class PerfConsumeCommand implements Callable<Integer> {
         if (prefetchBytes != null) {
             options.prefetchBytes(prefetchBytes);
         }
-        try (Lograft cluster = context.connectAsApplicationsDo();
+        try (Lograft cluster = context.connectWithSdkTimeouts();
                 Consumer consumer = cluster.consumer(options.build())) {
             TopicGuarantees settings = TopicGuarantees.of(cluster.admin().describeTopic(topic));
             ConsumeRun run = new ConsumeRun(consumer, topic, records, isVerifying);

@@ -46,7 +46,7 @@ final class PerfJoinCommand implements Callable<Integer> {
         }
         CliContext context = CliContext.of(spec);
         String topic = "perf-join-" + UUID.randomUUID();
-        try (Lograft cluster = context.connectAsApplicationsDo()) {
+        try (Lograft cluster = context.connectWithSdkTimeouts()) {
             cluster.admin().createTopic(NewTopic.of(topic).withPartitions(PARTITIONS));
             try {
                 write(cluster, topic);
@@ -72,7 +72,7 @@ final class PerfJoinCommand implements Callable<Integer> {
         double[] timesMs = new double[runs];
         for (int run = 0; run < runs; run++) {
             long startNs = System.nanoTime();
-            try (Lograft cluster = context.connectAsApplicationsDo();
+            try (Lograft cluster = context.connectWithSdkTimeouts();
                     Consumer consumer = cluster.consumer(topic + "-" + run)) {
                 consumer.subscribe(topic);
                 if (consumer.poll(FIRST_RECORD_MAX).isEmpty()) {

@@ -92,8 +92,8 @@ final class PerfLatencyCommand implements Callable<Integer> {
         ProducerOptions options = writeOptions.producer(spec);
         CliContext context = CliContext.of(spec);
         // Two connections, as if one application wrote and another one read.
-        try (Lograft writing = context.connectAsApplicationsDo();
-                Lograft reading = context.connectAsApplicationsDo()) {
+        try (Lograft writing = context.connectWithSdkTimeouts();
+                Lograft reading = context.connectWithSdkTimeouts()) {
             TopicGuarantees settings = writeOptions.prepare(writing.admin(), topic);
             try (Producer producer = writing.producer(options);
                     Consumer consumer = reading.consumer()) {

@@ -73,7 +73,7 @@ final class PerfProduceCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         check();
         CliContext context = CliContext.of(spec);
-        try (Lograft cluster = context.connectAsApplicationsDo()) {
+        try (Lograft cluster = context.connectWithSdkTimeouts()) {
             TopicGuarantees settings = writeOptions.prepare(cluster.admin(), topic);
             BrokerCpu brokerCpu = cpuOptions.open(cluster.admin());
             ProducerOptions options = writeOptions.producer(spec);

@@ -67,7 +67,7 @@ final class LineAudit {
         }
     }
 
-    boolean hasTheOtherRead() {
+    boolean hasOtherMemberRead() {
         return !wasReadByTheOther.isEmpty();
     }
 

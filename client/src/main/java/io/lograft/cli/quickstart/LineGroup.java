@@ -142,7 +142,7 @@ final class LineGroup implements AutoCloseable {
     /** Kills the other member; returns how many milliseconds later this one had all partitions. */
     long killOther(int partitionCount) throws Exception {
         // A short file may be in partitions of one member alone.
-        await(() -> hasTheOtherRead() || missing() == 0, "the member that is to be killed has read something");
+        await(() -> hasOtherMemberRead() || missing() == 0, "the member that is to be killed has read something");
         long startNs = System.nanoTime();
         // By its handle: the process itself would close its output, with what it printed and nobody has read yet.
         other.toHandle().destroyForcibly();
@@ -152,9 +152,9 @@ final class LineGroup implements AutoCloseable {
         return (System.nanoTime() - startNs) / 1_000_000;
     }
 
-    private boolean hasTheOtherRead() {
+    private boolean hasOtherMemberRead() {
         synchronized (audit) {
-            return audit.hasTheOtherRead();
+            return audit.hasOtherMemberRead();
         }
     }
 

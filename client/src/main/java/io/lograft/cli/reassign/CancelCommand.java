@@ -76,14 +76,14 @@ final class CancelCommand extends ReassignVerb {
                     outcome.topicPartition().partition(),
                     outcome.refusal()
                             .map(LograftException::getMessage)
-                            .orElseGet(() -> "cancelled, back to " + back(former, outcome))));
+                            .orElseGet(() -> "cancelled, back to " + formerReplicasText(former, outcome))));
             context.printTable(table);
         }
         failOnRefusal(outcomes);
         return DONE;
     }
 
-    private static String back(Map<TopicPartition, List<Integer>> former, ReassignmentOutcome outcome) {
+    private static String formerReplicasText(Map<TopicPartition, List<Integer>> former, ReassignmentOutcome outcome) {
         return Table.numbers(former.getOrDefault(outcome.topicPartition(), List.of()));
     }
 

@@ -72,7 +72,7 @@ public final class DecommissionCommand extends ReassignVerb {
             admin.drainBroker(brokerId);
             moveAway(context, admin, options); // What was made on it before it drained.
         }
-        tell(context, admin.describeCluster());
+        printResult(context, admin.describeCluster());
         return DONE;
     }
 
@@ -93,10 +93,10 @@ public final class DecommissionCommand extends ReassignVerb {
                 DecommissionPlan plan = checked(cluster, topics);
                 if (!plan.targets().isEmpty()) {
                     begin(admin, plan, options);
-                } else if (topics.stream().allMatch(this::isRidOfIt)) {
+                } else if (topics.stream().allMatch(this::hasNoReplicaOnBroker)) {
                     return;
                 }
-                progress.show(Moves.underWay(admin, partition -> isOnIt(topics, partition)), cluster);
+                progress.show(Moves.underWay(admin, partition -> hasReplicaOnBroker(topics, partition)), cluster);
                 checkTime(startNs, topics);
             }
         }
@@ -178,12 +178,12 @@ public final class DecommissionCommand extends ReassignVerb {
                 .findFirst();
     }
 
-    private boolean isRidOfIt(TopicDescription topic) {
+    private boolean hasNoReplicaOnBroker(TopicDescription topic) {
         return topic.partitions().stream()
                 .noneMatch(partition -> partition.replicas().contains(brokerId));
     }
 
-    private boolean isOnIt(List<TopicDescription> topics, TopicPartition asked) {
+    private boolean hasReplicaOnBroker(List<TopicDescription> topics, TopicPartition asked) {
         return topics.stream()
                 .filter(topic -> topic.name().equals(asked.topic()))
                 .flatMap(topic -> topic.partitions().stream())
@@ -205,7 +205,7 @@ public final class DecommissionCommand extends ReassignVerb {
         }
     }
 
-    private void tell(CliContext context, ClusterDescription cluster) {
+    private void printResult(CliContext context, ClusterDescription cluster) {
         ClusterDescription.Broker broker = leaving(cluster);
         List<String> steps = new ArrayList<>();
         if (broker.isVoter()) {

@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * that the other is not in; and where topics are even, a broker with two more in all has one more in some topic.
  */
 final class ReplicaSpread {
-    private static final int NOBODY = -1;
+    private static final int NO_BROKER = -1;
 
     private final SortedMap<TopicPartition, List<Integer>> current;
     private final SortedSet<Integer> brokers;
@@ -55,13 +55,13 @@ final class ReplicaSpread {
     /** Leaves places for those that may not stay, as far as there are too few others. */
     private void keep(TopicPartition partition, List<Integer> now, int count) {
         List<Integer> places = new ArrayList<>();
-        now.forEach(broker -> places.add(brokers.contains(broker) ? broker : NOBODY));
-        while (places.size() > count && places.contains(NOBODY)) {
-            places.remove(/* index */ places.lastIndexOf(NOBODY));
+        now.forEach(broker -> places.add(brokers.contains(broker) ? broker : NO_BROKER));
+        while (places.size() > count && places.contains(NO_BROKER)) {
+            places.remove(/* index */ places.lastIndexOf(NO_BROKER));
         }
-        places.addAll(Collections.nCopies(Math.max(0, count - places.size()), NOBODY));
+        places.addAll(Collections.nCopies(Math.max(0, count - places.size()), NO_BROKER));
         spread.put(partition, places);
-        places.stream().filter(broker -> broker != NOBODY).forEach(broker -> count(partition, broker, 1));
+        places.stream().filter(broker -> broker != NO_BROKER).forEach(broker -> count(partition, broker, 1));
     }
 
     /** Takes replicas from where most are; the first, which leads, is not among them. */
@@ -79,13 +79,13 @@ final class ReplicaSpread {
 
     private void fill(TopicPartition partition) {
         List<Integer> places = spread.get(partition);
-        while (places.contains(NOBODY)) {
+        while (places.contains(NO_BROKER)) {
             Integer added = brokers.stream()
                     .filter(broker -> !places.contains(broker))
                     .min(byLoad(partition.topic()))
                     .orElseThrow(() -> new IllegalArgumentException(
                             partition + " gets " + Amount.of(places.size(), "replica") + " on brokers " + brokers));
-            places.set(places.indexOf(NOBODY), added);
+            places.set(places.indexOf(NO_BROKER), added);
             count(partition, added, 1);
         }
     }

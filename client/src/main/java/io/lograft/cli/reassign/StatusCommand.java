@@ -62,10 +62,10 @@ final class StatusCommand extends ReassignVerb {
         }
         Map<TopicPartition, List<Integer>> checked = new LinkedHashMap<>(wanted);
         checked.keySet().removeIf(isAsked.negate());
-        return tell(context, cluster, moves, checked);
+        return printResult(context, cluster, moves, checked);
     }
 
-    private int tell(CliContext context, Lograft cluster, List<Move> moves, Map<TopicPartition, List<Integer>> wanted) {
+    private int printResult(CliContext context, Lograft cluster, List<Move> moves, Map<TopicPartition, List<Integer>> wanted) {
         Map<TopicPartition, List<Integer>> settled =
                 wanted.isEmpty() ? Map.of() : ExecuteCommand.settled(cluster, wanted.keySet());
         List<TopicPartition> different = wanted.keySet().stream()

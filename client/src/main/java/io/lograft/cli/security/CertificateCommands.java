@@ -62,7 +62,7 @@ final class CertificateCommands {
         void run(CliContext context) throws IOException {
             SecurityDirectory directory = issue.directory(context);
             Map<Integer, List<String>> hosts = hostsByBroker(brokers);
-            directory.create(hosts, issue.life().orElse(SecurityDirectory.LIFE));
+            directory.create(hosts, issue.validity().orElse(SecurityDirectory.LIFE));
             Path root = directory.root().toAbsolutePath().normalize();
             tell(
                     "written",
@@ -97,7 +97,7 @@ final class CertificateCommands {
             Map<Integer, List<String>> hosts = hostsByBroker(brokers);
             for (Map.Entry<Integer, List<String>> broker : hosts.entrySet()) {
                 directory.addBroker(
-                        broker.getKey(), broker.getValue(), issue.life().orElse(SecurityDirectory.LIFE));
+                        broker.getKey(), broker.getValue(), issue.validity().orElse(SecurityDirectory.LIFE));
             }
             tell(
                     "written",
@@ -136,7 +136,7 @@ final class CertificateCommands {
         void run(CliContext context) throws IOException {
             SecurityDirectory directory = issue.directory(context);
             if (step == null) {
-                tell("written", directory.renew(issue.life(), keepsKeys), COPY + ".");
+                tell("written", directory.renew(issue.validity(), keepsKeys), COPY + ".");
                 return;
             }
             switch (step) {
@@ -145,7 +145,7 @@ final class CertificateCommands {
                 case SWITCH ->
                     tell(
                             "written",
-                            directory.switchAuthority(issue.life(), keepsKeys),
+                            directory.switchAuthority(issue.validity(), keepsKeys),
                             COPY + ", then: lograft security renew --ca finish");
                 case FINISH -> tell("written", directory.dropAuthority(), COPY + ".");
             }

@@ -27,7 +27,7 @@ final class IssueOptions {
                 directory != null ? directory : context.security().orElse(Path.of("security")));
     }
 
-    Optional<Duration> life() {
+    Optional<Duration> validity() {
         if (days != null && (days < 1 || days > DAYS_MAX)) {
             throw new IllegalArgumentException("--days " + days + " is not in 1.." + DAYS_MAX);
         }

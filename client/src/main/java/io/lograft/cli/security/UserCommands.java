@@ -126,7 +126,7 @@ final class UserCommands extends NounCommand {
                         .user(
                                 user,
                                 Issuer.newKeys(),
-                                Issuer.Validity.lasting(issue.life().orElse(SecurityDirectory.USER_LIFE))));
+                                Issuer.Validity.lasting(issue.validity().orElse(SecurityDirectory.USER_LIFE))));
                 files.trust(directory.trusted());
                 // A password would count before the certificate.
                 Files.deleteIfExists(files.directory().resolve(SecretFile.PASSWORD));

@@ -51,7 +51,7 @@ final class MoveDirectoryCommand implements Callable<Integer> {
         try (Lograft cluster = context.connect()) {
             cluster.admin().moveReplica(CliContext.partition(topic, partition), broker, directory);
             if (isNotWaiting) {
-                tellBegun(context);
+                printStarted(context);
                 return 0;
             }
             LogDirectories.Move move = await(context, cluster);
@@ -67,7 +67,7 @@ final class MoveDirectoryCommand implements Callable<Integer> {
         }
     }
 
-    private void tellBegun(CliContext context) {
+    private void printStarted(CliContext context) {
         if (context.isJson()) {
             context.printJson(Json.object(
                     "topic", topic, "partition", partition, "brokerId", broker, "to", directory, "state", "waiting"));

@@ -28,7 +28,7 @@ final class PartitionMoves {
     }
 
     /** The partition to move from one member to another in order to move this one, or one that is as good. */
-    TopicPartition instead(TopicPartition partition, String from, String to) {
+    TopicPartition partitionToMove(TopicPartition partition, String from, String to) {
         Way made = moves.get(partition);
         String first = made == null ? from : made.from();
         Set<Moved> opposite =

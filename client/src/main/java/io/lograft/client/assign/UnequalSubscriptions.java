@@ -163,7 +163,7 @@ final class UnequalSubscriptions {
 
     private void move(TopicPartition wanted, String to) {
         String from = owners.get(wanted);
-        TopicPartition partition = moves.instead(wanted, from, to);
+        TopicPartition partition = moves.partitionToMove(wanted, from, to);
         String owner = owners.get(partition);
         leastFirst.remove(owner);
         current.get(owner).remove(partition);

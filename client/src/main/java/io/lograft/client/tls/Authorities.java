@@ -54,7 +54,7 @@ public final class Authorities {
         try {
             judge.checkClientTrusted(chain.toArray(X509Certificate[]::new), ANY_EXCHANGE);
         } catch (CertificateException refused) {
-            throw worded(chain, refused);
+            throw explain(chain, refused);
         }
     }
 
@@ -63,7 +63,7 @@ public final class Authorities {
         try {
             judge.checkServerTrusted(chain.toArray(X509Certificate[]::new), ANY_EXCHANGE);
         } catch (CertificateException refused) {
-            throw worded(chain, refused);
+            throw explain(chain, refused);
         }
     }
 
@@ -80,7 +80,7 @@ public final class Authorities {
         }
     }
 
-    private CertificateException worded(List<X509Certificate> chain, CertificateException refused)
+    private CertificateException explain(List<X509Certificate> chain, CertificateException refused)
             throws CertificateException {
         Certificates.checkDates(chain, Instant.now());
         String why = namedBy(chain).isEmpty()

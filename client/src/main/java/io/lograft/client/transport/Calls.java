@@ -60,19 +60,19 @@ public final class Calls {
 
     /** Asks any broker; tells {@code done} the answer, or the last failure once {@code timeoutMs} is over. */
     public <Q, R> void anyBroker(Question<Q, R> question, long timeoutMs, Consumer<Reply<R>> done) {
-        anyBroker(question, timeoutMs, new Patience(ATTEMPT_MS_MAX, Calls::mayPass), done);
+        anyBroker(question, timeoutMs, new AttemptPolicy(ATTEMPT_MS_MAX, Calls::mayPass), done);
     }
 
     /**
      * The same for a change that may take long: an attempt that is under way is not given up for another broker's, and is
      * made again only where nothing came of it or the connection broke. The broker asked has tried for long enough itself.
      */
-    public <Q, R> void anyBrokerPatiently(Question<Q, R> question, long timeoutMs, Consumer<Reply<R>> done) {
-        anyBroker(question, timeoutMs, new Patience(timeoutMs, Calls::isNothingDone), done);
+    public <Q, R> void anyBrokerLongRunning(Question<Q, R> question, long timeoutMs, Consumer<Reply<R>> done) {
+        anyBroker(question, timeoutMs, new AttemptPolicy(timeoutMs, Calls::isNothingDone), done);
     }
 
     /** How long one attempt may take, and which of its failures another attempt may get over. */
-    private record Patience(long attemptMsMax, Predicate<ErrorCode> mayPass) {}
+    private record AttemptPolicy(long attemptMsMax, Predicate<ErrorCode> mayPass) {}
 
     /** What does not exist here does not exist elsewhere either. */
     private static boolean mayPass(ErrorCode code) {
@@ -89,9 +89,9 @@ public final class Calls {
         };
     }
 
-    private <Q, R> void anyBroker(Question<Q, R> question, long timeoutMs, Patience patience, Consumer<Reply<R>> done) {
+    private <Q, R> void anyBroker(Question<Q, R> question, long timeoutMs, AttemptPolicy policy, Consumer<Reply<R>> done) {
         long deadlineMs = ClientLoop.nowMs() + timeoutMs;
-        loop.execute(() -> new Attempts<>(question, deadlineMs, patience, done).next());
+        loop.execute(() -> new Attempts<>(question, deadlineMs, policy, done).next());
     }
 
     /** One call on a channel. On the client loop. */
@@ -130,15 +130,15 @@ public final class Calls {
         private final Question<Q, R> question;
         private final long startMs = ClientLoop.nowMs();
         private final long deadlineMs;
-        private final Patience patience;
+        private final AttemptPolicy policy;
         private final Consumer<Reply<R>> done;
         private int count;
         private boolean mayBeDone;
 
-        private Attempts(Question<Q, R> question, long deadlineMs, Patience patience, Consumer<Reply<R>> done) {
+        private Attempts(Question<Q, R> question, long deadlineMs, AttemptPolicy policy, Consumer<Reply<R>> done) {
             this.question = question;
             this.deadlineMs = deadlineMs;
-            this.patience = patience;
+            this.policy = policy;
             this.done = done;
         }
 
@@ -147,7 +147,7 @@ public final class Calls {
             int first = Math.max(0, candidates.indexOf(lastGood));
             ServerAddress address = candidates.get((first + count) % candidates.size());
             count++;
-            long timeoutMs = Math.max(1, Math.min(patience.attemptMsMax(), deadlineMs - ClientLoop.nowMs()));
+            long timeoutMs = Math.max(1, Math.min(policy.attemptMsMax(), deadlineMs - ClientLoop.nowMs()));
             unary(connections.channelAt(address), question.method(), question.request(), timeoutMs, reply -> {
                 Failure failure = reply.failure() != null
                         ? reply.failure()
@@ -164,7 +164,7 @@ public final class Calls {
         private void onFailure(ServerAddress address, Failure failure, int candidateCount) {
             mayBeDone |= failure.code() == ErrorCode.REQUEST_TIMED_OUT || failure.code() == ErrorCode.OUTCOME_UNKNOWN;
             long delayMs = count % candidateCount != 0 ? 0 : RetryPolicy.REQUESTS.delayMs(count / candidateCount + 2);
-            if (!patience.mayPass().test(failure.code())) {
+            if (!policy.mayPass().test(failure.code())) {
                 done.accept(Reply.failed(failure));
             } else if (ClientLoop.nowMs() + delayMs >= Math.min(deadlineMs, connectDeadlineMs(failure))) {
                 String last = "no broker could answer; the last one asked, " + address + ": " + failure.message();
@@ -176,8 +176,8 @@ public final class Calls {
 
         /** Nobody has ever answered here: there is probably no cluster, which is to be told soon. */
         private long connectDeadlineMs(Failure failure) {
-            boolean isNobodyThere = lastGood == null && failure.code() == ErrorCode.UNAVAILABLE;
-            return isNobodyThere ? startMs + connectTimeoutMs : deadlineMs;
+            boolean isUnreachable = lastGood == null && failure.code() == ErrorCode.UNAVAILABLE;
+            return isUnreachable ? startMs + connectTimeoutMs : deadlineMs;
         }
     }
 }

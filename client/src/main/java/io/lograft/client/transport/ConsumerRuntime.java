@@ -85,7 +85,7 @@ public final class ConsumerRuntime {
             this.reader = new PartitionReader(outOfRange, firstNumber);
         }
 
-        private void tellPosition(long offset) {
+        private void reportPosition(long offset) {
             LongConsumer told = onPositioned;
             onPositioned = at -> {};
             told.accept(offset);
@@ -283,13 +283,13 @@ public final class ConsumerRuntime {
         ClusterView view = metadata.view();
         if (lane.seenView != view && !view.isEmpty()) {
             lane.seenView = view;
-            seeLeader(lane, view, nowMs, effects);
+            updateLeader(lane, view, nowMs, effects);
         }
         lane.reader.on(event, nowMs, effects);
         effects.forEach(effect -> execute(lane, effect, nowMs));
     }
 
-    private void seeLeader(Lane lane, ClusterView view, long nowMs, List<ReaderEffect> effects) {
+    private void updateLeader(Lane lane, ClusterView view, long nowMs, List<ReaderEffect> effects) {
         ClusterView.Topic topic = view.topics().get(lane.partition.topic());
         boolean isKnown =
                 topic != null && lane.partition.partition() < topic.partitions().size();
@@ -323,7 +323,7 @@ public final class ConsumerRuntime {
             lookUp(lane, lookUp);
         } else if (effect instanceof ReaderEffect.Positioned positioned) {
             chunks.add(new FetchedChunk(lane.partition, lane.generation, null, -1, positioned.offset(), null));
-            lane.tellPosition(positioned.offset());
+            lane.reportPosition(positioned.offset());
         } else if (effect instanceof ReaderEffect.Report report) {
             report(lane, report.failure());
         } else if (effect instanceof ReaderEffect.WakeAt wakeAt) {
@@ -359,7 +359,7 @@ public final class ConsumerRuntime {
         offsets.find(lane.partition, lookUp.place(), LOOK_UP_MS).thenAccept(reply -> {
             if (lane.isRemoved && reply.failure() == null) {
                 // It begins there all the same, whoever reads it next.
-                lane.tellPosition(reply.answer());
+                lane.reportPosition(reply.answer());
             }
             if (isClosed || lane.reader.number() != lookUp.number()) {
                 return;

@@ -7,7 +7,7 @@ import io.grpc.Status;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
 import io.lograft.client.core.MetadataCache;
-import io.lograft.client.core.Patience;
+import io.lograft.client.core.MetadataDeadline;
 import io.lograft.client.core.RetryPolicy;
 import io.lograft.client.core.ServerAddress;
 import io.lograft.model.ErrorCode;
@@ -58,7 +58,7 @@ public final class Metadata {
     private volatile Failure outage;
 
     private record Waiter(
-            Predicate<ClusterView> isEnough, Patience patience, CompletableFuture<Calls.Reply<ClusterView>> done) {}
+            Predicate<ClusterView> isEnough, MetadataDeadline deadline, CompletableFuture<Calls.Reply<ClusterView>> done) {}
 
     Metadata(ClientLoop loop, Connections connections) {
         this.loop = loop;
@@ -95,9 +95,9 @@ public final class Metadata {
                 done.complete(new Calls.Reply<>(view, null));
                 return;
             }
-            Waiter waiter = new Waiter(isEnough, new Patience(timeoutMs, timeoutMsMax, ClientLoop.nowMs()), done);
+            Waiter waiter = new Waiter(isEnough, new MetadataDeadline(timeoutMs, timeoutMsMax, ClientLoop.nowMs()), done);
             waiters.add(waiter);
-            look(waiter);
+            checkDeadline(waiter);
         });
         return done;
     }
@@ -107,11 +107,11 @@ public final class Metadata {
         return Optional.ofNullable(outage);
     }
 
-    private void look(Waiter waiter) {
+    private void checkDeadline(Waiter waiter) {
         boolean isAnswered = watch != null && watch.hasAnswered;
-        long leftMs = isClosed ? 0 : waiter.patience().leftMs(isAnswered, ClientLoop.nowMs());
+        long leftMs = isClosed ? 0 : waiter.deadline().leftMs(isAnswered, ClientLoop.nowMs());
         if (leftMs > 0 && waiters.contains(waiter)) {
-            loop.schedule(() -> look(waiter), leftMs);
+            loop.schedule(() -> checkDeadline(waiter), leftMs);
             return;
         }
         waiters.remove(waiter);

@@ -40,10 +40,10 @@ class WindowTest {
     @Test
     void itIsWritableOnceEveryPartitionHasTakenARecordThatWasDueLater() {
         long struck = START + 100 * MS;
-        window.heard(0, struck + MS, struck + 2 * MS);
-        window.heard(1, struck - MS, struck + 3 * MS);
+        window.recordProgress(0, struck + MS, struck + 2 * MS);
+        window.recordProgress(1, struck - MS, struck + 3 * MS);
         assertThat(window.isWritableSince(struck)).as("an old record").isFalse();
-        window.heard(1, struck, struck + 4 * MS);
+        window.recordProgress(1, struck, struck + 4 * MS);
         assertThat(window.isWritableSince(struck)).isTrue();
     }
 
@@ -68,6 +68,6 @@ class WindowTest {
     }
 
     private void hear(int partition, long atMs) {
-        window.heard(partition, START + atMs * MS, START + atMs * MS);
+        window.recordProgress(partition, START + atMs * MS, START + atMs * MS);
     }
 }

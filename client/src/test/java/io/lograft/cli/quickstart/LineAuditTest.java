@@ -83,7 +83,7 @@ class LineAuditTest {
     void whatTheKilledMemberHadReadMayComeOnceMoreAndNothingElse() {
         audit.read(0, Optional.of("a"), "a 1", true);
         audit.read(2, Optional.of("a"), "a 2", true);
-        assertThat(audit.hasTheOtherRead()).isTrue();
+        assertThat(audit.hasOtherMemberRead()).isTrue();
         read(2, "a", "a 2");
         read(3, "a", "a 3");
         assertThat(audit.missingCount()).isEqualTo(1);

@@ -18,7 +18,7 @@ public record TopicGrowth(int wantedReplicaCount, SortedMap<Integer, Long> parti
         partitionsAddedMs = Collections.unmodifiableSortedMap(new TreeMap<>(partitionsAddedMs));
     }
 
-    public TopicGrowth wanting(int replicaCount) {
+    public TopicGrowth withWantedReplicas(int replicaCount) {
         return new TopicGrowth(replicaCount, partitionsAddedMs);
     }
 

@@ -33,7 +33,7 @@ public final class MissingReplicas {
                 Math.min(command.defaults().replicationFactor(), image.brokers().size());
         boolean isShort = command.replicationFactor() == 0 && replicaCount < usual;
         return isShort && image.metadataVersion() >= MetadataVersion.TOPIC_GROWTH
-                ? TopicGrowth.NONE.wanting(usual)
+                ? TopicGrowth.NONE.withWantedReplicas(usual)
                 : TopicGrowth.NONE;
     }
 
@@ -51,7 +51,7 @@ public final class MissingReplicas {
                 continue;
             }
             if (topic.partitions().stream().allMatch(partition -> partition.wantedReplicaCount() >= wanted)) {
-                records.add(topic.withGrowth(topic.growth().wanting(0)).toRecord());
+                records.add(topic.withGrowth(topic.growth().withWantedReplicas(0)).toRecord());
             }
             topic.partitions().stream()
                     .filter(partition ->
@@ -80,7 +80,7 @@ public final class MissingReplicas {
                         .orElse(partition.replicas().size());
                 if (topic.growth().wantedReplicaCount() > 0
                         && count < image.partition(partition.id()).orElseThrow().wantedReplicaCount()) {
-                    topics.add(topic.withGrowth(topic.growth().wanting(0)).toRecord());
+                    topics.add(topic.withGrowth(topic.growth().withWantedReplicas(0)).toRecord());
                 }
             }
         }

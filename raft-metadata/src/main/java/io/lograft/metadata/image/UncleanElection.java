@@ -28,20 +28,20 @@ public record UncleanElection(PartitionId partition, String topic, PartitionImag
         if (records.isPresent()) {
             for (MetadataRecord record : records.get()) {
                 if (record instanceof PartitionRecord changed) {
-                    now.topic(changed.id().topic()).ifPresent(topic -> look(before, topic, changed.id(), found));
+                    now.topic(changed.id().topic()).ifPresent(topic -> addIfUnclean(before, topic, changed.id(), found));
                 }
             }
             return found;
         }
         for (TopicImage topic : now.topics()) {
             for (PartitionImage partition : topic.partitions()) {
-                look(before, topic, new PartitionId(topic.id(), partition.partition()), found);
+                addIfUnclean(before, topic, new PartitionId(topic.id(), partition.partition()), found);
             }
         }
         return found;
     }
 
-    private static void look(ClusterImage before, TopicImage topic, PartitionId id, List<UncleanElection> found) {
+    private static void addIfUnclean(ClusterImage before, TopicImage topic, PartitionId id, List<UncleanElection> found) {
         PartitionImage state = topic.partition(id.partition()).orElse(null);
         if (state == null || !state.isUnclean()) {
             return;

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * empty command and triggers the periodic checkpoint, has the first controller form the cluster, connects anew to
  * voters that are silent, and ends a leadership whose disk hangs.
  *
- * <p>Owned by: its own thread; {@link #lookSoon} and {@link #isController} may be called on any.
+ * <p>Owned by: its own thread; {@link #checkSoon} and {@link #isController} may be called on any.
  */
 final class LeadershipWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipWatch.class);
@@ -52,12 +52,12 @@ final class LeadershipWatch implements AutoCloseable {
         isStarted = true;
         leaderSeenMs = nowMs();
         unstuckSeenMs = leaderSeenMs;
-        repeat(LOOK_PERIOD_MS, this::look);
+        repeat(LOOK_PERIOD_MS, this::check);
         repeat(LOOK_PERIOD_MS, this::reconnect);
         repeat(LOOK_PERIOD_MS, this::stepDownIfStuck);
         repeat(timings.noOpPeriodMs(), this::writeNoOp);
         repeat(timings.snapshotPeriodMs(), this::makeCheckpoint);
-        lookSoon();
+        checkSoon();
     }
 
     private void repeat(long periodMs, Runnable task) {
@@ -78,18 +78,18 @@ final class LeadershipWatch implements AutoCloseable {
     }
 
     /** Something about leadership may have changed. */
-    void lookSoon() {
+    void checkSoon() {
         if (!isStarted) {
             return;
         }
         try {
-            thread.execute(() -> guarded(this::look));
+            thread.execute(() -> guarded(this::check));
         } catch (RejectedExecutionException closed) {
             LOG.debug("closed before a change of leadership was looked at", closed);
         }
     }
 
-    private void look() {
+    private void check() {
         RaftView raft = quorum.raft();
         long termNow = raft.isLeaderReady() ? raft.term() : NO_TERM;
         if (term != NO_TERM && term != termNow) {
@@ -99,7 +99,7 @@ final class LeadershipWatch implements AutoCloseable {
             listener.lostController();
         }
         if (term != NO_TERM) {
-            tellVoters();
+            publishVoters();
         }
         if (termNow != NO_TERM && term == NO_TERM) {
             take(termNow);
@@ -125,7 +125,7 @@ final class LeadershipWatch implements AutoCloseable {
     private void tryPort(RaftView raft, RaftPeerId silent) {
         boolean isReached = raft.voter(silent).map(VoterPort::isReached).orElse(false);
         try {
-            boolean isLost = thread.submit(() -> connections.tried(silent, isReached, nowMs()))
+            boolean isLost = thread.submit(() -> connections.recordAttempt(silent, isReached, nowMs()))
                     .get();
             if (isLost) {
                 LOG.info("connecting anew to voter {}", QuorumGroup.brokerOf(silent));
@@ -146,12 +146,12 @@ final class LeadershipWatch implements AutoCloseable {
             return;
         }
         LOG.info("controller of term {}, with {}", termNow, quorum.image());
-        tellVoters();
+        publishVoters();
         term = termNow;
         listener.becameController(termNow);
     }
 
-    private void tellVoters() {
+    private void publishVoters() {
         // With a new index although the voters are the same: one that was removed compares it with its own.
         quorum.raft()
                 .settledVoters()
@@ -179,7 +179,7 @@ final class LeadershipWatch implements AutoCloseable {
     private void formed(CommandReply reply, Throwable failure) {
         isForming = false;
         if (failure == null && reply.isOk()) {
-            look();
+            check();
         } else {
             LOG.warn("cannot form the cluster yet: {}", failure == null ? reply : failure);
         }

@@ -42,7 +42,7 @@ final class LostConnections {
     private final Map<RaftPeerId, Track> silent = new HashMap<>();
 
     /**
-     * The voters whose ports are to be tried; {@link #tried} is to be called for each.
+     * The voters whose ports are to be tried; {@link #recordAttempt} is to be called for each.
      *
      * @param silencesMs of each other voter whose silence means something, how long it has lasted
      */
@@ -63,7 +63,7 @@ final class LostConnections {
     }
 
     /** What came of it; true where the voter is to get a new connection now. */
-    boolean tried(RaftPeerId voter, boolean isReached, long nowMs) {
+    boolean recordAttempt(RaftPeerId voter, boolean isReached, long nowMs) {
         Track track = silent.get(voter);
         if (track == null) {
             return false; // It was heard meanwhile.

@@ -98,7 +98,7 @@ public final class MetadataQuorum implements AutoCloseable {
                 Thread.ofPlatform().name("metadata-submit").daemon(true).factory());
         this.leadership = new LeadershipWatch(this, listeners.leadership(), config.timings());
         this.stateMachine = new MetadataStateMachine(
-                directory.storeDir(), listeners.committed(), leadership::lookSoon, new Failures());
+                directory.storeDir(), listeners.committed(), leadership::checkSoon, new Failures());
         RaftProperties properties = QuorumProperties.of(config, directory.raftDir());
         Parameters parameters = new Parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, requests);

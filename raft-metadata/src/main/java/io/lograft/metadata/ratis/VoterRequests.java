@@ -20,11 +20,11 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
  * use by several threads.
  */
 final class VoterRequests implements GrpcServices.Customizer, ServerInterceptor {
-    private final Map<RaftPeerId, Long> heardNs = new ConcurrentHashMap<>();
+    private final Map<RaftPeerId, Long> lastRequestNs = new ConcurrentHashMap<>();
 
     /** How long nothing was heard of the voter, but not more than the time given. */
     long silenceMs(RaftPeerId voter, long mostMs) {
-        Long lastNs = heardNs.get(voter);
+        Long lastNs = lastRequestNs.get(voter);
         return lastNs == null ? mostMs : Math.min(mostMs, (System.nanoTime() - lastNs) / 1_000_000);
     }
 
@@ -47,18 +47,18 @@ final class VoterRequests implements GrpcServices.Customizer, ServerInterceptor 
     @SuppressWarnings("unchecked") // What takes the place of a message has its class.
     private <Q> Q seen(Q message) {
         if (message instanceof AppendEntriesRequestProto append) {
-            heard(append.getServerRequest().getRequestorId());
+            recordRequest(append.getServerRequest().getRequestorId());
             return (Q) CommitBound.applied(append);
         }
         if (message instanceof RequestVoteRequestProto vote) {
-            heard(vote.getServerRequest().getRequestorId());
+            recordRequest(vote.getServerRequest().getRequestorId());
         }
         return message;
     }
 
-    private void heard(ByteString voter) {
+    private void recordRequest(ByteString voter) {
         if (!voter.isEmpty()) {
-            heardNs.put(RaftPeerId.valueOf(voter), System.nanoTime());
+            lastRequestNs.put(RaftPeerId.valueOf(voter), System.nanoTime());
         }
     }
 }

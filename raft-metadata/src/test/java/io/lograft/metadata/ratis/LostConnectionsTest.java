@@ -27,15 +27,15 @@ final class LostConnectionsTest {
         for (long nowMs = 3_000; nowMs < 180_000; nowMs += 1_500) {
             assertThat(connections.observe(Map.of(VOTER_2, 100L, VOTER_3, nowMs), nowMs))
                     .containsExactly(VOTER_3);
-            assertThat(connections.tried(VOTER_3, false, nowMs + 1_000)).isFalse();
+            assertThat(connections.recordAttempt(VOTER_3, false, nowMs + 1_000)).isFalse();
         }
         assertThat(connections.observe(Map.of(VOTER_3, 180_000L), 180_000)).containsExactly(VOTER_3);
         assertThat(connections.observe(Map.of(VOTER_3, 180_500L), 180_500))
                 .as("while the port is tried")
                 .isEmpty();
-        assertThat(connections.tried(VOTER_3, true, 180_600)).isTrue();
+        assertThat(connections.recordAttempt(VOTER_3, true, 180_600)).isTrue();
         assertThat(connections.observe(Map.of(VOTER_3, 181_000L), 181_000)).containsExactly(VOTER_3);
-        assertThat(connections.tried(VOTER_3, true, 181_000)).isFalse();
+        assertThat(connections.recordAttempt(VOTER_3, true, 181_000)).isFalse();
     }
 
     @Test
@@ -43,7 +43,7 @@ final class LostConnectionsTest {
         List<Long> renewedMs = new ArrayList<>();
         for (long nowMs = 3_000; nowMs <= 160_000; nowMs += 500) {
             assertThat(connections.observe(Map.of(VOTER_3, nowMs), nowMs)).containsExactly(VOTER_3);
-            if (connections.tried(VOTER_3, true, nowMs)) {
+            if (connections.recordAttempt(VOTER_3, true, nowMs)) {
                 renewedMs.add(nowMs);
             }
         }
@@ -54,9 +54,9 @@ final class LostConnectionsTest {
     void voterThatWasHeardMeanwhileKeepsItsConnection() {
         assertThat(connections.observe(Map.of(VOTER_3, 60_000L), 60_000)).containsExactly(VOTER_3);
         assertThat(connections.observe(Map.of(VOTER_3, 10L), 60_500)).isEmpty();
-        assertThat(connections.tried(VOTER_3, true, 60_600)).isFalse();
+        assertThat(connections.recordAttempt(VOTER_3, true, 60_600)).isFalse();
         assertThat(connections.observe(Map.of(), 61_000)).isEmpty();
         assertThat(connections.observe(Map.of(VOTER_3, 3_000L), 64_000)).containsExactly(VOTER_3);
-        assertThat(connections.tried(VOTER_3, true, 64_000)).isFalse();
+        assertThat(connections.recordAttempt(VOTER_3, true, 64_000)).isFalse();
     }
 }

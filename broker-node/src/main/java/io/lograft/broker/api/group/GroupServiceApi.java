@@ -72,14 +72,14 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
     public void findCoordinator(FindCoordinatorRequest request, StreamObserver<FindCoordinatorResponse> client) {
         var unused = coordination.find(request.getGroupId()).thenAccept(coordinator -> {
             switch (coordinator) {
-                case Coordinator.Found found -> tellCoordinator(found.broker(), client);
+                case Coordinator.Found found -> replyWithCoordinator(found.broker(), client);
                 case Coordinator.Missing missing ->
                     client.onError(GrpcErrors.exception(missing.code(), missing.message()));
             }
         });
     }
 
-    private void tellCoordinator(BrokerId broker, StreamObserver<FindCoordinatorResponse> client) {
+    private void replyWithCoordinator(BrokerId broker, StreamObserver<FindCoordinatorResponse> client) {
         Optional<BrokerEndpoint> endpoint = facts.endpoint(broker);
         if (endpoint.isEmpty()) {
             client.onError(GrpcErrors.exception(

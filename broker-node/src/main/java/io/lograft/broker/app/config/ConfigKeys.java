@@ -126,9 +126,9 @@ final class ConfigKeys {
     static final ConfigKey<Integer> GROUP_INITIAL_DELAY = integer("group.initial.rebalance.delay.ms", "50", 0, 600_000);
     static final ConfigKey<Integer> GROUP_MEMBERS_MAX = integer("group.max.size", "1000", 1, 100_000);
 
-    static final ConfigKey<String> RACK = ruled(BrokerKeys.RACK, null);
-    static final ConfigKey<String> LOGGING_LEVEL = ruled(BrokerKeys.LOGGING_LEVEL, "info");
-    static final ConfigKey<String> LOGGING_FORMAT = ruled(BrokerKeys.LOGGING_FORMAT, "text");
+    static final ConfigKey<String> RACK = keyWithRule(BrokerKeys.RACK, null);
+    static final ConfigKey<String> LOGGING_LEVEL = keyWithRule(BrokerKeys.LOGGING_LEVEL, "info");
+    static final ConfigKey<String> LOGGING_FORMAT = keyWithRule(BrokerKeys.LOGGING_FORMAT, "text");
     static final ConfigKey<Boolean> HAS_CONSOLE =
             new ConfigKey<>("console.enable", "true", "true or false", ConfigKeys::yesOrNo);
 
@@ -265,7 +265,7 @@ final class ConfigKeys {
         return new ConfigKey<>(name, defaultText, allowed, parser);
     }
 
-    private static ConfigKey<String> ruled(String name, String defaultText) {
+    private static ConfigKey<String> keyWithRule(String name, String defaultText) {
         BrokerKeys.Rule rule = BrokerKeys.rule(name).orElseThrow();
         return new ConfigKey<>(name, defaultText, rule.allowed(), text -> {
             if (!rule.allows(text)) {

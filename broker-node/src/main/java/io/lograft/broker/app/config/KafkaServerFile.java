@@ -69,8 +69,8 @@ public record KafkaServerFile(
     private static Set<String> keys(Set<String> kafka) {
         Set<String> keys = new TreeSet<>();
         for (String name : kafka) {
-            if (KafkaPlaces.SETTINGS.contains(name)) {
-                keys.addAll(KafkaPlaces.KEYS);
+            if (KafkaAddresses.SETTINGS.contains(name)) {
+                keys.addAll(KafkaAddresses.KEYS);
             } else {
                 keys.add(
                         KafkaSettings.find(name, "").map(KafkaSettings.Row::key).orElse(name));
@@ -89,7 +89,7 @@ public record KafkaServerFile(
         }
         Rest rest = new Rest();
         kafka.keySet().stream()
-                .filter(name -> !KafkaPlaces.SETTINGS.contains(name))
+                .filter(name -> !KafkaAddresses.SETTINGS.contains(name))
                 .forEach(name -> {
                     rest.take(name, kafka.get(name));
                 });
@@ -99,7 +99,7 @@ public record KafkaServerFile(
                 .ifPresent(logs -> settings.putIfAbsent(METADATA, logs.split(",", -1)[0].strip()));
         try {
             BrokerId self = new BrokerId(Integer.parseInt(settings.getOrDefault("broker.id", "1")));
-            settings.putAll(KafkaPlaces.of(kafka, self, past(settings, machine), machine));
+            settings.putAll(KafkaAddresses.of(kafka, self, past(settings, machine), machine));
         } catch (NumberFormatException notNumber) {
             settings.putIfAbsent("broker.id", "1"); // The loader says what is wrong with it.
         } catch (IllegalArgumentException wrong) {
@@ -120,13 +120,13 @@ public record KafkaServerFile(
         }
     }
 
-    private static KafkaPlaces.Past past(Map<String, String> settings, OwnMachine machine) {
+    private static KafkaAddresses.Past past(Map<String, String> settings, OwnMachine machine) {
         String logs = settings.getOrDefault(DIRECTORIES, ConfigKeys.LOG_DIRS.defaultText())
                 .split(",", -1)[0]
                 .strip();
         String metadata = settings.getOrDefault(METADATA, ConfigKeys.METADATA_DIR.defaultText());
         String voters = metadata.equals(logs) ? metadata + "/metadata" : metadata;
-        return new KafkaPlaces.Past(
+        return new KafkaAddresses.Past(
                 machine.exists(logs + "/meta.properties"), machine.exists(voters + "/meta.properties"));
     }
 

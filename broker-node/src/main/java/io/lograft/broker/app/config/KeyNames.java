@@ -19,11 +19,11 @@ final class KeyNames {
                 .replaceAll("[^A-Za-z0-9]+", ".")
                 .toLowerCase(Locale.ROOT);
         return keys.stream()
-                .filter(key -> SettingUnit.of(key) == SettingUnit.of(plain) && isSlip(plain, key))
+                .filter(key -> SettingUnit.of(key) == SettingUnit.of(plain) && isTypo(plain, key))
                 .min(Comparator.comparingInt(key -> distance(plain, key)));
     }
 
-    private static boolean isSlip(String plain, String key) {
+    private static boolean isTypo(String plain, String key) {
         String[] found = plain.split("\\.", -1);
         String[] meant = key.split("\\.", -1);
         if (found.length != meant.length) {

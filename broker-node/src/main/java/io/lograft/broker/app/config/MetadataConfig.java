@@ -21,7 +21,7 @@ public record MetadataConfig(Path directory, List<VoterAddress> voters, QuorumTi
      * Stands among the voters for a broker of which only the address is known: who joins a cluster there learns from it who
      * votes.
      */
-    public static final BrokerId SOMEONE = new BrokerId(999_999_999);
+    public static final BrokerId UNKNOWN_VOTER = new BrokerId(999_999_999);
 
     public MetadataConfig {
         voters = List.copyOf(voters);

@@ -38,15 +38,15 @@ final class SecurityKeys {
     /** What the keys say together. */
     static SecurityConfig read(ConfigValues settings, boolean isPlaintextMeant) throws ConfigException {
         Optional<Path> directory = settings.optional(DIRECTORY);
-        Optional<SecurityMode> said = settings.optional(MODE);
-        SecurityMode mode = said.orElse(directory.isPresent() ? SecurityMode.REQUIRED : SecurityMode.OPEN);
+        Optional<SecurityMode> configured = settings.optional(MODE);
+        SecurityMode mode = configured.orElse(directory.isPresent() ? SecurityMode.REQUIRED : SecurityMode.OPEN);
         settings.require(
                 (mode == SecurityMode.OPEN) == directory.isEmpty(),
                 MODE,
                 "open without security.dir; optional or required with a security.dir from \"lograft security init\"");
         return new SecurityConfig(
                 mode,
-                said.isPresent() || directory.isPresent(),
+                configured.isPresent() || directory.isPresent(),
                 isPlaintextMeant,
                 directory,
                 settings.value(SUPER_USERS),

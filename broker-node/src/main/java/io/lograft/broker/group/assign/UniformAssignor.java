@@ -27,14 +27,14 @@ public final class UniformAssignor implements CoordinatorAssignor {
     @Override
     public SortedMap<String, SortedSet<PartitionId>> assign(AssignorInput input) {
         Loads loads = new Loads(input);
-        giveWhatNobodyHolds(input, loads);
+        assignUnowned(input, loads);
         new LoadBalance(loads).run();
         SortedMap<String, SortedSet<PartitionId>> assigned = new TreeMap<>();
         loads.all().forEach(load -> assigned.put(load.id, load.partitions()));
         return assigned;
     }
 
-    private static void giveWhatNobodyHolds(AssignorInput input, Loads loads) {
+    private static void assignUnowned(AssignorInput input, Loads loads) {
         SortedSet<PartitionId> held = new TreeSet<>();
         loads.all().forEach(load -> held.addAll(load.partitions()));
         List<TopicId> fewReadersFirst = input.partitionCounts().keySet().stream()

@@ -30,7 +30,7 @@ public final class ClassicGroup implements Group {
     private final String groupId;
     private final ClassicMembers members;
     private final Rebalance rebalance;
-    private final Generations generations;
+    private final GenerationCheck generationCheck;
     private final JoinHandler joinHandler;
     private final SyncHandler syncHandler;
     private final ClassicHeartbeatHandler heartbeatHandler;
@@ -41,10 +41,10 @@ public final class ClassicGroup implements Group {
         this.groupId = groupId;
         this.members = new ClassicMembers(groupId);
         this.rebalance = new Rebalance(groupId, members);
-        this.generations = new Generations(groupId, members, rebalance);
+        this.generationCheck = new GenerationCheck(groupId, members, rebalance);
         this.joinHandler = new JoinHandler(members, rebalance);
-        this.syncHandler = new SyncHandler(members, rebalance, generations);
-        this.heartbeatHandler = new ClassicHeartbeatHandler(members, rebalance, generations);
+        this.syncHandler = new SyncHandler(members, rebalance, generationCheck);
+        this.heartbeatHandler = new ClassicHeartbeatHandler(members, rebalance, generationCheck);
         this.leaveHandler = new LeaveHandler(members, rebalance);
     }
 
@@ -102,14 +102,14 @@ public final class ClassicGroup implements Group {
     /** While members join, nobody else has got their partitions yet, so that they may commit what they have read. */
     @Override
     public Optional<GroupReply.Refused> refusalToCommit(CommitOffsets request, GroupContext context) {
-        Optional<GroupReply.Refused> refusal = generations.refusal(request.member());
+        Optional<GroupReply.Refused> refusal = generationCheck.refusal(request.member());
         if (refusal.isPresent()) {
             return refusal;
         }
         if (rebalance.state() == ClassicState.COMPLETING) {
-            return Optional.of(generations.isBeginning());
+            return Optional.of(generationCheck.isBeginning());
         }
-        members.find(request.member().memberId()).orElseThrow().heardOf(context.nowMs());
+        members.find(request.member().memberId()).orElseThrow().recordContact(context.nowMs());
         return Optional.empty();
     }
 

@@ -13,22 +13,22 @@ import java.util.Optional;
 final class ClassicHeartbeatHandler {
     private final ClassicMembers members;
     private final Rebalance rebalance;
-    private final Generations generations;
+    private final GenerationCheck generationCheck;
 
-    ClassicHeartbeatHandler(ClassicMembers members, Rebalance rebalance, Generations generations) {
+    ClassicHeartbeatHandler(ClassicMembers members, Rebalance rebalance, GenerationCheck generationCheck) {
         this.members = members;
         this.rebalance = rebalance;
-        this.generations = generations;
+        this.generationCheck = generationCheck;
     }
 
     void handle(long requestId, Heartbeat request, GroupContext context) {
-        Optional<GroupReply.Refused> refusal = generations.refusal(request.member());
+        Optional<GroupReply.Refused> refusal = generationCheck.refusal(request.member());
         if (refusal.isPresent()) {
             context.reply(requestId, refusal.get());
             return;
         }
-        members.find(request.member().memberId()).orElseThrow().heardOf(context.nowMs());
+        members.find(request.member().memberId()).orElseThrow().recordContact(context.nowMs());
         boolean isEnding = rebalance.state() == ClassicState.PREPARING;
-        context.reply(requestId, isEnding ? generations.isEnding() : GroupReply.Done.INSTANCE);
+        context.reply(requestId, isEnding ? generationCheck.isEnding() : GroupReply.Done.INSTANCE);
     }
 }

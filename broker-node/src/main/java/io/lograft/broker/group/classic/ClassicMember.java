@@ -32,7 +32,7 @@ final class ClassicMember {
     private long waitingRequestId;
     private boolean owesSync;
     private boolean hasJoined;
-    private boolean isHeardOfHere;
+    private boolean hasMadeContact;
 
     private enum Wait {
         NONE,
@@ -102,8 +102,8 @@ final class ClassicMember {
 
     // ---- whether it lives
 
-    void heardOf(long nowMs) {
-        isHeardOfHere = true;
+    void recordContact(long nowMs) {
+        hasMadeContact = true;
         beginSession(nowMs);
     }
 
@@ -113,8 +113,8 @@ final class ClassicMember {
     }
 
     /** False for a member that this coordinator has only read of. */
-    boolean isHeardOfHere() {
-        return isHeardOfHere;
+    boolean hasMadeContact() {
+        return hasMadeContact;
     }
 
     /** When it is taken for dead unless it is heard of; Long.MAX_VALUE while a request of it waits. */
@@ -144,7 +144,7 @@ final class ClassicMember {
 
     private void startToWait(Wait next, long requestId, GroupContext context) {
         giveUpWaiting(context);
-        isHeardOfHere = true;
+        hasMadeContact = true;
         wait = next;
         waitingRequestId = requestId;
     }
@@ -174,7 +174,7 @@ final class ClassicMember {
     /** Ends the wait with this answer, and gives the member a whole session. */
     void answer(GroupReply reply, GroupContext context) {
         wait = Wait.NONE;
-        heardOf(context.nowMs());
+        recordContact(context.nowMs());
         context.reply(waitingRequestId, reply);
     }
 

@@ -61,7 +61,7 @@ final class JoinHandler {
     /** A join names no generation; so any is newer than a member that this coordinator has only read of. */
     private Optional<Refused> refusal(MemberIdentity identity) {
         return members.findStatic(identity.instanceId())
-                        .filter(holder -> !holder.isHeardOfHere())
+                        .filter(holder -> !holder.hasMadeContact())
                         .isPresent()
                 ? members.refusalOfNewer(identity.memberId(), identity.instanceId())
                 : members.refusal(identity.memberId(), identity.instanceId());
@@ -91,7 +91,7 @@ final class JoinHandler {
             return;
         }
         member.giveUpWaiting(context);
-        member.heardOf(context.nowMs());
+        member.recordContact(context.nowMs());
         if (rebalance.state() == ClassicState.COMPLETING) {
             member.expectSync();
         }
@@ -122,7 +122,7 @@ final class JoinHandler {
             await(requestId, member, context);
             return;
         }
-        member.heardOf(context.nowMs());
+        member.recordContact(context.nowMs());
         // Written, so that another coordinator too knows the new member and not the former one.
         rebalance.assign(generation, context);
         Joined joined = rebalance.joined(member);

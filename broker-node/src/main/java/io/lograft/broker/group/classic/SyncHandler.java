@@ -20,24 +20,24 @@ import java.util.Optional;
 final class SyncHandler {
     private final ClassicMembers members;
     private final Rebalance rebalance;
-    private final Generations generations;
+    private final GenerationCheck generationCheck;
 
-    SyncHandler(ClassicMembers members, Rebalance rebalance, Generations generations) {
+    SyncHandler(ClassicMembers members, Rebalance rebalance, GenerationCheck generationCheck) {
         this.members = members;
         this.rebalance = rebalance;
-        this.generations = generations;
+        this.generationCheck = generationCheck;
     }
 
     void handle(long requestId, Sync request, GroupContext context) {
-        Optional<Refused> refusal = generations.refusal(request.member());
+        Optional<Refused> refusal = generationCheck.refusal(request.member());
         if (refusal.isPresent()) {
             context.reply(requestId, refusal.get());
             return;
         }
         ClassicMember member = members.find(request.member().memberId()).orElseThrow();
-        member.heardOf(context.nowMs());
+        member.recordContact(context.nowMs());
         switch (rebalance.state()) {
-            case EMPTY, PREPARING -> context.reply(requestId, generations.isEnding());
+            case EMPTY, PREPARING -> context.reply(requestId, generationCheck.isEnding());
             case COMPLETING -> {
                 if (members.leads(member)) {
                     assign(requestId, request, member, context);

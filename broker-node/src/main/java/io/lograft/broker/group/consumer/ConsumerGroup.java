@@ -42,13 +42,13 @@ public final class ConsumerGroup implements Group {
 
     private final String groupId;
     private final MemberAssignments membership;
-    private final ConsumerHeartbeatHandler heartbeats;
+    private final HeartbeatHandler heartbeats;
 
     /** Has no members yet. */
     public ConsumerGroup(String groupId) {
         this.groupId = groupId;
         membership = new MemberAssignments(groupId);
-        heartbeats = new ConsumerHeartbeatHandler(groupId, membership);
+        heartbeats = new HeartbeatHandler(groupId, membership);
     }
 
     @Override
@@ -135,13 +135,13 @@ public final class ConsumerGroup implements Group {
         switch (record) {
             case GroupRecord.ConsumerGroup group -> membership.replay(group);
             case GroupRecord.ConsumerMember member -> membership.replay(member);
-            case GroupRecord.ClassicGroup other -> throw notOurs(other);
-            case GroupRecord.Offset other -> throw notOurs(other);
-            case GroupRecord.GroupRemoved other -> throw notOurs(other);
+            case GroupRecord.ClassicGroup other -> throw wrongKind(other);
+            case GroupRecord.Offset other -> throw wrongKind(other);
+            case GroupRecord.GroupRemoved other -> throw wrongKind(other);
         }
     }
 
-    private static IllegalArgumentException notOurs(GroupRecord record) {
+    private static IllegalArgumentException wrongKind(GroupRecord record) {
         return new IllegalArgumentException(
                 "not a record of this kind of group: " + record.getClass().getSimpleName());
     }

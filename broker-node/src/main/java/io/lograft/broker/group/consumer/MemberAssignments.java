@@ -29,7 +29,7 @@ final class MemberAssignments {
 
     private final String groupId;
     private final Members members = new Members();
-    private Target target = Target.NONE;
+    private TargetAssignment target = TargetAssignment.NONE;
     private int epoch;
     private long writtenAtMs;
 
@@ -48,13 +48,13 @@ final class MemberAssignments {
 
     void loaded(GroupContext context) {
         members.loaded();
-        target = Target.of(states(), context.topics());
+        target = TargetAssignment.of(states(), context.topics());
         for (Member member : members.view()) {
             member.holdsAllSince(0);
             member.session().restart(context.nowMs(), member.state().timeouts());
             expectToGiveUp(member, context);
         }
-        if (members.view().stream().anyMatch(this::holdsOfAnothers)) {
+        if (members.view().stream().anyMatch(this::holdsOutsideTarget)) {
             Change change = new Change(context);
             change.raiseEpoch();
             change.append();
@@ -63,7 +63,7 @@ final class MemberAssignments {
     }
 
     /** The target may be another than the last coordinator's, of whose epoch the member was told that it owns these. */
-    private boolean holdsOfAnothers(Member member) {
+    private boolean holdsOutsideTarget(Member member) {
         return !target.of(member.id()).containsAll(member.assigned());
     }
 
@@ -85,8 +85,8 @@ final class MemberAssignments {
     }
 
     /** What the members want to read, of the topics that there are. */
-    Interest interest(TopicCatalog topics) {
-        return Interest.of(states(), topics);
+    SubscribedTopics interest(TopicCatalog topics) {
+        return SubscribedTopics.of(states(), topics);
     }
 
     List<PartitionId> targetOf(Member member) {
@@ -104,40 +104,40 @@ final class MemberAssignments {
      * A member comes, or comes again and begins anew. It keeps what it holds as far as that stays its own, for nothing
      * proves that it reads nothing: an earlier request to join may arrive after a later one was answered.
      */
-    void enter(ConsumerMemberState said, GroupContext context) {
+    void enter(ConsumerMemberState declared, GroupContext context) {
         Change change = new Change(context);
         change.raiseEpoch();
-        retarget(statesWith(said, Set.of()), context);
-        Holdings next = step(said, context);
-        change.put(withEpoch(said, next, change.groupEpoch));
+        retarget(statesWith(declared, Set.of()), context);
+        Holdings next = step(declared, context);
+        change.put(withEpoch(declared, next, change.groupEpoch));
         change.append();
-        members.find(said.identity().memberId()).orElseThrow().holdsAllSince(epoch);
+        members.find(declared.identity().memberId()).orElseThrow().holdsAllSince(epoch);
         settle(context);
     }
 
     /** A static member that is away goes on as another, which said this. */
-    void takeOver(Member away, ConsumerMemberState said, GroupContext context) {
+    void takeOver(Member away, ConsumerMemberState declared, GroupContext context) {
         Change change = new Change(context);
         change.remove(away.id());
-        if (said.subscription().equals(away.state().subscription())) {
-            target = target.renamed(away.id(), said.identity().memberId());
+        if (declared.subscription().equals(away.state().subscription())) {
+            target = target.renamed(away.id(), declared.identity().memberId());
         } else {
             change.raiseEpoch();
-            retarget(statesWith(said, Set.of(away.id())), context);
+            retarget(statesWith(declared, Set.of(away.id())), context);
         }
-        advance(said, Optional.of(away.state()), change);
+        advance(declared, Optional.of(away.state()), change);
         change.append();
         settle(context);
     }
 
     /** A member said something; where that changes nothing, nothing is written. */
-    void update(Member member, ConsumerMemberState said, GroupContext context) {
+    void update(Member member, ConsumerMemberState declared, GroupContext context) {
         Change change = new Change(context);
-        if (!said.subscription().equals(member.state().subscription())) {
+        if (!declared.subscription().equals(member.state().subscription())) {
             change.raiseEpoch();
-            retarget(statesWith(said, Set.of()), context);
+            retarget(statesWith(declared, Set.of()), context);
         }
-        advance(said, Optional.of(member.state()), change);
+        advance(declared, Optional.of(member.state()), change);
         if (change.append()) {
             settle(context);
         }
@@ -204,56 +204,56 @@ final class MemberAssignments {
         return member.state().timeouts().sessionMs() / HEARTBEATS_PER_SESSION;
     }
 
-    private void advance(ConsumerMemberState said, Optional<ConsumerMemberState> before, Change change) {
-        Holdings next = step(said, change.context);
-        int memberEpoch = said.memberEpoch();
-        if (Reconciliation.isMore(next, said.holdings())) {
+    private void advance(ConsumerMemberState declared, Optional<ConsumerMemberState> before, Change change) {
+        Holdings next = step(declared, change.context);
+        int memberEpoch = declared.memberEpoch();
+        if (Reconciliation.gainsPartitions(next, declared.holdings())) {
             memberEpoch = change.epochAbove(memberEpoch);
         } else if (next.revoking().isEmpty()
-                && !before.orElse(said).holdings().revoking().isEmpty()) {
+                && !before.orElse(declared).holdings().revoking().isEmpty()) {
             memberEpoch = change.groupEpoch;
         }
-        ConsumerMemberState advanced = withEpoch(said, next, memberEpoch);
+        ConsumerMemberState advanced = withEpoch(declared, next, memberEpoch);
         if (before.filter(advanced::equals).isEmpty()) {
             change.put(advanced);
         }
     }
 
-    private Holdings step(ConsumerMemberState said, GroupContext context) {
-        String id = said.identity().memberId();
-        return said.isAway()
-                ? Reconciliation.stepAway(said.holdings(), target.of(id))
+    private Holdings step(ConsumerMemberState declared, GroupContext context) {
+        String id = declared.identity().memberId();
+        return declared.isAway()
+                ? Reconciliation.stepWhileAway(declared.holdings(), target.of(id))
                 : Reconciliation.step(
-                        said.holdings(),
+                        declared.holdings(),
                         target.of(id),
                         partition -> members.isFreeFor(id, partition),
                         context.wallMs());
     }
 
-    private static ConsumerMemberState withEpoch(ConsumerMemberState said, Holdings holdings, int memberEpoch) {
+    private static ConsumerMemberState withEpoch(ConsumerMemberState declared, Holdings holdings, int memberEpoch) {
         return new ConsumerMemberState(
-                said.identity(),
-                said.timeouts(),
-                said.subscription(),
+                declared.identity(),
+                declared.timeouts(),
+                declared.subscription(),
                 memberEpoch,
-                said.joinedAtMs(),
+                declared.joinedAtMs(),
                 holdings,
-                said.isAway());
+                declared.isAway());
     }
 
     private void retarget(Collection<ConsumerMemberState> states, GroupContext context) {
-        target = Target.of(states, context.topics());
+        target = TargetAssignment.of(states, context.topics());
     }
 
     private List<ConsumerMemberState> states() {
         return members.view().stream().map(Member::state).toList();
     }
 
-    private Collection<ConsumerMemberState> statesWith(ConsumerMemberState said, Set<String> without) {
+    private Collection<ConsumerMemberState> statesWith(ConsumerMemberState declared, Set<String> without) {
         SortedMap<String, ConsumerMemberState> states = new TreeMap<>();
         members.view().forEach(member -> states.put(member.id(), member.state()));
         states.keySet().removeAll(without);
-        states.put(said.identity().memberId(), said);
+        states.put(declared.identity().memberId(), declared);
         return states.values();
     }
 

@@ -17,23 +17,23 @@ final class MemberSession {
     private final SortedMap<PartitionId, Long> giveUpByMs = new TreeMap<>();
     private long endsAtMs = Long.MAX_VALUE;
     private boolean isConnectionLost;
-    private long heardCount;
+    private long heartbeatCount;
     /** Members that want the instance id of this one, with how often it had been heard of when they came. */
     private final Map<String, Long> challengers = new LinkedHashMap<>();
     /** When it may be replaced unless it is heard of before; Long.MAX_VALUE while nobody wants its place. */
     private long silentFromMs = Long.MAX_VALUE;
 
-    private Optional<Wait> wait = Optional.empty();
+    private Optional<HeldHeartbeat> wait = Optional.empty();
     private Optional<Repeatable> answered = Optional.empty();
 
     /** A heartbeat and its answer, to notice when a member asks the same again. */
-    record Repeatable(int epoch, Set<PartitionId> owned, Wait.Told told) {}
+    record Repeatable(int epoch, Set<PartitionId> owned, HeldHeartbeat.Told told) {}
 
     /** The member was heard of. */
     void restart(long nowMs, Timeouts timeouts) {
         isConnectionLost = false;
         silentFromMs = Long.MAX_VALUE;
-        heardCount++;
+        heartbeatCount++;
         endsAtMs = nowMs + timeouts.sessionMs();
     }
 
@@ -54,12 +54,12 @@ final class MemberSession {
     boolean isChallenged(String challengerId, long untilMs) {
         Long before = challengers.get(challengerId);
         if (before != null) {
-            return heardCount > before;
+            return heartbeatCount > before;
         }
         if (challengers.size() == CHALLENGERS_MAX) {
             challengers.remove(challengers.keySet().iterator().next());
         }
-        challengers.put(challengerId, heardCount);
+        challengers.put(challengerId, heartbeatCount);
         silentFromMs = Math.min(silentFromMs, untilMs);
         return false;
     }
@@ -92,17 +92,17 @@ final class MemberSession {
                 .findFirst();
     }
 
-    Optional<Wait> waiting() {
+    Optional<HeldHeartbeat> waiting() {
         return wait;
     }
 
-    void beginWait(Wait begun) {
+    void beginWait(HeldHeartbeat begun) {
         wait = Optional.of(begun);
     }
 
     /** None waits any more; the caller answers. */
-    Optional<Wait> endWait() {
-        Optional<Wait> ended = wait;
+    Optional<HeldHeartbeat> endWait() {
+        Optional<HeldHeartbeat> ended = wait;
         wait = Optional.empty();
         return ended;
     }
@@ -117,7 +117,7 @@ final class MemberSession {
     }
 
     long nextDeadlineMs() {
-        long dueMs = Math.min(endsAtMs, wait.map(Wait::endsAtMs).orElse(Long.MAX_VALUE));
+        long dueMs = Math.min(endsAtMs, wait.map(HeldHeartbeat::endsAtMs).orElse(Long.MAX_VALUE));
         return giveUpByMs.isEmpty() ? dueMs : Math.min(dueMs, Collections.min(giveUpByMs.values()));
     }
 }

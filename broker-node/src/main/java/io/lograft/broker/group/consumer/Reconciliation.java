@@ -43,7 +43,7 @@ final class Reconciliation {
     }
 
     /** A member that is away reads nothing: what is not in its target is free at once, and it gets nothing. */
-    static Holdings stepAway(Holdings now, SortedSet<PartitionId> target) {
+    static Holdings stepWhileAway(Holdings now, SortedSet<PartitionId> target) {
         return new Holdings(
                 now.assigned().stream()
                         .filter(held -> target.contains(held.partition()))
@@ -60,7 +60,7 @@ final class Reconciliation {
                         .toList());
     }
 
-    static boolean isMore(Holdings next, Holdings now) {
+    static boolean gainsPartitions(Holdings next, Holdings now) {
         return !partitions(now.assigned()).containsAll(partitions(next.assigned()));
     }
 

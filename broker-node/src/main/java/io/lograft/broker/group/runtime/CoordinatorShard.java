@@ -77,10 +77,10 @@ final class CoordinatorShard {
 
     /** The partition may have another leader or high watermark. Any thread. */
     void viewChanged() {
-        loop.execute(this::look);
+        loop.execute(this::checkPartition);
     }
 
-    private void look() {
+    private void checkPartition() {
         ReadView view = partition.view();
         if (!view.isLeader()) {
             if (state != State.FOLLOWING) {
@@ -125,7 +125,7 @@ final class CoordinatorShard {
 
     private void load() {
         try {
-            switch (reader.readOn()) {
+            switch (reader.readNext()) {
                 case MORE -> loop.execute(this::loadMore);
                 case WAITING -> LOG.debug("{}: loading waits for the high watermark", partition.name());
                 case DONE -> loaded();
@@ -134,7 +134,7 @@ final class CoordinatorShard {
             partition.readFailed(failed);
             LOG.error("{}: the groups cannot be loaded: {}", partition.name(), failed.toString());
             stop(ErrorCode.COORDINATOR_NOT_AVAILABLE, partition.name() + ": " + failed.getMessage());
-            loop.schedule(RELOAD_AFTER_FAILURE_MS, this::look);
+            loop.schedule(RELOAD_AFTER_FAILURE_MS, this::checkPartition);
         }
     }
 
@@ -316,7 +316,7 @@ final class CoordinatorShard {
     private void batchInDoubt(ErrorCode code, String message) {
         LOG.warn("{}: what was decided about groups may be lost, loading anew: {}", partition.name(), message);
         stop(ErrorCode.COORDINATOR_NOT_AVAILABLE, partition.name() + ": " + message);
-        loop.schedule(RELOAD_AFTER_MS, this::look);
+        loop.schedule(RELOAD_AFTER_MS, this::checkPartition);
     }
 
     private GroupShard.Clocks now() {

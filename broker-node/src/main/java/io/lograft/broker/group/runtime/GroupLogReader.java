@@ -38,7 +38,7 @@ final class GroupLogReader {
     }
 
     /** Reads the next piece; may wait for the disk. */
-    Progress readOn() throws IOException {
+    Progress readNext() throws IOException {
         long committed = partition.view().highWatermark();
         if (nextOffset < 0) {
             nextOffset = partition.view().logStartOffset();

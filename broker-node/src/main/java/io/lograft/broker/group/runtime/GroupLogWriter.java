@@ -138,11 +138,11 @@ final class GroupLogWriter {
                 (outcome, timeMs) -> loop.execute(() -> ended(eraOfBatch, batch, outcome)),
                 () -> {});
         if (!partition.produce(work)) {
-            loop.schedule(AGAIN_AFTER_MS, () -> again(eraOfBatch, batch));
+            loop.schedule(AGAIN_AFTER_MS, () -> retry(eraOfBatch, batch));
         }
     }
 
-    private void again(long eraOfBatch, byte[] batch) {
+    private void retry(long eraOfBatch, byte[] batch) {
         if (era == eraOfBatch) {
             produce(batch);
         }
@@ -161,7 +161,7 @@ final class GroupLogWriter {
             }
             case ProduceOutcome.Refused refused -> {
                 if (wasNotAppended(refused.code())) {
-                    loop.schedule(AGAIN_AFTER_MS, () -> again(eraOfBatch, batch));
+                    loop.schedule(AGAIN_AFTER_MS, () -> retry(eraOfBatch, batch));
                     noteRefusal(refused);
                 } else {
                     inDoubt.accept(refused.code(), refused.message());

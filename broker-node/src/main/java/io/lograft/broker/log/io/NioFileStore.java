@@ -66,7 +66,7 @@ public final class NioFileStore implements FileStore {
     }
 
     /** Until it is unlocked, every path leads where it leads now. */
-    Lock namesStay() {
+    Lock lockAgainstRenames() {
         Lock lock = names.readLock();
         lock.lock();
         return lock;
@@ -76,7 +76,7 @@ public final class NioFileStore implements FileStore {
     @Override
     public LogFile open(String path, OpenMode mode) throws IOException {
         NioLogFile file = new NioLogFile(this, path, mode != OpenMode.READ);
-        Lock lock = namesStay();
+        Lock lock = lockAgainstRenames();
         try {
             if (mode == OpenMode.REPLACE) {
                 file.opened(emptied(path));
@@ -99,7 +99,7 @@ public final class NioFileStore implements FileStore {
 
     /** The file is about to be closed. */
     void forget(NioLogFile file) {
-        Lock lock = namesStay();
+        Lock lock = lockAgainstRenames();
         try {
             filesByPath.computeIfPresent(file.pathNow(), (path, files) -> {
                 List<NioLogFile> others =

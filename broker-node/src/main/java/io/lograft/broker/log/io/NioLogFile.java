@@ -49,7 +49,7 @@ final class NioLogFile implements LogFile {
 
     @Override
     public String path() {
-        Lock names = store.namesStay();
+        Lock names = store.lockAgainstRenames();
         try {
             return path;
         } finally {
@@ -96,7 +96,7 @@ final class NioLogFile implements LogFile {
     }
 
     private FileHandle reopen() throws IOException {
-        Lock names = store.namesStay();
+        Lock names = store.lockAgainstRenames();
         try {
             return retained();
         } finally {
@@ -247,7 +247,7 @@ final class NioLogFile implements LogFile {
     /** Does not open the file. */
     @Override
     public long sizeBytes() throws IOException {
-        Lock names = store.namesStay();
+        Lock names = store.lockAgainstRenames();
         try {
             synchronized (this) {
                 if (isClosed) {

@@ -72,7 +72,7 @@ class CommitTest {
     @Test
     void nobodyAndStrangers() {
         Refused refused = (Refused) coordinator.call(new CommitOffsets(
-                Coordinator.GROUP, MemberRef.NOBODY, List.of(new OffsetCommit(partition("a", 0), 1, -1, ""))));
+                Coordinator.GROUP, MemberRef.OUTSIDER, List.of(new OffsetCommit(partition("a", 0), 1, -1, ""))));
         assertThat(refused.code()).isEqualTo(ErrorCode.GROUP_NOT_EMPTY);
         assertThat(new Client(coordinator, "m9", "a").commit(partition("a", 0), 5, 1))
                 .isEqualTo(ErrorCode.UNKNOWN_MEMBER);

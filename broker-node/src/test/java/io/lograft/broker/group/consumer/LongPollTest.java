@@ -126,7 +126,7 @@ class LongPollTest {
         for (int i = 0; i < 10; i++) {
             waiting = one.poll();
             assertThat(coordinator.reply(waiting)).isEmpty();
-            coordinator.pass(ConsumerHeartbeatHandler.REPEATED_WAIT_MS);
+            coordinator.pass(HeartbeatHandler.REPEATED_WAIT_MS);
         }
         assertThat(((Refused) coordinator.reply(waiting).orElseThrow()).code()).isEqualTo(ErrorCode.UNKNOWN_MEMBER);
     }
@@ -137,7 +137,7 @@ class LongPollTest {
         long first = one.poll();
         assertThat(coordinator.reply(first)).isPresent();
         long again = one.poll();
-        coordinator.pass(ConsumerHeartbeatHandler.REPEATED_WAIT_MS - 1);
+        coordinator.pass(HeartbeatHandler.REPEATED_WAIT_MS - 1);
         assertThat(coordinator.reply(again)).isEmpty();
         coordinator.pass(1);
         assertThat(coordinator.reply(again)).isEqualTo(coordinator.reply(first));

@@ -160,7 +160,7 @@ final class CoordinatorShardTest {
 
     private static GroupRequest commit(String groupId, long offset) {
         return new GroupRequest.CommitOffsets(
-                groupId, GroupRequest.MemberRef.NOBODY, List.of(new GroupRequest.OffsetCommit(ORDERS, offset, 1, "")));
+                groupId, GroupRequest.MemberRef.OUTSIDER, List.of(new GroupRequest.OffsetCommit(ORDERS, offset, 1, "")));
     }
 
     private long committed(CoordinatorShard shard) throws Exception {
@@ -258,7 +258,7 @@ final class CoordinatorShardTest {
         String text = "x".repeat(4_000);
         GroupRequest large = new GroupRequest.CommitOffsets(
                 "g",
-                GroupRequest.MemberRef.NOBODY,
+                GroupRequest.MemberRef.OUTSIDER,
                 IntStream.range(0, 1_000)
                         .mapToObj(partition ->
                                 new GroupRequest.OffsetCommit(new PartitionId(ORDERS.topic(), partition), 1, 1, text))

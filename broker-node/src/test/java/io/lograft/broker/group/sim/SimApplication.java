@@ -3,8 +3,8 @@ package io.lograft.broker.group.sim;
 import io.lograft.client.core.Failure;
 import io.lograft.client.core.fetch.LogEdge;
 import io.lograft.client.core.fetch.LogPlace;
-import io.lograft.client.core.group.Arrivals;
 import io.lograft.client.core.group.CommitPoint;
+import io.lograft.client.core.group.PendingAssignments;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayDeque;
@@ -85,11 +85,11 @@ final class SimApplication {
 
     // ---- partitions that come
 
-    void assign(Map<TopicPartition, Arrivals.Start> partitions) {
+    void assign(Map<TopicPartition, PendingAssignments.Start> partitions) {
         steps.add(() -> partitions.values().forEach(this::begin));
     }
 
-    private void begin(Arrivals.Start start) {
+    private void begin(PendingAssignments.Start start) {
         Reading reading = new Reading();
         readings.put(start.id(), reading);
         if (start.committed() != null) {
@@ -144,7 +144,7 @@ final class SimApplication {
         steps.add(() -> {
             readings.keySet().removeAll(partitions);
             committed.keySet().removeAll(partitions);
-            member.heardOfLoss(partitions);
+            member.acknowledgeLoss(partitions);
         });
     }
 

@@ -31,7 +31,7 @@ final class SimReader {
     private final Consumer<ErrorCode> fenced;
     private final TreeMap<Integer, Long> positions = new TreeMap<>();
     private final TreeSet<Integer> assigned = new TreeSet<>();
-    private MemberRef member = MemberRef.NOBODY;
+    private MemberRef member = MemberRef.OUTSIDER;
     private long assignment;
     private boolean isCommitting;
     /** What was to be committed meanwhile: two commits under way could arrive the other way round. */
@@ -74,7 +74,7 @@ final class SimReader {
 
     /** The member has nothing any more. */
     void release() {
-        assign(MemberRef.NOBODY, Set.of());
+        assign(MemberRef.OUTSIDER, Set.of());
     }
 
     private void fetch(long forAssignment) {

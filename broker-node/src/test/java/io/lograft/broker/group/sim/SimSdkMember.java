@@ -14,15 +14,15 @@ import io.lograft.client.assign.MemberSubscription;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
 import io.lograft.client.core.RetryPolicy;
-import io.lograft.client.core.group.Arrivals;
-import io.lograft.client.core.group.Beginnings;
 import io.lograft.client.core.group.ClassicCall;
 import io.lograft.client.core.group.CommitPoint;
 import io.lograft.client.core.group.CommitQueue;
 import io.lograft.client.core.group.MemberEffect;
 import io.lograft.client.core.group.MemberEvent;
 import io.lograft.client.core.group.Membership;
+import io.lograft.client.core.group.PendingAssignments;
 import io.lograft.client.core.group.StartCommits;
+import io.lograft.client.core.group.StartPositions;
 import io.lograft.client.core.group.TopicSelection;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -49,8 +49,8 @@ final class SimSdkMember implements SimMember {
     private final GroupMutation mutation;
     private final Membership membership;
     private final boolean isClassic;
-    private final Arrivals arrivals = new Arrivals();
-    private final Beginnings beginnings = new Beginnings();
+    private final PendingAssignments arrivals = new PendingAssignments();
+    private final StartPositions beginnings = new StartPositions();
     private final StartCommits starts = new StartCommits();
     private final CommitQueue commits;
     private final SimApplication application;
@@ -226,7 +226,7 @@ final class SimSdkMember implements SimMember {
     private MemberRef self() {
         int epoch = membership.memberEpoch();
         return epoch == Membership.NO_EPOCH
-                ? MemberRef.NOBODY
+                ? MemberRef.OUTSIDER
                 : new MemberRef(membership.memberId(), place.instanceId(), epoch);
     }
 
@@ -304,7 +304,7 @@ final class SimSdkMember implements SimMember {
                     number,
                     new GroupRequest.Heartbeat(place.groupId(), self),
                     CALL_MS,
-                    reply -> new MemberEvent.Heard(number));
+                    reply -> new MemberEvent.Accepted(number));
         } else if (call instanceof ClassicCall.Describe) {
             ask(number, new GroupRequest.Describe(place.groupId()), CALL_MS, reply -> {
                 List<TopicPartition> partitions = new ArrayList<>();
@@ -317,7 +317,7 @@ final class SimSdkMember implements SimMember {
             });
         } else if (call instanceof ClassicCall.Leave leave) {
             MemberRef self = new MemberRef(leave.memberId(), place.instanceId(), -1);
-            ask(number, new GroupRequest.Leave(place.groupId(), self), CALL_MS, reply -> new MemberEvent.Heard(number));
+            ask(number, new GroupRequest.Leave(place.groupId(), self), CALL_MS, reply -> new MemberEvent.Accepted(number));
         }
     }
 
@@ -368,7 +368,7 @@ final class SimSdkMember implements SimMember {
     }
 
     private void deliver() {
-        Map<TopicPartition, Arrivals.Start> ready = arrivals.deliver(view, beginnings);
+        Map<TopicPartition, PendingAssignments.Start> ready = arrivals.deliver(view, beginnings);
         if (!ready.isEmpty()) {
             application.assign(new TreeMap<>(ready));
         }
@@ -381,8 +381,8 @@ final class SimSdkMember implements SimMember {
         }
     }
 
-    void heardOfLoss(Set<PartitionId> partitions) {
-        arrivals.heardOfLoss(partitions);
+    void acknowledgeLoss(Set<PartitionId> partitions) {
+        arrivals.acknowledgeLoss(partitions);
     }
 
     void foundStart(PartitionId partition, long offset) {
@@ -425,8 +425,8 @@ final class SimSdkMember implements SimMember {
                 } else {
                     enqueue(commit.points(), COMMIT_MS, done);
                 }
-            } else if (effect instanceof StartCommits.Effect.GoOn goOn) {
-                waitingForStarts.remove(goOn.number()).run();
+            } else if (effect instanceof StartCommits.Effect.Proceed proceed) {
+                waitingForStarts.remove(proceed.number()).run();
             }
         }
         if (starts.dueMs() != Long.MAX_VALUE) {

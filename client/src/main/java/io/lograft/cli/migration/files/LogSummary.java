@@ -16,7 +16,7 @@ import java.util.Set;
  * @param damage the first of it, null where the copy is whole as far as headers tell; the next segment was looked at again
  */
 public record LogSummary(
-        LogCopy copy, long endOffset, long recordCount, TransactionFates transactions, DamagedLogException damage) {
+        LogCopy copy, long endOffset, long recordCount, TransactionOutcomes transactions, DamagedLogException damage) {
     private static final int WINDOW_BYTES = 4 << 10;
 
     /**
@@ -44,7 +44,7 @@ public record LogSummary(
     }
 
     private static final class Scan {
-        private final TransactionFates transactions = new TransactionFates();
+        private final TransactionOutcomes transactions = new TransactionOutcomes();
         private final long logStart;
         private long endOffset;
         private long recordCount;

@@ -44,11 +44,11 @@ public final class TopicsLog {
             Path newest = snapshots.get(snapshots.size() - 1);
             from = LogCopy.baseOffset(newest);
             try (LogCopyReader batches = LogCopyReader.ofSnapshot(newest)) {
-                ValidRecords.read(batches, new TransactionFates(), log::take);
+                ValidRecords.read(batches, new TransactionOutcomes(), log::take);
             }
         }
         try (LogCopyReader batches = LogCopyReader.of(metadata, from)) {
-            ValidRecords.read(batches, new TransactionFates(), log::take);
+            ValidRecords.read(batches, new TransactionOutcomes(), log::take);
         }
         return log.topics();
     }

@@ -13,14 +13,14 @@ final class ValidRecords {
 
     /** Hands over all records of a copy; a {@link DamagedLogException} comes after those before the damage. */
     static void of(LogCopy copy, Set<Long> committing, Consumer<DecodedRecord> reader) throws IOException {
-        TransactionFates fates = LogSummary.of(copy, committing).transactions();
+        TransactionOutcomes fates = LogSummary.of(copy, committing).transactions();
         try (LogCopyReader batches = LogCopyReader.of(copy, copy.logStart())) {
             read(batches, fates, reader);
         }
     }
 
     /** Hands over all that is left of a log. */
-    static void read(LogCopyReader batches, TransactionFates fates, Consumer<DecodedRecord> reader) throws IOException {
+    static void read(LogCopyReader batches, TransactionOutcomes fates, Consumer<DecodedRecord> reader) throws IOException {
         for (RecordBatch batch = batches.next(); batch != null; batch = batches.next()) {
             boolean isValid = !batch.header().isControl()
                     && !(batch.header().isTransactional()

@@ -22,10 +22,10 @@ public sealed interface ClassicCall {
         }
     }
 
-    /** Still there; answered with {@link MemberEvent.Heard}. */
+    /** Still there; answered with {@link MemberEvent.Accepted}. */
     record Heartbeat(int generation, String memberId) implements ClassicCall {}
 
-    /** Goes; answered with {@link MemberEvent.Heard}. */
+    /** Goes; answered with {@link MemberEvent.Accepted}. */
     record Leave(String memberId) implements ClassicCall {}
 
     /** Asks which partitions the generation has been given; answered with {@link MemberEvent.Described}. */

@@ -55,25 +55,25 @@ public final class ClassicMembership extends MemberLifecycle {
     /** What it told at its last join. */
     private Set<String> joinedTopics = Set.of();
     /** As the leader: what the topics of all members looked like when it assigned; else null. */
-    private Map<String, Seen> assignedTopics;
+    private Map<String, TopicShape> assignedTopics;
 
     private Set<String> groupTopics = Set.of();
-    private Question question = Question.NONE;
+    private AssignmentQuery question = AssignmentQuery.NONE;
     /** What to bring to the coordinator with the sync. */
     private Map<String, List<TopicPartition>> assignments = Map.of();
 
     /** Which partitions were assigned, which a leader has to ask that did not assign its generation itself. */
-    private enum Question {
+    private enum AssignmentQuery {
         NONE,
         /** Comes next. */
         DUE,
-        ON_ITS_WAY,
+        IN_FLIGHT,
         /** Comes again after a heartbeat, which tells what is wrong. */
         FAILED
     }
 
     /** What of a topic decides about its assignment. */
-    private record Seen(TopicId id, int partitionCount) {}
+    private record TopicShape(TopicId id, int partitionCount) {}
 
     /** Makes a member that has not joined; it offers the assignors in this order. */
     public ClassicMembership(MembershipConfig config, List<Assignor> assignors, long heartbeatMs) {
@@ -102,8 +102,8 @@ public final class ClassicMembership extends MemberLifecycle {
             onJoined(joined, nowMs, effects);
         } else if (event instanceof MemberEvent.Synced synced) {
             onSynced(synced, nowMs, effects);
-        } else if (event instanceof MemberEvent.Heard heard) {
-            onHeard(heard, nowMs, effects);
+        } else if (event instanceof MemberEvent.Accepted accepted) {
+            onAccepted(accepted, nowMs, effects);
         } else if (event instanceof MemberEvent.Described described) {
             onDescribed(described, nowMs, effects);
         } else if (event instanceof MemberEvent.Refused refused) {
@@ -170,7 +170,7 @@ public final class ClassicMembership extends MemberLifecycle {
             generation = joined.generation();
             state = State.SYNCING;
             assignedTopics = null;
-            question = Question.NONE;
+            question = AssignmentQuery.NONE;
             assignments = Map.of();
             if (joined.leaderId().equals(memberId)) {
                 assign(joined);
@@ -183,10 +183,10 @@ public final class ClassicMembership extends MemberLifecycle {
         groupTopics = new TreeSet<>();
         joined.members().values().forEach(member -> groupTopics.addAll(member.topics()));
         if (joined.skipsAssignment()) {
-            question = Question.DUE;
+            question = AssignmentQuery.DUE;
             return;
         }
-        assignedTopics = seen(groupTopics);
+        assignedTopics = shapesOf(groupTopics);
         Map<String, Integer> counts = new HashMap<>();
         assignedTopics.forEach((topic, seen) -> counts.put(topic, seen.partitionCount()));
         assignments = assignors.stream()
@@ -196,12 +196,12 @@ public final class ClassicMembership extends MemberLifecycle {
                 .orElse(Map.of()); // Cannot be: only what all members offer is chosen.
     }
 
-    private Map<String, Seen> seen(Set<String> topics) {
-        Map<String, Seen> seen = new TreeMap<>();
+    private Map<String, TopicShape> shapesOf(Set<String> topics) {
+        Map<String, TopicShape> seen = new TreeMap<>();
         for (String topic : topics) {
             view.topic(topic)
                     .ifPresent(found -> seen.put(
-                            topic, new Seen(found.id(), found.partitions().size())));
+                            topic, new TopicShape(found.id(), found.partitions().size())));
         }
         return seen;
     }
@@ -213,7 +213,7 @@ public final class ClassicMembership extends MemberLifecycle {
         state = State.STABLE;
         requests.stopWaiting();
         requests.resetBackoff();
-        requests.sendAt(question == Question.DUE ? nowMs : nowMs + heartbeatMs);
+        requests.sendAt(question == AssignmentQuery.DUE ? nowMs : nowMs + heartbeatMs);
         unknown.clear();
         unknown.addAll(synced.partitions());
         Set<PartitionId> kept = new HashSet<>();
@@ -279,7 +279,7 @@ public final class ClassicMembership extends MemberLifecycle {
         boolean isOutdated = state == State.STABLE
                 && !isJoinDue
                 && (!topics().equals(joinedTopics)
-                        || (assignedTopics != null && !seen(groupTopics).equals(assignedTopics)));
+                        || (assignedTopics != null && !shapesOf(groupTopics).equals(assignedTopics)));
         if (isOutdated) {
             rejoin(nowMs, effects);
         }
@@ -314,14 +314,14 @@ public final class ClassicMembership extends MemberLifecycle {
         joinIfReady(nowMs);
     }
 
-    private void onHeard(MemberEvent.Heard heard, long nowMs, List<MemberEffect> effects) {
-        if (!requests.awaits(heard.number())) {
+    private void onAccepted(MemberEvent.Accepted accepted, long nowMs, List<MemberEffect> effects) {
+        if (!requests.awaits(accepted.number())) {
             return;
         }
         requests.stopWaiting();
         requests.resetBackoff();
         requests.sendAt(nowMs + heartbeatMs);
-        question = question == Question.FAILED ? Question.DUE : question;
+        question = question == AssignmentQuery.FAILED ? AssignmentQuery.DUE : question;
         if (state == State.LEAVING) {
             left(nowMs, effects);
         }
@@ -335,13 +335,13 @@ public final class ClassicMembership extends MemberLifecycle {
         if (!requests.awaits(described.number())) {
             return;
         }
-        question = Question.NONE;
+        question = AssignmentQuery.NONE;
         requests.resetBackoff();
         requests.sendNow(nowMs);
         Map<String, Integer> counts = new HashMap<>();
         new TreeSet<>(described.partitions()).forEach(partition -> counts.merge(partition.topic(), 1, Integer::sum));
-        assignedTopics = seen(groupTopics);
-        assignedTopics.replaceAll((topic, seen) -> new Seen(seen.id(), counts.getOrDefault(topic, 0)));
+        assignedTopics = shapesOf(groupTopics);
+        assignedTopics.replaceAll((topic, seen) -> new TopicShape(seen.id(), counts.getOrDefault(topic, 0)));
         rejoinIfOutdated(nowMs, effects);
     }
 
@@ -350,8 +350,8 @@ public final class ClassicMembership extends MemberLifecycle {
             return;
         }
         requests.stopWaiting();
-        if (question == Question.ON_ITS_WAY) {
-            question = Question.FAILED;
+        if (question == AssignmentQuery.IN_FLIGHT) {
+            question = AssignmentQuery.FAILED;
             requests.sendAt(nowMs);
             return;
         }
@@ -411,7 +411,7 @@ public final class ClassicMembership extends MemberLifecycle {
         unknown.clear();
         isJoinDue = false;
         assignedTopics = null;
-        question = Question.NONE;
+        question = AssignmentQuery.NONE;
     }
 
     // ---- sending
@@ -423,9 +423,9 @@ public final class ClassicMembership extends MemberLifecycle {
             case SYNCING -> new ClassicCall.Sync(generation, memberId, assignments);
             case LEAVING -> new ClassicCall.Leave(memberId);
             default ->
-                question == Question.DUE ? new ClassicCall.Describe() : new ClassicCall.Heartbeat(generation, memberId);
+                question == AssignmentQuery.DUE ? new ClassicCall.Describe() : new ClassicCall.Heartbeat(generation, memberId);
         };
-        question = call instanceof ClassicCall.Describe ? Question.ON_ITS_WAY : question;
+        question = call instanceof ClassicCall.Describe ? AssignmentQuery.IN_FLIGHT : question;
         return new MemberEffect.Call(number, call);
     }
 

@@ -65,7 +65,7 @@ public sealed interface MemberEvent {
     }
 
     /** The classic protocol: the coordinator took the heartbeat or leave of this number. */
-    record Heard(long number) implements MemberEvent {}
+    record Accepted(long number) implements MemberEvent {}
 
     /** The classic protocol: what is known of the topics has changed. */
     record ViewChanged(ClusterView view) implements MemberEvent {}

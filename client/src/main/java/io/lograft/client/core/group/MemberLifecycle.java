@@ -22,12 +22,12 @@ abstract class MemberLifecycle implements Membership {
     State state = State.OUT;
     TopicSelection subscription;
 
-    private final PollPatience pollDeadline;
+    private final PollDeadline pollDeadline;
     private State afterLeaving = State.OUT;
 
     MemberLifecycle(MembershipConfig config) {
         this.config = config;
-        this.pollDeadline = new PollPatience(config.maxPollIntervalMs());
+        this.pollDeadline = new PollDeadline(config.maxPollIntervalMs());
     }
 
     /** Handles the events whose meaning depends on the protocol. */

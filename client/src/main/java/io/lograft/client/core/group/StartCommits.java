@@ -31,7 +31,7 @@ public final class StartCommits {
         record Commit(Map<PartitionId, CommitPoint> points) implements Effect {}
 
         /** What waited by this number goes on. */
-        record GoOn(long number) implements Effect {}
+        record Proceed(long number) implements Effect {}
     }
 
     /** What the application committed last where nothing was durable, and how many such commits have no outcome yet. */
@@ -67,7 +67,7 @@ public final class StartCommits {
         replaced.keySet().removeAll(partitions);
         awaited.removeAll(partitions);
         found.keySet().removeAll(partitions);
-        tellWaiters(effects);
+        releaseWaiters(effects);
     }
 
     /** The application says itself how far it is; {@link #applicationCommitted} has to follow. */
@@ -98,14 +98,14 @@ public final class StartCommits {
                 replaced.put(partition, new Replaced(before.last(), before.openCommits() - 1));
             }
         }
-        tellWaiters(effects);
+        releaseWaiters(effects);
         commit(effects);
     }
 
     /** Something waits until these are durable, or were tried for long enough. */
     public void hold(long number, Collection<PartitionId> partitions, long nowMs, List<Effect> effects) {
         waiters.add(new Waiter(number, Set.copyOf(partitions), nowMs + WAIT_MS_MAX));
-        tellWaiters(effects);
+        releaseWaiters(effects);
     }
 
     /** All in which nothing is durable yet. */
@@ -121,7 +121,7 @@ public final class StartCommits {
         isUnderWay = false;
         if (failure == null || !isWorthARetry(failure.code())) {
             found.entrySet().removeAll(points.entrySet());
-            tellWaiters(effects);
+            releaseWaiters(effects);
             commit(effects);
         } else {
             commitDueMs = nowMs + AGAIN_MS;
@@ -154,11 +154,11 @@ public final class StartCommits {
         }
     }
 
-    private void tellWaiters(List<Effect> effects) {
+    private void releaseWaiters(List<Effect> effects) {
         for (Waiter waiter : List.copyOf(waiters)) {
             if (Collections.disjoint(waiter.partitions(), open())) {
                 waiters.remove(waiter);
-                effects.add(new Effect.GoOn(waiter.number()));
+                effects.add(new Effect.Proceed(waiter.number()));
             }
         }
     }

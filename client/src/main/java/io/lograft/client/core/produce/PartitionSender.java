@@ -160,10 +160,10 @@ public final class PartitionSender {
         ErrorCode code = event.failure().code();
         boolean isFirst = batch == unacknowledged.peek();
         batch.lastRefusal = event.failure();
-        doubtThoseBefore(batch);
+        markEarlierUncertain(batch);
         if (code == ErrorCode.DUPLICATE_SEQUENCE) {
             onAcknowledged(new SenderEvent.Acknowledged(batch, BatchAck.withoutOffset(partition)), effects);
-        } else if (batch.recordCount() > 1 && isCuredByHalves(batch, code)) {
+        } else if (batch.recordCount() > 1 && isFixedBySplitting(batch, code)) {
             recall(false);
             replaceByHalves(batch);
         } else if (code == ErrorCode.UNKNOWN_PRODUCER && isForgotten(batch)) {
@@ -189,7 +189,7 @@ public final class PartitionSender {
     }
 
     /** A refusal may overtake the acknowledgements of batches before it, which wait for replicas. */
-    private void doubtThoseBefore(ProducerBatch refused) {
+    private void markEarlierUncertain(ProducerBatch refused) {
         for (ProducerBatch batch : unacknowledged) {
             if (batch == refused) {
                 return;
@@ -416,12 +416,12 @@ public final class PartitionSender {
             wakeMs = Math.min(wakeMs, blockedUntilMs);
         }
         if (head != null && head.isOutstanding) {
-            long heardMs = Math.max(throttledMs, head.sentMs);
-            if (nowMs - heardMs >= config.suspectAfterMs()) {
+            long silentSinceMs = Math.max(throttledMs, head.sentMs);
+            if (nowMs - silentSinceMs >= config.suspectAfterMs()) {
                 effects.add(new SenderEffect.SuspectBroker(leader));
                 wakeMs = Math.min(wakeMs, nowMs + config.suspectAfterMs());
             } else {
-                wakeMs = Math.min(wakeMs, heardMs + config.suspectAfterMs());
+                wakeMs = Math.min(wakeMs, silentSinceMs + config.suspectAfterMs());
             }
             if (sourceMs != BatchSource.NONE && unacknowledged.size() < inFlightMax()) {
                 wakeMs = Math.min(wakeMs, sourceMs + config.lingerMs());
@@ -442,7 +442,7 @@ public final class PartitionSender {
      * Only a part of the batch is refused, or it as a whole. Without a name a batch that may have been written stays whole,
      * since only as a whole it is recognised.
      */
-    private boolean isCuredByHalves(ProducerBatch batch, ErrorCode code) {
+    private boolean isFixedBySplitting(ProducerBatch batch, ErrorCode code) {
         return config.isNamed()
                 ? !NamedStops.isCausedBy(code)
                 : code == ErrorCode.RECORD_TOO_LARGE && !batch.isUncertain;

@@ -79,7 +79,7 @@ final class ClassicWire {
                     .setGroupInstanceId(settings.instanceId())
                     .build();
             caller.call(
-                    GroupServiceGrpc.getHeartbeatMethod(), request, CALL_MS, answer -> new MemberEvent.Heard(number));
+                    GroupServiceGrpc.getHeartbeatMethod(), request, CALL_MS, answer -> new MemberEvent.Accepted(number));
         } else if (effect.call() instanceof ClassicCall.Describe) {
             DescribeGroupsRequest request = DescribeGroupsRequest.newBuilder()
                     .addGroupIds(settings.groupId())
@@ -93,7 +93,7 @@ final class ClassicWire {
                     .setGroupInstanceId(settings.instanceId())
                     .build();
             caller.call(
-                    GroupServiceGrpc.getLeaveGroupMethod(), request, CALL_MS, answer -> new MemberEvent.Heard(number));
+                    GroupServiceGrpc.getLeaveGroupMethod(), request, CALL_MS, answer -> new MemberEvent.Accepted(number));
         }
     }
 

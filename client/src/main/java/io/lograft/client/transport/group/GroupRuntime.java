@@ -3,8 +3,6 @@ package io.lograft.client.transport.group;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
 import io.lograft.client.core.RetryPolicy;
-import io.lograft.client.core.group.Arrivals;
-import io.lograft.client.core.group.Beginnings;
 import io.lograft.client.core.group.ClassicMembership;
 import io.lograft.client.core.group.CommitPoint;
 import io.lograft.client.core.group.GroupMembership;
@@ -12,6 +10,8 @@ import io.lograft.client.core.group.MemberEffect;
 import io.lograft.client.core.group.MemberEvent;
 import io.lograft.client.core.group.Membership;
 import io.lograft.client.core.group.MembershipConfig;
+import io.lograft.client.core.group.PendingAssignments;
+import io.lograft.client.core.group.StartPositions;
 import io.lograft.client.core.group.TopicSelection;
 import io.lograft.client.transport.Calls;
 import io.lograft.client.transport.ClientLoop;
@@ -56,7 +56,7 @@ public final class GroupRuntime {
     private final Coordinator coordinator;
     private final GroupCommits commits;
     private final GroupStarts starts;
-    private final Beginnings beginnings = new Beginnings();
+    private final StartPositions startPositions = new StartPositions();
     private final Queue<GroupStep> steps = new ConcurrentLinkedQueue<>();
     private final Consumer<ClusterView> onView = this::onView;
     /** Since when the application does not poll. */
@@ -66,7 +66,7 @@ public final class GroupRuntime {
     private volatile Failure trouble;
 
     private final Membership membership;
-    private final Arrivals arrivals = new Arrivals();
+    private final PendingAssignments pendingAssignments = new PendingAssignments();
 
     /** Who waits for the offsets of the group. */
     private final Map<Long, CompletableFuture<Calls.Reply<Progress>>> asking = new HashMap<>();
@@ -108,7 +108,7 @@ public final class GroupRuntime {
     public void subscribe(TopicSelection subscription) {
         idleSinceMs = ClientLoop.nowMs(); // Until it polls: one that never does is no use to its group.
         loop.execute(
-                () -> beginnings.subscribed(subscription, session.metadata().view()));
+                () -> startPositions.subscribed(subscription, session.metadata().view()));
         post(new MemberEvent.Subscribed(subscription));
     }
 
@@ -120,9 +120,9 @@ public final class GroupRuntime {
                 left.complete(null);
                 return;
             }
-            arrivals.clear();
+            pendingAssignments.clear();
             leaving = left;
-            beginnings.unsubscribed();
+            startPositions.unsubscribed();
             if (starts.open().isEmpty()) {
                 step(MemberEvent.Unsubscribed.INSTANCE);
             } else {
@@ -139,14 +139,14 @@ public final class GroupRuntime {
     }
 
     /** The application reads these no more, and commits nothing of them. */
-    public void heardOf(GroupStep.Lost step) {
-        loop.execute(() -> arrivals.heardOfLoss(step.partitions()));
+    public void acknowledgeLoss(GroupStep.Lost step) {
+        loop.execute(() -> pendingAssignments.acknowledgeLoss(step.partitions()));
     }
 
     /** The group, which has committed nothing in the partition, begins at an offset that is being looked up. */
     public void awaitStart(PartitionId partition) {
         loop.execute(() -> {
-            if (!arrivals.isAnyLost(Set.of(partition))) {
+            if (!pendingAssignments.isAnyLost(Set.of(partition))) {
                 starts.await(partition);
             }
         });
@@ -192,7 +192,7 @@ public final class GroupRuntime {
             if (isClosed) {
                 done.complete(CLOSED);
             } else if (asMember
-                    && (membership.memberEpoch() == Membership.NO_EPOCH || arrivals.isAnyLost(points.keySet()))) {
+                    && (membership.memberEpoch() == Membership.NO_EPOCH || pendingAssignments.isAnyLost(points.keySet()))) {
                 done.complete(notAMember());
             } else {
                 starts.replacedBy(points, done);
@@ -270,7 +270,7 @@ public final class GroupRuntime {
         loop.execute(() -> {
             isClosed = true;
             session.metadata().forget(onView);
-            arrivals.clear();
+            pendingAssignments.clear();
             starts.close();
             commits.close(CLOSED);
             List.copyOf(asking.values()).forEach(done -> done.complete(Calls.Reply.failed(CLOSED)));
@@ -323,12 +323,12 @@ public final class GroupRuntime {
         } else if (effect instanceof MemberEffect.Call call) {
             ClassicWire.call(coordinator, settings, call, this::answered);
         } else if (effect instanceof MemberEffect.Assign assign) {
-            arrivals.add(assign.partitions());
+            pendingAssignments.add(assign.partitions());
             fetchStarts();
         } else if (effect instanceof MemberEffect.Revoke revoke) {
             revoke(revoke);
         } else if (effect instanceof MemberEffect.Lose lose) {
-            Set<PartitionId> known = arrivals.lose(lose.partitions());
+            Set<PartitionId> known = pendingAssignments.lose(lose.partitions());
             starts.forget(starts.open());
             commits.failAll(notAMember());
             if (!known.isEmpty()) {
@@ -370,7 +370,7 @@ public final class GroupRuntime {
     }
 
     private void revoke(MemberEffect.Revoke revoke) {
-        Set<PartitionId> unseen = arrivals.takeBack(revoke.partitions());
+        Set<PartitionId> unseen = pendingAssignments.takeBack(revoke.partitions());
         if (!unseen.isEmpty()) {
             post(new MemberEvent.GaveUp(revoke.stay(), unseen));
         }
@@ -383,12 +383,12 @@ public final class GroupRuntime {
 
     /** Asks how far the group got in the partitions that arrive. */
     private void fetchStarts() {
-        if (isClosed || !arrivals.beginFetch()) {
+        if (isClosed || !pendingAssignments.beginFetch()) {
             return;
         }
-        fetchOffsets(arrivals.askedTopics(), reply -> {
+        fetchOffsets(pendingAssignments.askedTopics(), reply -> {
             if (reply.failure() != null) {
-                arrivals.notFetched();
+                pendingAssignments.notFetched();
                 if (!isClosed) {
                     if (!reply.failure().code().isRetriable() && steps.isEmpty()) {
                         add(new GroupStep.Failed(reply.failure()));
@@ -398,7 +398,7 @@ public final class GroupRuntime {
                 return;
             }
             fetchFailures = 0;
-            arrivals.fetched(GroupWire.committed(reply.answer()), GroupWire.oldestCommitsMs(reply.answer()));
+            pendingAssignments.fetched(GroupWire.committed(reply.answer()), GroupWire.oldestCommitsMs(reply.answer()));
             if (!isClosed) {
                 deliver(session.metadata().view());
                 fetchStarts();
@@ -408,14 +408,14 @@ public final class GroupRuntime {
 
     /** Hands partitions to the application whose name and start are known. */
     private void deliver(ClusterView view) {
-        Map<TopicPartition, Arrivals.Start> ready = arrivals.deliver(view, beginnings);
+        Map<TopicPartition, PendingAssignments.Start> ready = pendingAssignments.deliver(view, startPositions);
         if (!ready.isEmpty()) {
             add(new GroupStep.Assigned(ready));
         }
     }
 
     private void onView(ClusterView view) {
-        beginnings.see(view);
+        startPositions.see(view);
         if (settings.isClassic() && !isClosed) {
             step(new MemberEvent.ViewChanged(view));
         }

@@ -78,8 +78,8 @@ final class GroupStarts {
                 var unused = done.thenAccept(
                         failure -> step(later -> core.committed(commit.points(), failure, ClientLoop.nowMs(), later)));
                 commits.add(commit.points(), ClientLoop.nowMs() + COMMIT_MS, done);
-            } else if (effect instanceof StartCommits.Effect.GoOn goOn) {
-                waiting.remove(goOn.number()).run();
+            } else if (effect instanceof StartCommits.Effect.Proceed proceed) {
+                waiting.remove(proceed.number()).run();
             }
         }
         arm();

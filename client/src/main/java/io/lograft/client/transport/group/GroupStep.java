@@ -1,7 +1,7 @@
 package io.lograft.client.transport.group;
 
 import io.lograft.client.core.Failure;
-import io.lograft.client.core.group.Arrivals;
+import io.lograft.client.core.group.PendingAssignments;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.util.Map;
@@ -11,7 +11,7 @@ import java.util.Set;
 public sealed interface GroupStep {
 
     /** Read these, too. */
-    record Assigned(Map<TopicPartition, Arrivals.Start> partitions) implements GroupStep {}
+    record Assigned(Map<TopicPartition, PendingAssignments.Start> partitions) implements GroupStep {}
 
     /** Read these no more, commit, and say so by {@link GroupRuntime#gaveUp}. */
     record Revoked(long stay, Set<PartitionId> partitions) implements GroupStep {}

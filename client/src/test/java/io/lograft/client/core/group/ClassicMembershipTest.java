@@ -17,7 +17,6 @@ import io.lograft.client.core.group.MemberEffect.Lose;
 import io.lograft.client.core.group.MemberEffect.Revoke;
 import io.lograft.client.core.group.MemberEvent.Described;
 import io.lograft.client.core.group.MemberEvent.GaveUp;
-import io.lograft.client.core.group.MemberEvent.Heard;
 import io.lograft.client.core.group.MemberEvent.Joined;
 import io.lograft.client.core.group.MemberEvent.PollsAgain;
 import io.lograft.client.core.group.MemberEvent.Refused;

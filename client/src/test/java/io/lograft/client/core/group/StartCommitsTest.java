@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.client.core.Failure;
 import io.lograft.client.core.group.StartCommits.Effect;
 import io.lograft.client.core.group.StartCommits.Effect.Commit;
-import io.lograft.client.core.group.StartCommits.Effect.GoOn;
+import io.lograft.client.core.group.StartCommits.Effect.Proceed;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -33,7 +33,7 @@ class StartCommitsTest {
         assertThat(take()).containsExactly(new Commit(Map.of(A, at(7))));
         starts.committed(Map.of(A, at(7)), null, 10, effects);
 
-        assertThat(take()).containsExactly(new GoOn(1));
+        assertThat(take()).containsExactly(new Proceed(1));
         assertThat(starts.open()).isEmpty();
         assertThat(starts.dueMs()).isEqualTo(Long.MAX_VALUE);
     }
@@ -51,7 +51,7 @@ class StartCommitsTest {
         assertThat(take()).containsExactly(new Commit(Map.of(A, at(7))));
         starts.tick(StartCommits.WAIT_MS_MAX, effects);
 
-        assertThat(take()).containsExactly(new GoOn(1));
+        assertThat(take()).containsExactly(new Proceed(1));
         assertThat(starts.open()).isEmpty();
     }
 

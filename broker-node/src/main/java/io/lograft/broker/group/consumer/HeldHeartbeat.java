@@ -8,7 +8,7 @@ import java.util.Set;
  *
  * @param told what the answer would have been when the wait began
  */
-record Wait(long requestId, long endsAtMs, Told told) {
+record HeldHeartbeat(long requestId, long endsAtMs, Told told) {
 
     /** What an answer says. */
     record Told(int memberEpoch, Set<PartitionId> assignment) {

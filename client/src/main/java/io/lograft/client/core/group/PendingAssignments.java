@@ -21,7 +21,7 @@ import java.util.TreeSet;
  *
  * <p>Owned by: client loop.
  */
-public final class Arrivals {
+public final class PendingAssignments {
 
     /**
      * Where to begin.
@@ -36,7 +36,7 @@ public final class Arrivals {
      * oldest offset was committed that it has in the topic.
      */
     private record Arrival(boolean isAsked, CommitPoint committed, long oldestMs) {
-        private static final Arrival UNKNOWN = new Arrival(false, null, Beginnings.NEVER);
+        private static final Arrival UNKNOWN = new Arrival(false, null, StartPositions.NEVER);
     }
 
     private final Map<PartitionId, Arrival> arriving = new HashMap<>();
@@ -75,7 +75,7 @@ public final class Arrivals {
     }
 
     /** The application knows that it lost these. */
-    public void heardOfLoss(Set<PartitionId> partitions) {
+    public void acknowledgeLoss(Set<PartitionId> partitions) {
         lost.removeAll(partitions);
     }
 
@@ -115,7 +115,7 @@ public final class Arrivals {
                     new Arrival(
                             true,
                             committed.get(partition),
-                            oldestMs.getOrDefault(partition.topic(), Beginnings.NEVER))));
+                            oldestMs.getOrDefault(partition.topic(), StartPositions.NEVER))));
         }
         asked = null;
     }
@@ -126,7 +126,7 @@ public final class Arrivals {
     }
 
     /** Takes out those whose names and starts are known. */
-    public Map<TopicPartition, Start> deliver(ClusterView view, Beginnings beginnings) {
+    public Map<TopicPartition, Start> deliver(ClusterView view, StartPositions beginnings) {
         Map<TopicPartition, Start> ready = new HashMap<>();
         arriving.forEach((partition, arrival) -> {
             Optional<ClusterView.Topic> topic = view.topic(partition.topic());

@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class BeginningsTest {
+class StartPositionsTest {
     private static final LogPlace START = LogPlace.at(LogEdge.EARLIEST);
     private static final LogPlace END = LogPlace.at(LogEdge.LATEST);
     private static final TopicId ORDERS = new TopicId(1, 1);
     private static final TopicSelection TO_ORDERS = TopicSelection.toTopics(List.of("orders"));
 
-    private final Beginnings beginnings = new Beginnings();
+    private final StartPositions beginnings = new StartPositions();
 
     @Test
     void whatWasThereIsReadFromItsEndAndWhatCameLaterFromItsStart() {
@@ -71,7 +71,7 @@ class BeginningsTest {
     }
 
     private LogPlace place(String topic, TopicId id, int partition) {
-        return beginnings.of(topic, new PartitionId(id, partition), Beginnings.NEVER);
+        return beginnings.of(topic, new PartitionId(id, partition), StartPositions.NEVER);
     }
 
     private static ClusterView view(Map<String, Integer> partitionCounts) {

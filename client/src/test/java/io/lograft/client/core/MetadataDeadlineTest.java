@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class PatienceTest {
-    private final Patience patience = new Patience(10_000, 120_000, 1_000);
+class MetadataDeadlineTest {
+    private final MetadataDeadline patience = new MetadataDeadline(10_000, 120_000, 1_000);
 
     @Test
     void aBrokerThatAnswersIsGivenTheShorterTime() {

@@ -1,11 +1,11 @@
 package io.lograft.client.core.group;
 
 /** How long a member of either protocol stays in while its application does not poll. Not thread-safe. */
-final class PollPatience {
+final class PollDeadline {
     private final long intervalMs;
     private long idleSinceMs = MemberEvent.Tick.POLLING;
 
-    PollPatience(long intervalMs) {
+    PollDeadline(long intervalMs) {
         this.intervalMs = intervalMs;
     }
 

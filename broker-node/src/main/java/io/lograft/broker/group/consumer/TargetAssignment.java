@@ -20,21 +20,21 @@ import java.util.stream.Collectors;
  * What each member shall have in the end. No two members have the same partition. It is computed from what members hold
  * at that time, so that another coordinator comes to a target that moves as little. Immutable.
  */
-final class Target {
-    static final Target NONE = new Target(Interest.NONE, CoordinatorAssignor.ALL.getFirst(), new TreeMap<>());
+final class TargetAssignment {
+    static final TargetAssignment NONE = new TargetAssignment(SubscribedTopics.NONE, CoordinatorAssignor.ALL.getFirst(), new TreeMap<>());
 
-    private final Interest interest;
+    private final SubscribedTopics interest;
     private final CoordinatorAssignor assignor;
     private final SortedMap<String, SortedSet<PartitionId>> byMember;
 
-    private Target(Interest interest, CoordinatorAssignor assignor, SortedMap<String, SortedSet<PartitionId>> byMember) {
+    private TargetAssignment(SubscribedTopics interest, CoordinatorAssignor assignor, SortedMap<String, SortedSet<PartitionId>> byMember) {
         this.interest = interest;
         this.assignor = assignor;
         this.byMember = byMember;
     }
 
-    static Target of(Collection<ConsumerMemberState> members, TopicCatalog catalog) {
-        Interest interest = Interest.of(members, catalog);
+    static TargetAssignment of(Collection<ConsumerMemberState> members, TopicCatalog catalog) {
+        SubscribedTopics interest = SubscribedTopics.of(members, catalog);
         SortedMap<String, AssignorInput.Member> inputs = new TreeMap<>();
         for (ConsumerMemberState member : members) {
             String id = member.identity().memberId();
@@ -47,7 +47,7 @@ final class Target {
                             member.identity().instanceId(), interest.topics().get(id), held));
         }
         CoordinatorAssignor assignor = wantedByMost(members);
-        return new Target(interest, assignor, assignor.assign(new AssignorInput(inputs, interest.partitionCounts())));
+        return new TargetAssignment(interest, assignor, assignor.assign(new AssignorInput(inputs, interest.partitionCounts())));
     }
 
     /** The first of all where several are wanted by equally many. */
@@ -64,17 +64,17 @@ final class Target {
     }
 
     /** A static member goes on under another id. */
-    Target renamed(String formerId, String memberId) {
+    TargetAssignment renamed(String formerId, String memberId) {
         SortedMap<String, SortedSet<TopicId>> topics = new TreeMap<>(interest.topics());
         topics.put(memberId, topics.remove(formerId));
         SortedMap<String, SortedSet<PartitionId>> renamed = new TreeMap<>(byMember);
         renamed.put(memberId, renamed.remove(formerId));
-        return new Target(new Interest(topics, interest.partitionCounts()), assignor, renamed);
+        return new TargetAssignment(new SubscribedTopics(topics, interest.partitionCounts()), assignor, renamed);
     }
 
     /** The topics are others now, for these members. */
     boolean isOutdated(Collection<ConsumerMemberState> members, TopicCatalog catalog) {
-        return !interest.equals(Interest.of(members, catalog));
+        return !interest.equals(SubscribedTopics.of(members, catalog));
     }
 
     String assignorName() {

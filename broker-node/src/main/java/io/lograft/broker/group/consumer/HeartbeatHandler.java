@@ -15,14 +15,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Decides about the one request of this protocol: joins, goes on, leaves, or leaves for a while. */
-final class ConsumerHeartbeatHandler {
+final class HeartbeatHandler {
     /** How long an answer waits that the same heartbeat got before, so that a member that asks in a loop does no harm. */
     static final long REPEATED_WAIT_MS = 100;
 
     private final String groupId;
     private final MemberAssignments membership;
 
-    ConsumerHeartbeatHandler(String groupId, MemberAssignments membership) {
+    HeartbeatHandler(String groupId, MemberAssignments membership) {
         this.groupId = groupId;
         this.membership = membership;
     }
@@ -43,7 +43,7 @@ final class ConsumerHeartbeatHandler {
             case ConsumerHeartbeat.JOINING -> join(requestId, request, context);
             case ConsumerHeartbeat.LEAVING -> leave(requestId, member(request), context);
             case ConsumerHeartbeat.LEAVING_FOR_A_WHILE -> leaveForAWhile(requestId, member(request), context);
-            default -> goOn(requestId, request, context);
+            default -> handleKnownMember(requestId, request, context);
         }
     }
 
@@ -113,20 +113,20 @@ final class ConsumerHeartbeatHandler {
         if (other.isPresent()) {
             replace(other.get(), request, context);
         } else if (known.isPresent()) {
-            Optional<Wait> earlier = known.get().session().endWait();
-            membership.enter(said(request, known.get().state(), context), context);
+            Optional<HeldHeartbeat> earlier = known.get().session().endWait();
+            membership.enter(declaredState(request, known.get().state(), context), context);
             earlier.ifPresent(wait -> context.reply(wait.requestId(), membership.answer(known.get())));
         } else {
-            membership.enter(said(request, context), context);
+            membership.enter(declaredState(request, context), context);
         }
         member(request).remember(request);
-        heard(member(request), context);
+        renewSession(member(request), context);
         context.reply(requestId, membership.answer(member(request)));
     }
 
     private void replace(Member former, ConsumerHeartbeat request, GroupContext context) {
-        Optional<Wait> waiting = former.session().endWait();
-        membership.takeOver(former, said(request, former.state(), context), context);
+        Optional<HeldHeartbeat> waiting = former.session().endWait();
+        membership.takeOver(former, declaredState(request, former.state(), context), context);
         waiting.ifPresent(wait -> context.reply(
                 wait.requestId(), fenced(former.id(), request.identity().instanceId(), member(request))));
     }
@@ -154,7 +154,7 @@ final class ConsumerHeartbeatHandler {
                         + "', which has a moment to show that it lives: try again"));
     }
 
-    private static ConsumerMemberState said(ConsumerHeartbeat request, GroupContext context) {
+    private static ConsumerMemberState declaredState(ConsumerHeartbeat request, GroupContext context) {
         return new ConsumerMemberState(
                 request.identity(),
                 timeouts(request.timeouts(), context.settings()),
@@ -166,7 +166,7 @@ final class ConsumerHeartbeatHandler {
     }
 
     /** With the holdings and the epoch that the member had before. */
-    private static ConsumerMemberState said(
+    private static ConsumerMemberState declaredState(
             ConsumerHeartbeat request, ConsumerMemberState before, GroupContext context) {
         return new ConsumerMemberState(
                 request.identity(),
@@ -184,7 +184,7 @@ final class ConsumerHeartbeatHandler {
                 asked.rebalanceMs() == 0 ? settings.rebalanceMsDefault() : asked.rebalanceMs());
     }
 
-    private static void heard(Member member, GroupContext context) {
+    private static void renewSession(Member member, GroupContext context) {
         member.session().restart(context.nowMs(), member.state().timeouts());
     }
 
@@ -197,7 +197,7 @@ final class ConsumerHeartbeatHandler {
 
     /** It has said that it reads nothing, so what it was to give up is free. */
     private void leaveForAWhile(long requestId, Member member, GroupContext context) {
-        Optional<Wait> earlier = member.session().endWait();
+        Optional<HeldHeartbeat> earlier = member.session().endWait();
         ConsumerMemberState state = member.state();
         membership.update(
                 member,
@@ -210,25 +210,25 @@ final class ConsumerHeartbeatHandler {
                         state.holdings(),
                         true),
                 context);
-        heard(member, context);
+        renewSession(member, context);
         earlier.ifPresent(wait -> context.reply(wait.requestId(), membership.answer(member)));
         context.reply(requestId, GroupReply.Done.INSTANCE);
     }
 
-    private void goOn(long requestId, ConsumerHeartbeat request, GroupContext context) {
+    private void handleKnownMember(long requestId, ConsumerHeartbeat request, GroupContext context) {
         Member member = member(request);
         Optional<Refused> refusal = epochRefusal(request, member);
         if (refusal.isPresent()) {
             context.reply(requestId, refusal.get());
             return;
         }
-        Optional<Wait> earlier = member.session().endWait();
+        Optional<HeldHeartbeat> earlier = member.session().endWait();
         member.remember(request);
         // One that did not get the last answer, or was under way for long, only has the answer repeated.
         if (request.memberEpoch() == member.state().memberEpoch()) {
-            membership.update(member, said(request, member, context.settings()), context);
+            membership.update(member, declaredState(request, member, context.settings()), context);
         }
-        heard(member, context);
+        renewSession(member, context);
         earlier.ifPresent(wait -> context.reply(wait.requestId(), membership.answer(member)));
         answer(requestId, request, member, context);
     }
@@ -254,7 +254,7 @@ final class ConsumerHeartbeatHandler {
         return Optional.empty();
     }
 
-    private static ConsumerMemberState said(ConsumerHeartbeat request, Member member, GroupSettings settings) {
+    private static ConsumerMemberState declaredState(ConsumerHeartbeat request, Member member, GroupSettings settings) {
         ConsumerMemberState state = member.state();
         return new ConsumerMemberState(
                 state.identity(),
@@ -268,9 +268,9 @@ final class ConsumerHeartbeatHandler {
 
     private void answer(long requestId, ConsumerHeartbeat request, Member member, GroupContext context) {
         MemberSession session = member.session();
-        Wait.Told told = Wait.Told.to(member);
+        HeldHeartbeat.Told told = HeldHeartbeat.Told.to(member);
         MemberSession.Repeatable exchange = new MemberSession.Repeatable(request.memberEpoch(), request.owned(), told);
-        boolean isNews = !told.equals(new Wait.Told(request.memberEpoch(), request.owned()));
+        boolean isNews = !told.equals(new HeldHeartbeat.Told(request.memberEpoch(), request.owned()));
         long waitMs = Math.min(request.maxWaitMs(), MemberAssignments.longestWaitMs(member));
         if (isNews) {
             waitMs = session.isRepeated(exchange) ? Math.min(waitMs, REPEATED_WAIT_MS) : 0;
@@ -279,7 +279,7 @@ final class ConsumerHeartbeatHandler {
         if (waitMs <= 0) {
             context.reply(requestId, membership.answer(member));
         } else {
-            session.beginWait(new Wait(requestId, context.nowMs() + waitMs, told));
+            session.beginWait(new HeldHeartbeat(requestId, context.nowMs() + waitMs, told));
         }
     }
 }

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * Says what a producer waits for once nothing was acknowledged for a while, so that nobody looks at a silent command for as
  * long as records are sent again. Each reason is said once. Works on a thread of its own.
  */
-final class HoldUpNotes implements AutoCloseable {
+final class StallNotices implements AutoCloseable {
     /** Nothing is said of what a new leader cures. */
     static final Duration QUIET = Duration.ofSeconds(1);
 
@@ -31,19 +31,19 @@ final class HoldUpNotes implements AutoCloseable {
     });
     private long acknowledged = -1;
     private int quietLooks;
-    private String said = "";
+    private String printed = "";
 
-    HoldUpNotes(Producer producer, PrintStream notes) {
+    StallNotices(Producer producer, PrintStream notes) {
         this.producer = producer;
         this.notes = notes;
     }
 
     /** Looks at the producer once in every such period. */
-    void lookEvery(Duration period) {
-        thread.scheduleWithFixedDelay(this::look, period.toMillis(), period.toMillis(), TimeUnit.MILLISECONDS);
+    void checkEvery(Duration period) {
+        thread.scheduleWithFixedDelay(this::check, period.toMillis(), period.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private void look() {
+    private void check() {
         Producer.Stats stats = producer.stats();
         boolean isQuiet = stats.waiting() > 0 && stats.acknowledged() == acknowledged;
         acknowledged = stats.acknowledged();
@@ -52,12 +52,12 @@ final class HoldUpNotes implements AutoCloseable {
             return;
         }
         Map<TopicPartition, LograftException> reasons = producer.holdUps();
-        if (reasons.isEmpty() && !said.isEmpty()) {
+        if (reasons.isEmpty() && !printed.isEmpty()) {
             return; // The records are on their way again.
         }
         String text = text(reasons);
-        if (!text.equals(said)) {
-            said = text;
+        if (!text.equals(printed)) {
+            printed = text;
             notes.println(text);
         }
     }

@@ -11,7 +11,7 @@ import java.util.Set;
  * committed or aborted, so all markers have to be seen before the first batch is judged. What no marker ends is aborted, as a
  * Kafka that starts again would do after a time.
  */
-public final class TransactionFates {
+public final class TransactionOutcomes {
     private final Map<Long, Open> open = new HashMap<>();
     private final Map<Long, List<Span>> aborted = new HashMap<>();
 

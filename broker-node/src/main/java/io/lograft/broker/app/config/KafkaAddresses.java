@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  *
  * <p>Pure but for what {@link OwnMachine} tells.
  */
-final class KafkaPlaces {
+final class KafkaAddresses {
     /** What is read here, and by nothing else. */
     static final Set<String> SETTINGS = Set.of(
             "listeners",
@@ -61,7 +61,7 @@ final class KafkaPlaces {
     private final Map<String, HostPort> own = new HashMap<>();
     private Optional<HostPort> controller = Optional.empty();
 
-    private KafkaPlaces(Map<String, String> kafka, BrokerId self, Past past, OwnMachine machine) {
+    private KafkaAddresses(Map<String, String> kafka, BrokerId self, Past past, OwnMachine machine) {
         this.kafka = kafka;
         this.self = self;
         this.past = past;
@@ -75,7 +75,7 @@ final class KafkaPlaces {
      * @param kafka settings by their names there
      */
     static SortedMap<String, String> of(Map<String, String> kafka, BrokerId self, Past past, OwnMachine machine) {
-        return new KafkaPlaces(kafka, self, past, machine).settings();
+        return new KafkaAddresses(kafka, self, past, machine).settings();
     }
 
     /**
@@ -111,7 +111,7 @@ final class KafkaPlaces {
         voters.ifPresent(all -> settings.put(
                 "metadata.voters", all.stream().map(VoterAddress::toString).collect(Collectors.joining(","))));
         if (!advertised.isEmpty()) {
-            settings.put("advertised.listeners", told(advertised));
+            settings.put("advertised.listeners", advertisedListeners(advertised));
         }
         vote.map(VoterAddress::host)
                 .or(() -> advertisedToBrokers(advertised))
@@ -199,7 +199,7 @@ final class KafkaPlaces {
             String first =
                     split(kafka.get("controller.quorum.bootstrap.servers")).get(0);
             VoterAddress asked =
-                    named(List.of(MetadataConfig.SOMEONE + "@" + first)).get(0);
+                    named(List.of(MetadataConfig.UNKNOWN_VOTER + "@" + first)).get(0);
             boolean isSelf = controller.isPresent()
                     && controller.get().port() == asked.raftPort()
                     && machine.isHere(asked.host());
@@ -242,7 +242,7 @@ final class KafkaPlaces {
                             + " or five brokers, the same line in each file");
         }
         boolean isSelf = past.hasMetadata() || (!past.isMember() && !machine.isTaken(GRPC_PORT));
-        return new VoterAddress(isSelf ? self : MetadataConfig.SOMEONE, host, GRPC_PORT + 1, GRPC_PORT);
+        return new VoterAddress(isSelf ? self : MetadataConfig.UNKNOWN_VOTER, host, GRPC_PORT + 1, GRPC_PORT);
     }
 
     /** The first one behind those of the voters, with the two that follow it. */
@@ -284,7 +284,7 @@ final class KafkaPlaces {
     }
 
     /** An address for each listener; one that names none has the host of another. */
-    private String told(Map<String, HostPort> advertised) {
+    private String advertisedListeners(Map<String, HostPort> advertised) {
         String host = advertised.values().iterator().next().host();
         return clients.entrySet().stream()
                 .map(client -> advertised.getOrDefault(

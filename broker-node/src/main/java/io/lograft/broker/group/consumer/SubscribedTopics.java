@@ -19,11 +19,11 @@ import java.util.TreeSet;
  * @param topics that each member reads, by member id
  * @param partitionCounts of all these
  */
-record Interest(SortedMap<String, SortedSet<TopicId>> topics, SortedMap<TopicId, Integer> partitionCounts) {
-    static final Interest NONE = new Interest(new TreeMap<>(), new TreeMap<>());
+record SubscribedTopics(SortedMap<String, SortedSet<TopicId>> topics, SortedMap<TopicId, Integer> partitionCounts) {
+    static final SubscribedTopics NONE = new SubscribedTopics(new TreeMap<>(), new TreeMap<>());
 
-    static Interest of(Collection<ConsumerMemberState> members, TopicCatalog catalog) {
-        Interest interest = new Interest(new TreeMap<>(), new TreeMap<>());
+    static SubscribedTopics of(Collection<ConsumerMemberState> members, TopicCatalog catalog) {
+        SubscribedTopics interest = new SubscribedTopics(new TreeMap<>(), new TreeMap<>());
         Map<String, List<String>> matches = new HashMap<>();
         for (ConsumerMemberState member : members) {
             SortedSet<TopicId> topics = new TreeSet<>();

@@ -7,24 +7,24 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-class TroublesTest {
-    private final Troubles troubles = new Troubles();
+class WarningScheduleTest {
+    private final WarningSchedule troubles = new WarningSchedule();
 
     @Test
     void whatLastsIsToldOnceAndThenRarely() {
         assertThat(at(0, "a")).isEmpty();
-        assertThat(at(Troubles.LASTING_MS, "a", "b")).containsExactly("a");
-        assertThat(at(2 * Troubles.LASTING_MS, "a", "b")).containsExactly("b");
-        assertThat(at(Troubles.AGAIN_MS, "a", "b")).isEmpty();
-        assertThat(at(Troubles.LASTING_MS + Troubles.AGAIN_MS, "a", "b")).containsExactly("a");
+        assertThat(at(WarningSchedule.LASTING_MS, "a", "b")).containsExactly("a");
+        assertThat(at(2 * WarningSchedule.LASTING_MS, "a", "b")).containsExactly("b");
+        assertThat(at(WarningSchedule.AGAIN_MS, "a", "b")).isEmpty();
+        assertThat(at(WarningSchedule.LASTING_MS + WarningSchedule.AGAIN_MS, "a", "b")).containsExactly("a");
     }
 
     @Test
     void whatWasOverInBetweenBeginsAgain() {
         at(0, "a");
-        at(Troubles.LASTING_MS - 1);
+        at(WarningSchedule.LASTING_MS - 1);
 
-        assertThat(at(Troubles.LASTING_MS, "a")).isEmpty();
+        assertThat(at(WarningSchedule.LASTING_MS, "a")).isEmpty();
     }
 
     private List<String> at(long nowMs, String... wrong) {
@@ -32,6 +32,6 @@ class TroublesTest {
         for (String trouble : wrong) {
             bySubject.put("about " + trouble, trouble);
         }
-        return troubles.toTell(bySubject, nowMs);
+        return troubles.dueWarnings(bySubject, nowMs);
     }
 }

@@ -14,14 +14,14 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class ArrivalsTest {
+class PendingAssignmentsTest {
     private static final TopicId ORDERS = new TopicId(1, 2);
     private static final PartitionId FIRST = new PartitionId(ORDERS, 0);
     private static final PartitionId SECOND = new PartitionId(ORDERS, 1);
     private static final CommitPoint AT_7 = new CommitPoint(7, 0, "");
 
-    private final Arrivals arrivals = new Arrivals();
-    private final Beginnings beginnings = new Beginnings();
+    private final PendingAssignments arrivals = new PendingAssignments();
+    private final StartPositions beginnings = new StartPositions();
 
     @Test
     void aPartitionGetsToTheApplicationWithItsNameAndItsStart() {
@@ -37,7 +37,7 @@ class ArrivalsTest {
         assertThat(arrivals.deliver(view(2), beginnings))
                 .containsOnly(Map.entry(
                         new TopicPartition("orders", 1),
-                        new Arrivals.Start(SECOND, null, LogPlace.at(LogEdge.LATEST))));
+                        new PendingAssignments.Start(SECOND, null, LogPlace.at(LogEdge.LATEST))));
         assertThat(arrivals.beginFetch()).isFalse();
     }
 
@@ -62,7 +62,7 @@ class ArrivalsTest {
 
         assertThat(arrivals.isAnyLost(Set.of(FIRST, SECOND))).isTrue();
         assertThat(arrivals.isAnyLost(Set.of(SECOND))).isFalse();
-        arrivals.heardOfLoss(Set.of(FIRST));
+        arrivals.acknowledgeLoss(Set.of(FIRST));
         assertThat(arrivals.isAnyLost(Set.of(FIRST))).isFalse();
     }
 

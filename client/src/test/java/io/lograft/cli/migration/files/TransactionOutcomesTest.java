@@ -6,11 +6,11 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Which batches of transactions count. */
-class TransactionFatesTest {
+class TransactionOutcomesTest {
 
     @Test
     void theMarkerBehindABatchDecides() {
-        TransactionFates fates = new TransactionFates();
+        TransactionOutcomes fates = new TransactionOutcomes();
         fates.batch(1, 0, 10);
         fates.batch(2, 1, 10);
         fates.batch(1, 2, 10);
@@ -28,7 +28,7 @@ class TransactionFatesTest {
 
     @Test
     void whatNoMarkerEndsIsAbortedUnlessItWasToBeCommitted() {
-        TransactionFates fates = new TransactionFates();
+        TransactionOutcomes fates = new TransactionOutcomes();
         fates.batch(1, 0, 10);
         fates.batch(2, 1, 10);
         fates.finish(Set.of(2L));

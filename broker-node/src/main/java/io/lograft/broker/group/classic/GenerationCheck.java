@@ -10,12 +10,12 @@ import java.util.Optional;
  *
  * <p>Owned by: the shard's loop.
  */
-final class Generations {
+final class GenerationCheck {
     private final String groupId;
     private final ClassicMembers members;
     private final Rebalance rebalance;
 
-    Generations(String groupId, ClassicMembers members, Rebalance rebalance) {
+    GenerationCheck(String groupId, ClassicMembers members, Rebalance rebalance) {
         this.groupId = groupId;
         this.members = members;
         this.rebalance = rebalance;

@@ -9,7 +9,7 @@ import java.util.Map;
  * Decides which troubles to tell: those that last for a while, each once, and again rarely while it goes on. Owned by: one
  * thread.
  */
-public final class Troubles {
+public final class WarningSchedule {
     /** What is over sooner is nobody's business. */
     static final long LASTING_MS = 5_000;
 
@@ -19,7 +19,7 @@ public final class Troubles {
     private final Map<String, Long> dueMs = new HashMap<>();
 
     /** Takes in all that is wrong now, what it is about and in which words; answers the words to tell. */
-    public List<String> toTell(Map<String, String> wrong, long nowMs) {
+    public List<String> dueWarnings(Map<String, String> wrong, long nowMs) {
         dueMs.keySet().retainAll(wrong.keySet());
         List<String> due = new ArrayList<>();
         wrong.forEach((subject, words) -> {

@@ -16,7 +16,7 @@ import java.util.Objects;
  *
  * <p>Owned by: client loop, or the consumer's thread.
  */
-public final class Beginnings {
+public final class StartPositions {
     /** Stands for the time of a commit in a topic that has none. */
     public static final long NEVER = -1;
 

@@ -4,7 +4,7 @@ package io.lograft.client.core;
  * How long to wait for something that metadata may show: for so long from the first answer of a broker on, since until then
  * nothing is known of it, and for a longer time in all. Pure.
  */
-public final class Patience {
+public final class MetadataDeadline {
     /** Until a broker answers, it is looked for so often. */
     private static final long LOOK_EVERY_MS = 500;
 
@@ -20,7 +20,7 @@ public final class Patience {
      * @param timeoutMs with a broker that answers
      * @param timeoutMsMax in all
      */
-    public Patience(long timeoutMs, long timeoutMsMax, long nowMs) {
+    public MetadataDeadline(long timeoutMs, long timeoutMsMax, long nowMs) {
         this.timeoutMs = timeoutMs;
         this.endMs = nowMs + timeoutMsMax;
     }
