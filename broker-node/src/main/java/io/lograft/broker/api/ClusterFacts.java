@@ -6,7 +6,7 @@ import io.lograft.proto.v1.BrokerEndpoint;
 import io.lograft.proto.v1.LeaderHint;
 import java.util.Optional;
 
-/** What the services ask about the cluster as this broker knows it. Safe for use by several threads. */
+/** This broker's view of the cluster, for the services. Safe for use by several threads. */
 public interface ClusterFacts extends Leaderships {
 
     /** See {@link io.lograft.metadata.command.MetadataVersion}. */

@@ -15,12 +15,12 @@ public final class Failures {
         return ErrorCodes.failure(code, message);
     }
 
-    /** What the controller refused. */
+    /** A refusal by the controller. */
     public static Failure of(CommandReply refusal) {
         return of(refusal.error(), refusal.message());
     }
 
-    /** What the caller may not do. */
+    /** A refusal for lack of a right. */
     public static Failure of(Refusal refusal) {
         return of(refusal.code(), refusal.message());
     }

@@ -57,7 +57,7 @@ import org.slf4j.LoggerFactory;
 
 /** Changes of the cluster on behalf of administrators. Safe for use by several threads. */
 public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase {
-    /** What is about who leads and which brokers take part. Answers the client itself. Safe for several threads. */
+    /** Serves the calls about leaders and fencing. Answers the client itself. Safe for several threads. */
     public interface Leadership {
         void electLeaders(ElectLeadersRequest request, StreamObserver<ElectLeadersResponse> client);
 
@@ -68,12 +68,12 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
         void describeFencing(DescribeFencingRequest request, StreamObserver<DescribeFencingResponse> client);
     }
 
-    /** What gives partitions other replicas. Answers the client itself. Safe for several threads. */
+    /** Serves reassignments. Answers the client itself. Safe for several threads. */
     public interface Assignment {
         void reassignPartitions(ReassignPartitionsRequest request, StreamObserver<ReassignPartitionsResponse> client);
     }
 
-    /** What deletes records. Answers the client itself. Safe for several threads. */
+    /** Serves deletions of records. Answers the client itself. Safe for several threads. */
     public interface Deletion {
         void deleteRecords(DeleteRecordsRequest request, StreamObserver<DeleteRecordsResponse> client);
     }
@@ -91,12 +91,12 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
     /**
      * Hands everything to the controller.
      *
-     * @param state what this broker knows of the cluster
-     * @param defaults what a topic gets that is created without saying
+     * @param state this broker's view of the cluster
+     * @param defaults for the values that a request for a new topic leaves out
      * @param quorum the metadata quorum's part
-     * @param leadership who leads, and which brokers take part
-     * @param assignment what gives partitions other replicas
-     * @param deletion what deletes records
+     * @param leadership serves the calls about leaders and fencing
+     * @param assignment serves reassignments
+     * @param deletion serves deletions of records
      */
     public AdminServiceApi(
             ClusterState state,

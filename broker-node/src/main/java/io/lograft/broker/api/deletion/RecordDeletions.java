@@ -37,15 +37,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the oldest records of partitions: of those that are led here, and by asking the other leaders, each of them once.
- * Safe for use by several threads.
+ * Deletes the oldest records of partitions: of those that are led here, and by asking the other leaders, each of them
+ * once. Safe for use by several threads.
  */
 public final class RecordDeletions implements AdminServiceApi.Deletion {
     private static final Logger LOG = LoggerFactory.getLogger(RecordDeletions.class);
     private static final int DELETIONS_MAX = 10_000;
     private static final long TIMEOUT_MS = 30_000;
     private static final long TIMEOUT_MS_MAX = 300_000;
-    /** A leader that is asked answers by itself before whoever asked gives up. */
+    /** Time for a leader's own answer to arrive before the asking broker gives up. */
     private static final long ANSWER_MS = 2_000;
 
     private final ClusterState state;
@@ -57,7 +57,7 @@ public final class RecordDeletions implements AdminServiceApi.Deletion {
      * Deletes in these replicas, and asks other leaders over these channels.
      *
      * @param leadership passed before anything is refused or deleted here: a deposed leader that does not know yet may
-     *     have another idea of what is committed
+     *     have an outdated high watermark
      */
     public RecordDeletions(
             ClusterState state,

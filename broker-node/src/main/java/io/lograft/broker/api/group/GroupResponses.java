@@ -125,7 +125,7 @@ final class GroupResponses {
                 .build();
     }
 
-    /** What there is to say about a group, or why it is not said. */
+    /** The description of a group, or the failure that takes its place. */
     static GroupDescription description(String groupId, GroupReply reply, BrokerEndpoint coordinator) {
         GroupDescription.Builder description = GroupDescription.newBuilder().setGroupId(groupId);
         switch (reply) {

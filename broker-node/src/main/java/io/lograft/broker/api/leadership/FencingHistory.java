@@ -8,8 +8,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * When the brokers got into the state that they are in, as far as it happened while this broker watched. As many entries
- * as there are brokers. Fed by one thread, read by any.
+ * When the brokers got into the state that they are in, as far as it happened while this broker watched. As many
+ * entries as there are brokers. Fed by one thread, read by any.
  */
 public final class FencingHistory {
     private final Map<BrokerId, Long> sinceMs = new ConcurrentHashMap<>();

@@ -35,7 +35,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Elections, draining and who takes part, on behalf of administrators. Safe for use by several threads. */
+/** Elections, draining and fencing, on behalf of administrators. Safe for use by several threads. */
 public final class LeadershipOperations implements AdminServiceApi.Leadership {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipOperations.class);
 
@@ -147,7 +147,7 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
         return count;
     }
 
-    // ---- who takes part
+    // ---- fencing
 
     @Override
     public void forgetBroker(ForgetBrokerRequest request, StreamObserver<ForgetBrokerResponse> client) {
@@ -207,7 +207,7 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
         client.onCompleted();
     }
 
-    /** What the metadata tell of the way into the state. */
+    /** Why the broker is in its state, as far as the metadata tell. */
     private static String reason(BrokerImage broker) {
         if (broker.fenced()) {
             if (broker.lastUnfencedEpoch() < broker.epoch()) {

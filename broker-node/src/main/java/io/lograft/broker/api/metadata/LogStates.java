@@ -28,9 +28,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Adds to descriptions of topics what brokers know of their logs: leaders of high watermarks, and all of how far their
- * replicas are. Its own from memory, that of others by asking each of them once. A broker that does not answer in time
- * leaves that out. Any thread.
+ * Adds the state of the logs to descriptions of topics: high watermarks from the leaders, and each replica's progress
+ * from its broker. Its own from memory, that of others by asking each of them once. A broker that does not answer in
+ * time leaves that out. Any thread.
  */
 public final class LogStates {
     private static final long ANSWER_TIMEOUT_MS = 2_000;
@@ -45,7 +45,7 @@ public final class LogStates {
         this.channels = channels;
     }
 
-    /** What others answered, by partition; several may at a time. */
+    /** The answers of other brokers, by partition; they may arrive concurrently. */
     private record Answers(
             Map<PartitionId, LogState> logs, Map<PartitionId, SortedMap<Integer, ReplicaState>> replicas) {
         Answers() {

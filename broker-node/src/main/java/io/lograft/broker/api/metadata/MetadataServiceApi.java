@@ -29,10 +29,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** What clients ask about the cluster, answered from the image of this broker. Safe for use by several threads. */
+/** Answers clients' questions about the cluster from this broker's image. Safe for use by several threads. */
 public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServiceImplBase {
     private static final int QUERIES_MAX = 10_000;
-    /** So many partitions are named for each trouble; the counts say how many there are. */
+    /** The most partitions that are named for one problem; the counts cover all of them. */
     private static final int EXAMPLES_MAX = 10;
 
     private final ClusterState state;

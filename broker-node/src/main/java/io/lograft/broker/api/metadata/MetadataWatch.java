@@ -12,8 +12,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * One client that is told of changes. Sends the difference between what it sent last and what is true now, so a slow
- * client skips what is between and nothing queues up for it.
+ * One client that is told of changes. Sends the difference between the image sent last and the current one, so a slow
+ * client skips images and nothing queues up for it.
  *
  * <p>Owned by: metadata loop.
  */
@@ -35,7 +35,7 @@ final class MetadataWatch {
         this.topics = new HashSet<>(request.getTopicsList());
     }
 
-    /** Sends what is new, if the client takes it now. */
+    /** Sends the changes, if the client is ready for them. */
     void update() {
         ClusterImage now = state.image();
         if (!client.isReady() || client.isCancelled() || now.index() < knownIndex || now.index() == 0) {
@@ -82,7 +82,7 @@ final class MetadataWatch {
             }
         }
         for (TopicImage topic : now.topics()) {
-            // An image shares with the one before what did not change, so most comparisons end at once.
+            // An image shares its unchanged parts with the one before, so most comparisons end at once.
             TopicImage before = sent.topic(topic.id()).orElse(null);
             if (isWatched(topic.name()) && !Objects.equals(topic, before)) {
                 message.addTopics(ImageMessages.topic(topic));

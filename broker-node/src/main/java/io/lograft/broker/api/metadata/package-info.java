@@ -1,2 +1,2 @@
-/** What clients of the gRPC API learn of the cluster, once or as it changes. */
+/** Serves the cluster's metadata to gRPC clients, once or as a stream of changes. */
 package io.lograft.broker.api.metadata;

@@ -26,7 +26,10 @@ import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks leaders what lag is made of, all at once and each in portions. Blocks; safe for use by several threads. */
+/**
+ * Asks leaders for the offsets and times that lag is computed from, all at once and each in portions. Blocks; safe for
+ * use by several threads.
+ */
 public record LeaderQuestions(ClusterState state, PartitionOffsets own, PeerCalls peers) implements GroupLags.Leaders {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderQuestions.class);
     /** Queries share the leader's loops with records, and must not fill their mailboxes. */

@@ -42,9 +42,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** What operators ask of a running cluster. Safe for use by several threads. */
+/** Serves operators' requests to a running cluster. Safe for use by several threads. */
 public final class OperationsServiceApi extends OperationsServiceGrpc.OperationsServiceImplBase {
-    /** What this broker knows by itself. */
+    /** The sources that this broker answers from without asking others. */
     public record Knowledge(
             ClusterState state, Journal journal, SettingSources settings, PartitionRegistry partitions) {}
 

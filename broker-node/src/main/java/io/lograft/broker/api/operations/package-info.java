@@ -1,2 +1,2 @@
-/** The gRPC service for operators, and what brokers ask each other for it. */
+/** The gRPC service for operators, and the calls between brokers that it needs. */
 package io.lograft.broker.api.operations;

@@ -29,7 +29,7 @@ public final class ProduceServiceApi extends ProduceServiceGrpc.ProduceServiceIm
     private final OffsetAppends appends;
     private final AtomicInteger sessionCount = new AtomicInteger();
 
-    /** What produce streams work with. */
+    /** The parts of the broker that all produce streams share. */
     public record Environment(ProduceIntake.Environment intake, ClusterFacts facts, ProduceLimits limits) {}
 
     /** Serves from these replicas. */

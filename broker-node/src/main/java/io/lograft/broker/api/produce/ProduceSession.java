@@ -22,8 +22,8 @@ import io.lograft.wire.WireBytes;
 import java.nio.ByteBuffer;
 
 /**
- * One produce stream. Requests come on a network thread; results come from other threads, are collected under a lock and
- * sent once per loop batch. No more is read from the stream while too many bytes wait for their answer, or while
+ * One produce stream. Requests come on a network thread; results come from other threads, are collected under a lock
+ * and sent once per loop batch. No more is read from the stream while too many bytes wait for their answer, or while
  * the client does not read the answers.
  */
 final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable {

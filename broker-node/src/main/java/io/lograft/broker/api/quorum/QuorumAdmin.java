@@ -38,7 +38,7 @@ public final class QuorumAdmin {
         this.changer = changer;
     }
 
-    /** Answers with what the leader knows, or else with what is known here. */
+    /** Answers with the leader's view of the quorum, or else with this broker's. */
     public void describe(DescribeQuorumRequest request, StreamObserver<DescribeQuorumResponse> client) {
         CompletableFuture<Optional<QuorumView>> described =
                 request.getOwnViewOnly() ? CompletableFuture.completedFuture(reader.ownView()) : reader.describe();

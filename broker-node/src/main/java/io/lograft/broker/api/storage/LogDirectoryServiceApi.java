@@ -24,7 +24,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** What is in the brokers' log directories, and moves between them. Safe for use by several threads. */
+/** Describes the brokers' log directories, and moves replicas between them. Safe for use by several threads. */
 public final class LogDirectoryServiceApi extends LogDirectoryServiceGrpc.LogDirectoryServiceImplBase {
     private static final long RELAY_MS_MAX = 10_000;
 
@@ -83,7 +83,7 @@ public final class LogDirectoryServiceApi extends LogDirectoryServiceGrpc.LogDir
         });
     }
 
-    /** What this broker cannot say now, because it stops or a directory fails, it may be able to say later. */
+    /** The failure is retriable: a broker that stops, or whose directory fails, may be able to answer later. */
     private void fail(StreamObserver<?> client, String about, Throwable failure) {
         client.onError(GrpcErrors.exception(
                 ErrorCode.UNAVAILABLE, "broker " + self + " cannot answer about " + about + " now: " + cause(failure)));
