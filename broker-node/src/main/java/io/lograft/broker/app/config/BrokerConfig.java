@@ -11,12 +11,12 @@ import io.lograft.model.BrokerId;
  * @param brokerId the stable number of this broker
  * @param network where it listens and how others reach it
  * @param metadata the metadata quorum
- * @param topics what new topics get
+ * @param topics defaults for new topics
  * @param storage the logs on disk
  * @param liveness timeouts between brokers
  * @param groups consumer groups
  * @param operations rack, logging and console
- * @param security who is let in
+ * @param security authentication and authorization
  */
 public record BrokerConfig(
         BrokerId brokerId,
@@ -34,7 +34,7 @@ public record BrokerConfig(
         return quorum().isNamed();
     }
 
-    /** What the quorum's node of this broker is told; any broker may become a voter later. */
+    /** The configuration of this broker's quorum node; any broker may become a voter later. */
     public QuorumConfig quorum() {
         HostPort raft = network.raft();
         VoterAddress self = metadata.voters().stream()

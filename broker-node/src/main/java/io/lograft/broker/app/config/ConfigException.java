@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A configuration that the broker refuses to start with. The message is one line that names the key, the value and what is
- * allowed; with several faults it names all keys, and a line for each follows.
+ * A configuration that the broker refuses to start with. The message is one line that names the key, the value and the
+ * allowed values; with several faults it names all keys, and a line for each follows.
  */
 public final class ConfigException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    /** More are not printed: somebody has named a file of another kind. */
+    /** Further faults are not printed: such a file is most likely no broker configuration. */
     private static final int FAULTS_SHOWN_MAX = 40;
 
     /**

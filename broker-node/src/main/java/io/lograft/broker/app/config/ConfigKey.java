@@ -9,7 +9,7 @@ import java.util.function.Function;
  *
  * @param name as it stands in the file, such as {@code broker.id}
  * @param defaultText the value where none is given; null where it follows from other keys
- * @param allowed what values are allowed, for people
+ * @param allowed the allowed values, for people
  * @param parser reads a value; throws IllegalArgumentException for one that is not allowed
  */
 record ConfigKey<T>(String name, String defaultText, String allowed, Function<String, T> parser) {
@@ -30,7 +30,7 @@ record ConfigKey<T>(String name, String defaultText, String allowed, Function<St
         }
     }
 
-    /** Says that a value is not allowed, in brackets why, and what is. */
+    /** The refusal of a value, with the reason in brackets and the allowed values. */
     ConfigException refusal(String text, String origin, String detail, String instead) {
         String fault = "is not allowed" + detail + "; allowed: " + instead;
         return new ConfigException(List.of(new ConfigException.Fault(

@@ -19,10 +19,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Collects the settings for a {@link BrokerConfig}: a properties file, then the environment ({@code LOGRAFT_} and the key in
- * capitals with {@code _} for {@code .}), then {@code --set KEY=VALUE}; the last wins.
+ * Collects the settings for a {@link BrokerConfig}: a properties file, then the environment ({@code LOGRAFT_} and the
+ * key in capitals with {@code _} for {@code .}), then {@code --set KEY=VALUE}; the last wins.
  *
- * <p>What it cannot take is a {@link ConfigException} that names all faults at once, each with its key and what is allowed.
+ * <p>Bad settings lead to a {@link ConfigException} that names all faults at once, each with its key and the allowed
+ * values.
  */
 public final class ConfigLoader {
     static final String ENVIRONMENT_PREFIX = "LOGRAFT_";
@@ -39,7 +40,7 @@ public final class ConfigLoader {
             "LOGRAFT_BUILD",
             "LOGRAFT_AOT");
 
-    /** What Kubernetes and Docker links set for a service that is called "lograft". */
+    /** Variables that Kubernetes and Docker links set for a service that is called "lograft". */
     private static final Pattern SERVICE_LINK = Pattern.compile(
             "LOGRAFT_([A-Z0-9_]+_)?(SERVICE_HOST|SERVICE_PORT(_.*)?|PORT(_\\d+_(TCP|UDP)(_(PROTO|PORT|ADDR))?)?)");
 
@@ -70,7 +71,8 @@ public final class ConfigLoader {
     }
 
     /**
-     * Reads and checks the configuration. Of what is on disk it reads {@code file}, and looks whether directories exist.
+     * Reads and checks the configuration. Touches the disk only to read {@code file} and to see whether directories
+     * exist.
      *
      * @param file properties file, absent for none
      * @param environment the process environment
@@ -145,7 +147,7 @@ public final class ConfigLoader {
     }
 
     /**
-     * Takes a setting, or notes what is wrong with it.
+     * Takes a setting, or records its fault.
      *
      * @param written the name as it is written
      */
@@ -209,7 +211,7 @@ public final class ConfigLoader {
         return new ConfigReading(config, changes, notes, all);
     }
 
-    /** What was meant by the text of a setting; notes where that is not what is written. */
+    /** The text of a setting as it was meant; adds a note if that differs from the written text. */
     private String meantText(ConfigKey<?> key, SettingValue setting) throws ConfigException {
         String written = setting.text().strip();
         boolean isPath = PATHS.contains(key);

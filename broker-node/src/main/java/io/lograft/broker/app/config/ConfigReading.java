@@ -8,10 +8,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A configuration, and what its reader should be told of it.
+ * A configuration, with notes for the operator.
  *
  * @param changes settings that differ from their defaults, by key; none of them is a secret
- * @param notes a line each for what was taken in another way than it is written, or passed over
+ * @param notes a line for each setting that was taken in another way than it is written, or passed over
  * @param settings all that there are, by key
  */
 public record ConfigReading(

@@ -31,7 +31,7 @@ final class ConfigValues {
         return given.orElse(whole < 0 ? -1 : Duration.ofHours(whole).toMillis());
     }
 
-    /** Whether somebody has set another value than the default. */
+    /** True if the key is set to another value than its default. */
     boolean isChosen(ConfigKey<?> key) {
         SettingValue setting = settings.get(key.name());
         return setting != null && !setting.text().equals(key.defaultText());

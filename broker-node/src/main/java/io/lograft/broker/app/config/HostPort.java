@@ -18,7 +18,9 @@ public record HostPort(String host, int port) {
         }
     }
 
-    /** Reads {@code host:port}; an IPv6 address stands in brackets. Throws IllegalArgumentException for anything else. */
+    /**
+     * Reads {@code host:port}; an IPv6 address stands in brackets. Throws IllegalArgumentException for anything else.
+     */
     public static HostPort parse(String text) {
         int colon = text.lastIndexOf(':');
         if (colon < 0) {

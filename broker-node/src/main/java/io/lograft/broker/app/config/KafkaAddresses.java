@@ -18,18 +18,18 @@ import java.util.stream.Stream;
 /**
  * Where a broker listens and with whom it is one cluster, by the settings of a Kafka broker.
  *
- * <p>Listeners for clients stay where they are, and a controller's becomes {@code raft://}, as both carry the metadata. Kafka has
- * no port for gRPC: the voters on one host take 7400, 7410 and so on in the order of their ids, so that each finds the others; any
- * other broker takes the first of these that is free. HTTP is two above it.
+ * <p>Listeners for clients stay where they are, and a controller's becomes {@code raft://}, as both carry the metadata.
+ * Kafka has no port for gRPC: the voters on one host take 7400, 7410 and so on in the order of their ids, so that each
+ * finds the others; any other broker takes the first of these that is free. HTTP is two above it.
  *
- * <p>{@code controller.quorum.voters} says which brokers are one cluster. Where there are only addresses without ids ({@code
- * controller.quorum.bootstrap.servers}, {@code zookeeper.connect}), the broker at the first of them begins the cluster, and the
- * others join it.
+ * <p>{@code controller.quorum.voters} says which brokers are one cluster. Where there are only addresses without ids
+ * ({@code controller.quorum.bootstrap.servers}, {@code zookeeper.connect}), the broker at the first of them begins the
+ * cluster, and the others join it.
  *
- * <p>Pure but for what {@link OwnMachine} tells.
+ * <p>Pure but for the calls of {@link OwnMachine}.
  */
 final class KafkaAddresses {
-    /** What is read here, and by nothing else. */
+    /** Kafka's settings that only this class reads. */
     static final Set<String> SETTINGS = Set.of(
             "listeners",
             "host.name",
@@ -44,7 +44,7 @@ final class KafkaAddresses {
             "controller.quorum.bootstrap.servers",
             "zookeeper.connect");
 
-    /** What comes of them. */
+    /** Lograft's keys that are derived from them. */
     static final Set<String> KEYS =
             Set.of("listeners", "advertised.listeners", "advertised.address", "metadata.voters");
 
@@ -69,8 +69,8 @@ final class KafkaAddresses {
     }
 
     /**
-     * The settings {@code listeners}, {@code advertised.*} and {@code metadata.voters}; throws IllegalArgumentException, with one
-     * line for a person, for what cannot be had here.
+     * The settings {@code listeners}, {@code advertised.*} and {@code metadata.voters}; throws
+     * IllegalArgumentException, with one line for a person, for an unsupported setup.
      *
      * @param kafka settings by their names there
      */
@@ -79,7 +79,7 @@ final class KafkaAddresses {
     }
 
     /**
-     * What the directories of a broker tell.
+     * The history of a broker, as its directories show it.
      *
      * @param isMember it was part of a cluster before
      * @param hasMetadata it carries the metadata of one
@@ -127,7 +127,7 @@ final class KafkaAddresses {
                 .orElseGet(() -> voters.map(this::freePort).orElse(GRPC_PORT));
     }
 
-    /** Those for brokers are as open as the one by which Kafka's brokers reach each other. */
+    /** The listeners for brokers are as open as the one by which Kafka's brokers reach each other. */
     private String listeners(int grpcPort, Optional<VoterAddress> vote) {
         String host = controller
                 .or(() -> clients.values().stream().findFirst())
@@ -256,7 +256,7 @@ final class KafkaAddresses {
         return first;
     }
 
-    // ---- what others are told
+    // ---- advertised addresses
 
     private Map<String, HostPort> advertised() {
         Map<String, HostPort> advertised = new LinkedHashMap<>();

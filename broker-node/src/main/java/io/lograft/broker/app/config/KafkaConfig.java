@@ -6,7 +6,8 @@ import java.util.List;
  * Kafka's protocol.
  *
  * @param listeners in their order, which is the same in all brokers
- * @param isAsked false where nobody has named a listener: then a port that is taken does not keep the broker from starting
+ * @param isAsked false where no listener is configured: then a port that is taken does not keep the broker from
+ *     starting
  * @param createsTopics a topic is made when a client wants to use it
  */
 public record KafkaConfig(List<Listener> listeners, boolean isAsked, boolean createsTopics) {

@@ -16,12 +16,12 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The {@code server.properties} of a Kafka broker as the configuration of one here. What means the same is used, and what has no
- * meaning here is named once and passed over. A value that is wrong, or on which the safety of the data depends, stops the
- * start.
+ * The {@code server.properties} of a Kafka broker as the configuration of one here. Settings with an equivalent are
+ * used; the others are named once and ignored. A value that is wrong, or on which the safety of the data depends, stops
+ * the start.
  *
- * <p>Only {@code kafka-server-start.sh} reads such a file so. Who writes one for Lograft is told of each setting that does
- * nothing, as it is a mistake there.
+ * <p>Only {@code kafka-server-start.sh} reads such a file so. In a file written for Lograft a setting without effect is
+ * a mistake, and each is reported.
  *
  * @param settings by the names here
  * @param notes a line each
@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
  */
 public record KafkaServerFile(
         SortedMap<String, String> settings, List<String> notes, String origin, Set<String> overridden) {
-    /** Settings that promise what nobody keeps here; of any other one a note is enough. */
+    /** Settings whose guarantee Lograft would not keep; for any other a note is enough. */
     private static final Map<String, String> PROMISES = Map.of(
             "authorizer.class.name", "",
             "security.inter.broker.protocol", "PLAINTEXT");
@@ -101,7 +101,7 @@ public record KafkaServerFile(
             BrokerId self = new BrokerId(Integer.parseInt(settings.getOrDefault("broker.id", "1")));
             settings.putAll(KafkaAddresses.of(kafka, self, past(settings, machine), machine));
         } catch (NumberFormatException notNumber) {
-            settings.putIfAbsent("broker.id", "1"); // The loader says what is wrong with it.
+            settings.putIfAbsent("broker.id", "1"); // The loader reports the bad value.
         } catch (IllegalArgumentException wrong) {
             throw new ConfigException(origin + ": " + wrong.getMessage());
         }
@@ -158,7 +158,7 @@ public record KafkaServerFile(
             }
         }
 
-        /** What stands under the name here wins over one that means the same. */
+        /** A value under Lograft's own key wins over a translated one. */
         private static Map<String, String> translated(String name, String value, KafkaSettings.Row row) {
             return switch (name) {
                 case "log.retention.minutes" -> Map.of(row.key(), value.startsWith("-") ? value : value + "min");

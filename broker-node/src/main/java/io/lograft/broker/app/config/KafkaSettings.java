@@ -7,10 +7,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What becomes of the settings of a Kafka broker. In a file for Lograft a setting that has another name here is refused with that
- * name, and one on which an operator would rely in vain with the reason; one that only tunes what a Lograft broker does by
- * itself is passed over. {@link KafkaServerFile} translates by the same table. Settings that are called the same here are not
- * in it.
+ * Says how each setting of a Kafka broker is treated. In a file for Lograft a setting that has another name here is
+ * refused with that name, and one on which an operator would rely in vain with the reason; one that only tunes what a
+ * Lograft broker does by itself is passed over. {@link KafkaServerFile} translates by the same table. Settings that are
+ * called the same here are not in it.
  *
  * <p>Pure. A test holds the table to the settings that Kafka knows.
  */
@@ -33,7 +33,7 @@ final class KafkaSettings {
      * @param names names, or beginnings of names that end with {@code .*}
      * @param key the setting that replaces them; empty for none
      * @param advice what to write instead, or why there is nothing; empty where they are passed over
-     * @param held values, in lower case, that ask for what is so here anyway; with them the setting is passed over
+     * @param held values, in lower case, that match Lograft's behaviour anyway; with them the setting is passed over
      */
     record Row(List<String> names, String key, String advice, Set<String> held) {
         boolean isPassedOver() {
@@ -220,7 +220,7 @@ final class KafkaSettings {
 
     private KafkaSettings() {}
 
-    /** What becomes of a setting with this value; empty where Kafka has no such setting. */
+    /** The row for a setting with this value; empty where Kafka has no such setting. */
     static Optional<Row> find(String name, String value) {
         String asked = value.replace(" ", "").toLowerCase(Locale.ROOT);
         return ROWS.stream()

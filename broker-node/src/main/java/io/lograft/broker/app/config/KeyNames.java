@@ -7,8 +7,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Which key was meant by a name that no key has. Only a slip of the hand counts: a suggestion with another unit or another
- * meaning (minutes for bytes, min for max) does more harm than none. Pure.
+ * Which key was meant by a name that no key has. Only a slip of the hand counts: a suggestion with another unit or
+ * another meaning (minutes for bytes, min for max) does more harm than none. Pure.
  */
 final class KeyNames {
     private KeyNames() {}

@@ -17,7 +17,7 @@ record Listeners(HostPort grpc, HostPort raft, HostPort http, List<HostPort> kaf
         kafka = List.copyOf(kafka);
     }
 
-    /** Throws IllegalArgumentException for what is no such list. */
+    /** Throws IllegalArgumentException if the parts are no such list. */
     static Listeners parse(List<String> parts) {
         Map<String, HostPort> single = new HashMap<>();
         List<HostPort> kafka = new ArrayList<>();

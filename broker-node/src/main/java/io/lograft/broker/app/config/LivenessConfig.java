@@ -3,7 +3,7 @@ package io.lograft.broker.app.config;
 import java.time.Duration;
 
 /**
- * How soon what is silent counts as gone.
+ * The timeouts after which a silent broker or follower counts as gone.
  *
  * @param heartbeatInterval from one heartbeat of a broker to its controller to the next
  * @param sessionTimeout silence of a broker after which the controller fences it

@@ -18,8 +18,8 @@ public record MetadataConfig(Path directory, List<VoterAddress> voters, QuorumTi
     public static final String DIRECTORY_KEY = "metadata.dir";
 
     /**
-     * Stands among the voters for a broker of which only the address is known: who joins a cluster there learns from it who
-     * votes.
+     * Stands among the voters for a broker of which only the address is known: a joining broker learns the real voters
+     * from it.
      */
     public static final BrokerId UNKNOWN_VOTER = new BrokerId(999_999_999);
 

@@ -1,7 +1,7 @@
 package io.lograft.broker.app.config;
 
 /**
- * What only operators see of a broker.
+ * The settings that concern only operators.
  *
  * @param rack empty for none
  */

@@ -9,7 +9,7 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** What the settings of a Kafka broker leave to be found out on the machine where it starts. */
+/** Facts about this machine that are needed to interpret a Kafka broker's settings. */
 public interface OwnMachine {
     /** True for a name or an address of this machine. */
     boolean isHere(String host);

@@ -27,7 +27,7 @@ record PropertiesFile(Map<String, String> settings, Set<String> repeated, boolea
     /** Where a file that is none of ours would take long to read. */
     private static final long BYTES_MAX = 1 << 20;
 
-    /** Stands for what is no UTF-8 once it is decoded. */
+    /** The character that malformed UTF-8 decodes to. */
     private static final char REPLACEMENT = '\uFFFD';
 
     /** Reads a file; the exception says in one line why it cannot be read. */
@@ -51,7 +51,7 @@ record PropertiesFile(Map<String, String> settings, Set<String> repeated, boolea
         }
     }
 
-    /** What stands in a comment does not matter, and old files have names and umlauts there in a code page. */
+    /** The encoding of comments does not matter, and old files have names and umlauts there in a code page. */
     private static String text(String name, byte[] bytes) throws ConfigException {
         try {
             return TextEncoding.decode(bytes);
@@ -68,7 +68,10 @@ record PropertiesFile(Map<String, String> settings, Set<String> repeated, boolea
         }
     }
 
-    /** Text of web pages has spaces that are none to a program, and files that were joined keep the marks they began with. */
+    /**
+     * Text of web pages has spaces that are none to a program, and files that were joined keep the marks they began
+     * with.
+     */
     private static String withoutInvisible(String text) {
         return text.replace('\u00a0', ' ').replace("\ufeff", "");
     }

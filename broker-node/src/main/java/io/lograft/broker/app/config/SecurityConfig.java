@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Who is let in.
+ * The settings for authentication and authorization.
  *
- * @param isChosen false where the broker is open because nobody has said anything
+ * @param isChosen false where the broker is open because security is not configured
  * @param isPlaintextMeant the settings are from a file of Kafka, whose listeners say PLAINTEXT
  * @param directory with its certificates; empty for an open broker
  * @param superUsers their names

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The keys about security. Those that Kafka has too have its names. */
+/** The keys about security. Keys that Kafka has too are named as there. */
 final class SecurityKeys {
     static final ConfigKey<Path> DIRECTORY = new ConfigKey<>("security.dir", null, "a directory", Path::of);
     static final ConfigKey<SecurityMode> MODE =
@@ -35,7 +35,7 @@ final class SecurityKeys {
 
     private SecurityKeys() {}
 
-    /** What the keys say together. */
+    /** Builds the configuration from all these keys. */
     static SecurityConfig read(ConfigValues settings, boolean isPlaintextMeant) throws ConfigException {
         Optional<Path> directory = settings.optional(DIRECTORY);
         Optional<SecurityMode> configured = settings.optional(MODE);
@@ -83,7 +83,7 @@ final class SecurityKeys {
         return Stream.of(text.split(" *; *")).map(Names::user).collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Whoever can change the keys on their way can sign in as anybody. */
+    /** An attacker who can change the keys in transit can sign in as any user. */
     private static URL url(String text) {
         try {
             URL url = URI.create(text).toURL();

@@ -11,11 +11,11 @@ import java.util.Optional;
  *
  * @param directories where partitions lie; a new one goes where there are fewest bytes
  * @param log settings of each partition's log
- * @param produce what batches from clients must be like where their topic says nothing else
+ * @param produce the rules for batches from clients where their topic says nothing else
  * @param recoveryThreads logs of one directory that are opened or closed at a time
- * @param openFilesMax how many files of logs may be open at a time, in all directories; empty for what the limit of the
- *     process suggests
- * @param upkeep what is done in the background
+ * @param openFilesMax how many files of logs may be open at a time, in all directories; empty to derive it from the
+ *     limit of the process
+ * @param upkeep background work on logs
  */
 public record StorageConfig(
         List<Path> directories,

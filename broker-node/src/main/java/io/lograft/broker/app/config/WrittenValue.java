@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * From what people write behind a key to its value. A properties file knows neither quotes, nor a comment behind a value,
- * nor the {@code ~} and {@code $HOME} of a shell, and most people write them all the same. Pure.
+ * Turns the text that people write behind a key into its value. A properties file knows neither quotes, nor a comment
+ * behind a value, nor the {@code ~} and {@code $HOME} of a shell, and most people write them all the same. Pure.
  */
 final class WrittenValue {
     private static final Pattern COMMENT = Pattern.compile("\\s+#.*", Pattern.DOTALL);
@@ -59,7 +59,7 @@ final class WrittenValue {
 
     /**
      * Paths, separated by commas, as they were meant. Where there are directories that are called as it is written
-     * literally, they are meant. Throws IllegalArgumentException where it cannot be told what was meant.
+     * literally, they are meant. Throws IllegalArgumentException if the text is ambiguous.
      */
     String paths(String text) {
         List<String> written =

@@ -1,8 +1,8 @@
 /**
- * What is configured of a broker: from text to records.
+ * Turns a broker's settings from text into records.
  *
- * <p>{@link io.lograft.broker.app.config.ConfigLoader} is the entry: it reads a file, then the environment, then
- * {@code --set}, the last wins, into a {@link io.lograft.broker.app.config.BrokerConfig}. That contains one small record
+ * <p>{@link io.lograft.broker.app.config.ConfigLoader} is the entry: it reads a file, then the environment, then {@code
+ * --set}, the last wins, into a {@link io.lograft.broker.app.config.BrokerConfig}. The latter contains one small record
  * for each component, so that no component sees another's settings. All keys stand in {@code ConfigKeys}.
  *
  * <p>Threading: the records are immutable; the rest is used by the thread that starts the process.
