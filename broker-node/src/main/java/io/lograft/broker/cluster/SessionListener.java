@@ -24,7 +24,7 @@ public interface SessionListener {
     /** The controller tells who the voters of the metadata quorum are, and whose log stands still. */
     void votersKnown(VoterSet voters, Set<BrokerId> stalled);
 
-    /** What the clocks said a moment ago: as {@link io.lograft.broker.concurrent.ClockAgreement#heard}. */
+    /** What the clocks said a moment ago: as {@link io.lograft.broker.concurrent.ClockAgreement#recordControllerTime}. */
     void clockHeard(long controllerWallMs, long agreedWallMs);
 
     /** The broker must stop: its id is taken, it belongs to another cluster, or its successor has registered. */
