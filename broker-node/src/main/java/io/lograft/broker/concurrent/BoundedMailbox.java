@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 
 /**
  * The queue in front of an event loop. Several threads put, one thread takes. Two doors: {@link #offer} is for new work
- * from outside and refuses when the mailbox is full; {@link #put} is for what follows from work already accepted (a
- * finished flush, a broken stream) and is never refused, since its amount is bounded by that work.
+ * from outside and refuses when the mailbox is full; {@link #put} is for a task that follows from work already accepted
+ * (a finished flush, a broken stream) and is never refused, since its amount is bounded by that work.
  */
 final class BoundedMailbox {
     private final int tasksMax;

@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Runs tasks that wait, each on a virtual thread of its own, and only so many at once; one more is refused. Safe for use
- * by several threads.
+ * Runs tasks that wait, each on a virtual thread of its own, up to a limit; one more is refused. Safe for use by
+ * several threads.
  */
 public final class BoundedTasks implements AutoCloseable {
     private static final long CLOSE_MS_MAX = 1_000;
@@ -20,7 +20,7 @@ public final class BoundedTasks implements AutoCloseable {
     /**
      * Starts no thread yet.
      *
-     * @param fatalHandler gets what a task throws
+     * @param fatalHandler gets the exceptions of tasks
      */
     public BoundedTasks(String name, int limit, Consumer<Throwable> fatalHandler) {
         this.threads = Executors.newThreadPerTaskExecutor(

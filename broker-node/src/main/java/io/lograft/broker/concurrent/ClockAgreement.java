@@ -2,18 +2,18 @@ package io.lograft.broker.concurrent;
 
 /**
  * The time of day as the cluster has it, and whether it may be trusted enough to delete something for its age. The
- * controller tells with the answer to each heartbeat what the clocks of most brokers say. Where this broker's own differs
- * by more than a minute, theirs counts: a wrong clock neither stamps what it writes with a time long past, nor takes what
- * is new for old. Any thread.
+ * controller's answer to each heartbeat has the time that most brokers agree on. Where this broker's own differs by
+ * more than a minute, theirs counts: a wrong clock neither stamps records with a time long past, nor takes new records
+ * for old. Any thread.
  *
- * <p>A clock that jumps was wrong before or is wrong now, and those of all brokers may be set by the same hand. So after a
- * jump nothing goes for its age for a while, whatever the others say.
+ * <p>A clock that jumps was wrong before or is wrong now, and those of all brokers may be set by the same hand. So
+ * after a jump nothing goes for its age for a while, whatever the others say.
  */
 public final class ClockAgreement implements Clock {
     /** More than this between two clocks is no matter of delays. */
     static final long DIFFERENCE_MS_MAX = 60_000;
 
-    /** What was heard longer ago is no news. */
+    /** An older report of the controller is out of date. */
     static final long SILENCE_MS_MAX = 60_000;
 
     /** How long a clock that jumped is not trusted. */
@@ -22,7 +22,7 @@ public final class ClockAgreement implements Clock {
     /** The controller's answer where the clocks of the brokers tell no common time. */
     public static final long NO_AGREEMENT = -1;
 
-    /** What the controller told; {@code aheadMs} is the time of day less the monotonic clock. */
+    /** The controller's last report; {@code aheadMs} is the time of day less the monotonic clock. */
     private record Reference(long aheadMs, long reportedMs, Trust trust) {}
 
     private enum Trust {
@@ -50,7 +50,7 @@ public final class ClockAgreement implements Clock {
      * An answer of the controller.
      *
      * @param controllerWallMs its own clock; 0 where it says nothing
-     * @param agreedWallMs what the clocks of most brokers say; 0 from a controller that does not compare them, {@link
+     * @param agreedWallMs the time that most brokers agree on; 0 from a controller that does not compare them, {@link
      *     #NO_AGREEMENT} where they differ
      */
     public void recordControllerTime(long controllerWallMs, long agreedWallMs) {
@@ -78,7 +78,10 @@ public final class ClockAgreement implements Clock {
         return own.nowMs() >= untrustedUntilMs;
     }
 
-    /** False where nothing may be deleted for its age: clocks differ, this one has just jumped, or nobody knows. */
+    /**
+     * False where nothing may be deleted for its age: clocks differ, this one has just jumped, or there is no recent
+     * report.
+     */
     public boolean isSound() {
         noteJump();
         Reference told = reference;

@@ -60,7 +60,7 @@ public final class EventLoop implements Executor, AutoCloseable {
     }
 
     /**
-     * Sends what follows from work already accepted; never refused for lack of room. After {@link #close} it is
+     * Sends a task that follows from work already accepted; never refused for lack of room. After {@link #close} it is
      * dropped. Any thread.
      */
     @Override
@@ -69,8 +69,8 @@ public final class EventLoop implements Executor, AutoCloseable {
     }
 
     /**
-     * Registers work that is done after each batch of tasks, before the loop waits again: for what is collected during
-     * a batch and sent once. Any thread; counts from the next batch on.
+     * Registers work that is done after each batch of tasks, before the loop waits again: for output that is collected
+     * during a batch and sent once. Any thread; counts from the next batch on.
      */
     public void afterEachBatch(Runnable work) {
         execute(() -> afterBatch.add(work));

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A fixed number of event loops; what shall stay together is pinned to one of them by a hash. */
+/** A fixed number of event loops; objects that must stay together are pinned to one of them by a hash. */
 public final class EventLoopGroup implements AutoCloseable {
     private final List<EventLoop> loops;
 

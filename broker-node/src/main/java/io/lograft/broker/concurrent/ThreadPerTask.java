@@ -4,8 +4,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * A virtual thread for each task: for work that waits for peers on the network, where one that says nothing more must not
- * hold up the others. The caller bounds how many there are, and how long each may wait. Any thread.
+ * A virtual thread for each task: for work that waits for peers on the network, where one that says nothing more must
+ * not hold up the others. The caller bounds how many there are, and how long each may wait. Any thread.
  */
 public final class ThreadPerTask implements Executor {
     private final String name;

@@ -12,14 +12,14 @@ import java.util.concurrent.TimeoutException;
 public final class TimeLimit {
     private TimeLimit() {}
 
-    /** What may take long. */
+    /** A task that may take long. */
     public interface Work {
         void run() throws Exception;
     }
 
     /**
-     * Does the work on a thread of its own, and returns once it is done, has failed, or has taken too long: then it is left
-     * to itself. Empty where it was done, else why it was not, or where it stands. Any thread.
+     * Does the work on a thread of its own, and returns once it is done, has failed, or has taken too long: then it is
+     * left to itself. Empty where it was done, else why it was not, or where it stands. Any thread.
      */
     public static Optional<String> within(Duration limit, Work work) {
         CompletableFuture<Void> done = new CompletableFuture<>();
@@ -27,7 +27,7 @@ public final class TimeLimit {
             try {
                 work.run();
                 done.complete(null);
-            } catch (Throwable failed) { // Whatever it is, whoever waits is told.
+            } catch (Throwable failed) { // Any failure goes to the waiting caller.
                 done.completeExceptionally(failed);
             }
         });

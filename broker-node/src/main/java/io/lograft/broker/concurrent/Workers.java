@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A bounded number of threads for work that may block: flushes, recovery, deletes. The queue in front of them is bounded
- * by whoever submits (one flush round per partition, one recovery per replica).
+ * A bounded number of threads for work that may block: flushes, recovery, deletes. The queue in front of them is
+ * bounded by the callers (one flush round per partition, one recovery per replica).
  */
 public final class Workers implements Executor, AutoCloseable {
     private static final int IDLE_S_MAX = 30;
@@ -43,7 +43,7 @@ public final class Workers implements Executor, AutoCloseable {
         });
     }
 
-    /** Takes no more tasks; the threads end once those at hand are done, and nobody waits for that. Any thread. */
+    /** Takes no more tasks; the threads end once those at hand are done. Does not wait. Any thread. */
     public void endWhenDone() {
         threads.shutdown();
     }
