@@ -6,8 +6,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Who may see the console, and who may change something in it, without having signed in. A page of another site
- * runs in the operator's browser, too, so the client's address alone says too little. Pure.
+ * Decides which visitors may see the console, or make changes in it, without signing in. A page of another site runs in
+ * the operator's browser, too, so the client's address alone says too little. Pure.
  *
  * @param listenerHost as it is configured; empty for all interfaces
  */
@@ -24,7 +24,7 @@ public record ConsoleAccess(boolean isEnabled, String listenerHost) {
         }
     }
 
-    /** Another site can point its own name at 127.0.0.1, and would read what only this machine is to reach. */
+    /** Another site can point its own name at 127.0.0.1, and would read pages that only this machine is to reach. */
     boolean mayRead(Visit visit) {
         boolean isForAll = listenerHost.isEmpty() || listenerHost.matches("[0.:\\[\\]]+");
         return isForAll || visit.isEncrypted() || !visit.server().isLoopbackAddress() || isOwnName(visit);

@@ -67,7 +67,7 @@ record GroupPages(Groups groups, Query query) {
         return page;
     }
 
-    /** What would change, and the word that {@link #reset} takes for exactly that. */
+    /** The planned changes, and the argument with which {@link #reset} makes exactly those. */
     Map<String, Object> resetPlan() {
         List<OffsetMove> moves = plan();
         return Json.object(

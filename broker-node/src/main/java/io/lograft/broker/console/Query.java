@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** The parameters of a request. Whatever cannot be read is an IllegalArgumentException that names it. */
+/** The parameters of a request. A malformed one causes an IllegalArgumentException that names it. */
 record Query(Map<String, String> values) {
     private static final int PAGE_ROWS = 50;
 
-    /** Of the part of a URL behind the question mark, null for none. */
+    /** Parses the part of a URL behind the question mark, null for none. */
     static Query parse(String raw) {
         Map<String, String> values = new HashMap<>();
         for (String pair : Objects.toString(raw, "").split("&", -1)) {

@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * One step of a search through a topic, up to a number of hits, bytes or seconds. The answer has a cursor from which the
- * next step goes on, so the broker keeps nothing between steps; the live tail is the same, asked again and again.
+ * One step of a search through a topic, up to a number of hits, bytes or seconds. The answer has a cursor from which
+ * the next step goes on, so the broker keeps nothing between steps; the live tail is the same, asked again and again.
  * For one thread, once.
  */
 final class RecordScan {

@@ -9,7 +9,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
-/** A record as the console shows it: text where its bytes are UTF-8, else hexadecimal digits, and cut where it is long. Pure. */
+/**
+ * A record as the console shows it: text where its bytes are UTF-8, else hexadecimal digits, and cut where it is long.
+ * Pure.
+ */
 final class ShownRecord {
     private static final int VALUE_BYTES_MAX = 16 << 10;
     private static final int OTHER_BYTES_MAX = 256;

@@ -54,7 +54,7 @@ record TopicPages(Admin admin, ClusterImage image, Caller caller, Query query) {
         return page;
     }
 
-    /** That of its worst partition. */
+    /** The state of the topic's worst partition. */
     private static String state(TopicImage topic) {
         if (!topic.partitions().stream().allMatch(PartitionImage::hasLeader)) {
             return "offline";

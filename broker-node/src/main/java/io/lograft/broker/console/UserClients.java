@@ -7,10 +7,16 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
-/** A client for each user of the console, so that every broker judges their calls as its own. Safe for use by several threads. */
+/**
+ * A client for each user of the console, so that every broker judges their calls as its own. Safe for use by several
+ * threads.
+ */
 final class UserClients implements AutoCloseable {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
-    /** Each has a thread and connections. Far more than requests run at a time, so the one that is closed is hardly in use. */
+    /**
+     * Each has a thread and connections. Far more than requests run at a time, so the one that is closed is hardly in
+     * use.
+     */
     private static final int CLIENTS_MAX = 16;
 
     private final OwnClients own;
