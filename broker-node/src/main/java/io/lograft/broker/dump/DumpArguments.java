@@ -8,7 +8,7 @@ import java.util.List;
 final class DumpArguments {
     private DumpArguments() {}
 
-    /** Throws IllegalArgumentException, with what is wrong, for words that do not fit. */
+    /** Throws IllegalArgumentException, with the reason, for words that do not fit. */
     static DumpOptions parse(List<String> arguments) {
         DumpOptions options = DumpOptions.DEFAULTS;
         long from = options.fromOffset();

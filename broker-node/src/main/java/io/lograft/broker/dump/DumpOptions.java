@@ -1,10 +1,10 @@
 package io.lograft.broker.dump;
 
 /**
- * What is asked of a dump.
+ * The options of a dump.
  *
  * @param path absolute
- * @param isVerifying checks everything, and shows what is wrong instead of what is there
+ * @param isVerifying checks everything, and shows the problems instead of the content
  * @param fromOffset the first offset that is shown or checked
  * @param toOffset the last one
  * @param showsRecords batches with their records

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Prints documents in the form asked for, and counts what is wrong. For one thread. */
+/** Prints documents in the form asked for, and counts the problems. For one thread. */
 final class DumpOutput {
     private static final String PROBLEM = "problem";
     private static final int HELD_MAX = 20_000;
@@ -24,7 +24,7 @@ final class DumpOutput {
         this.out = out;
     }
 
-    /** Nobody reads what is printed, or nothing can be written: a dump of a large directory has no reason to go on. */
+    /** The output is closed or cannot be written: a dump of a large directory has no reason to go on. */
     static final class OutputEndedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
@@ -33,7 +33,7 @@ final class DumpOutput {
         return options;
     }
 
-    /** What was printed so far. */
+    /** Totals of the output so far. */
     private record Counts(long files, long batches, long records, long problems, long notices) {
         Counts plus(long newFiles, long newBatches, long newRecords, long newProblems, long newNotices) {
             return new Counts(
@@ -65,14 +65,14 @@ final class DumpOutput {
         counts = countsBefore;
     }
 
-    /** Prints what was held back. */
+    /** Prints the documents that were held back. */
     void commit() {
         isHolding = false;
         held.forEach(this::write);
         held.clear();
     }
 
-    /** Begins a file; what follows is of it. */
+    /** Begins a file; the next documents belong to it. */
     void file(String path, String type, long sizeBytes) {
         counts = counts.plus(1, 0, 0, 0, 0);
         print(Document.of("file").with("file", path).with("type", type).with("sizeBytes", sizeBytes));
@@ -89,13 +89,13 @@ final class DumpOutput {
         counts = counts.plus(0, 1, recordCount, 0, 0);
     }
 
-    /** Damage: what is there is not what was written. */
+    /** Reports damage: the bytes differ from those that were written. */
     void problem(String file, long position, long offset, String text) {
         counts = counts.plus(0, 0, 0, 1, 0);
         print(finding(PROBLEM, file, position, offset, text));
     }
 
-    /** What somebody may wonder at, but is no damage. */
+    /** Reports an oddity that is no damage. */
     void notice(String file, long position, long offset, String text) {
         counts = counts.plus(0, 0, 0, 0, 1);
         print(finding("notice", file, position, offset, text));

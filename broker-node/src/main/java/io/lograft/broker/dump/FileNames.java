@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
 
-/** Names of files and what they say. Stateless. */
+/** Reads the kind and the offset of a file from its name. Stateless. */
 final class FileNames {
     static final String LOG = ".log";
     static final String OFFSET_INDEX = ".index";

@@ -23,13 +23,13 @@ interface Frame {
     /** Whether the checksum fits. */
     boolean isValid();
 
-    /** Of format 2; null for the older ones. */
+    /** The header of a batch of format 2; null for older formats. */
     BatchHeader header();
 
     /** The bytes; null where they are too many to be looked into. */
     ByteBuffer bytes();
 
-    /** Hands out the records in order; what stops it is returned, null at the end. */
+    /** Hands out the records in order; returns the fault that stops it, null at the end. */
     BatchFault forEachRecord(Consumer<DecodedRecord> consumer);
 
     default long nextOffset() {

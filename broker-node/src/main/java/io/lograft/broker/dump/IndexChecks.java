@@ -6,10 +6,10 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Compares the two indexes of a segment with its batches, which pass by in order: each entry of the offset index has to be
- * the last offset and the position of a batch, each entry of the time index the greatest timestamp up to a batch that has
- * it. In a closed segment the time index has to be complete: at each entry of the offset index, and at the end, its last
- * entry is the greatest timestamp so far. For one segment.
+ * Compares the two indexes of a segment with its batches, which pass by in order: each entry of the offset index has to
+ * be the last offset and the position of a batch, each entry of the time index the greatest timestamp up to a batch
+ * that has it. In a closed segment the time index has to be complete: at each entry of the offset index, and at the
+ * end, its last entry is the greatest timestamp so far. For one segment.
  */
 final class IndexChecks implements Closeable {
     private static final long NONE = Long.MIN_VALUE;

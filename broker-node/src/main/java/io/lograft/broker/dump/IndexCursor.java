@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Walks the entries of an offset index or a time index, in pieces. Kafka makes the index of the segment that it appends to
- * larger than its entries; zeros at the end are none. For one thread.
+ * Walks the entries of an offset index or a time index, in pieces. Kafka makes the index of the segment that it appends
+ * to larger than its entries; zeros at the end are none. For one thread.
  */
 final class IndexCursor implements Closeable {
     static final int OFFSET_ENTRY_BYTES = 8;

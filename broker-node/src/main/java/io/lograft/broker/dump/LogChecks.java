@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What has to be true of the batches of a log, one segment after the other: offsets follow each other without a gap, or
- * rise where the log is compacted; leader epochs never fall, and are those of the checkpoint; producers are those of the
- * snapshots. For one log.
+ * Checks the batches of a log, one segment after the other: offsets follow each other without a gap, or rise where the
+ * log is compacted; leader epochs never fall, and are those of the checkpoint; producers are those of the snapshots.
+ * For one log.
  */
 final class LogChecks {
     /** Entries of snapshots that are compared with the log; of more the structure is checked only. */
@@ -145,7 +145,7 @@ final class LogChecks {
         }
     }
 
-    /** A segment was deleted before it was read: what follows begins anew. */
+    /** A segment was deleted before it was read: the next one may begin at any offset. */
     void vanished() {
         nextOffset = -1;
     }

@@ -9,8 +9,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * The command {@code log dump}: finds out what kind of file or directory it is asked about, and has it shown or checked. The
- * command line calls {@link #run} by name, since it is in a module that does not know the broker.
+ * The command {@code log dump}: finds out what kind of file or directory it is asked about, and has it shown or
+ * checked. The command line calls {@link #run} by name, since it is in a module that does not know the broker.
  */
 public final class LogDump {
     private static final int DONE = 0;
@@ -91,7 +91,7 @@ public final class LogDump {
                 || names.stream().anyMatch(FileNames::isPartition);
     }
 
-    /** The files of a log directory, then its partitions; what waits for deletion is named only. */
+    /** The files of a log directory, then its partitions; directories that wait for deletion are only named. */
     private void logDirectory(String path, List<String> names) throws IOException {
         for (String name : names) {
             String child = path + "/" + name;

@@ -9,8 +9,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Shows and checks a metadata directory: the files of the Raft log by Ratis' own reader, the checkpoints and the store by
- * RocksDB's read-only mode. Ranges are of Raft indexes here. A voter may write all of it meanwhile.
+ * Shows and checks a metadata directory: the files of the Raft log by Ratis' own reader, the checkpoints and the store
+ * by RocksDB's read-only mode. Ranges are of Raft indexes here. A voter may write all of it meanwhile.
  */
 final class MetadataDump {
     private static final int ATTEMPTS = 3;

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What the other files of a partition's directory, and of the log directory around it, say of its log. All of it may be
+ * Facts about a log from the other files of its directory, and of the log directory around it. All of it may be
  * missing: a segment may have been copied to anywhere.
  *
  * @param directory of the partition
@@ -82,7 +82,7 @@ record PartitionContext(
         return bases.isEmpty() || base >= bases.getLast();
     }
 
-    /** True where what does not fit at this offset may be the end of a write that was never finished. */
+    /** True where bad bytes at this offset may be the end of a write that was never finished. */
     boolean mayBeTorn(long base, long offset) {
         return isActive(base) && !isClean && offset >= durableOffset;
     }

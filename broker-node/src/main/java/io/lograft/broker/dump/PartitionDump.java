@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Shows or checks the directory of one partition: its segments in order, each against its indexes, and what is beside them. */
+/**
+ * Shows or checks the directory of one partition: its segments in order, each against its indexes, and the side files.
+ */
 final class PartitionDump {
     private static final int ATTEMPTS = 10;
 
@@ -25,8 +27,9 @@ final class PartitionDump {
     }
 
     /**
-     * Shows or checks the directory. A broker may be writing it, so that what does not fit may be of two different
-     * moments, or half written: it is told only if it is found again while no file came or went, or always.
+     * Shows or checks the directory. A broker may be writing it, so that a mismatch may come from two different
+     * moments, or from a half-done write: it is reported only if it is found again while no file came or went, or
+     * always.
      */
     static void dump(DumpOutput out, String directory) throws IOException {
         List<Map<String, Object>> previous = List.of();
@@ -93,7 +96,7 @@ final class PartitionDump {
         }
     }
 
-    /** What an interrupted replacement, or a deletion under way, left; the broker takes care of it. */
+    /** True for a file left by an interrupted replacement or a running deletion; the broker cleans those up. */
     private boolean isLeftover(String name) {
         boolean isLeftover = name.matches(".*\\.(tmp|deleted|cleaned|replaced|swap)");
         if (isLeftover) {
@@ -112,7 +115,7 @@ final class PartitionDump {
         IndexDump.dump(out, directory + "/" + FileNames.offsetName(base, FileNames.TIME_INDEX), base);
     }
 
-    /** What was on the disk must still be there; a truncation meanwhile lowers what counts. */
+    /** Flushed records must still be there; a truncation meanwhile lowers that bound. */
     private void checkEnd() throws IOException {
         long end = checks.nextOffset();
         boolean isPartition = FileNames.isPartition(FileNames.of(directory));

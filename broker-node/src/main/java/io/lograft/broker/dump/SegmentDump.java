@@ -17,9 +17,9 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Shows or checks one segment file. What does not fit at the end of the segment that is appended to is read again before it
- * is told, since a broker may be writing it, and is then a torn tail and no damage, unless it had been flushed or sound
- * batches follow it. For one log.
+ * Shows or checks one segment file. Bad bytes at the end of the active segment are read again before they are reported,
+ * since a broker may be writing them. They count as a torn tail and not as damage, unless they had been flushed or
+ * sound batches follow. For one log.
  */
 final class SegmentDump {
     private static final int ATTEMPTS = 3;

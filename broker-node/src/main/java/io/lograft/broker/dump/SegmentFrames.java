@@ -14,8 +14,8 @@ import java.util.zip.CRC32C;
 
 /**
  * Walks the batches of a segment file of any format, one after the other. Checksums are computed piece by piece, so a
- * batch is in memory only where its records are wanted, and only up to a limit. A wrong checksum does not stop the walk, as
- * the next batch may be found all the same; what is no batch at all does. For one thread.
+ * batch is in memory only where its records are wanted, and only up to a limit. A wrong checksum does not stop the
+ * walk, as the next batch may be found all the same; bytes that are no batch do. For one thread.
  */
 final class SegmentFrames {
     /** Batches above this are checked by their checksum, but their records are not looked into. */
@@ -121,11 +121,11 @@ final class SegmentFrames {
             crc.update(window.slice(from, count));
             at += count;
         }
-        // The next header is read anew, from where the window is.
+        // The next header is read again, from where the window is.
         return (int) crc.getValue();
     }
 
-    /** Has so many bytes from the position on in the window; false where the file ends before. */
+    /** Loads these bytes into the window; false where the file ends before. */
     private boolean load(long position, int bytes) throws IOException {
         boolean isLoaded = windowPosition >= 0
                 && position >= windowPosition
@@ -155,7 +155,7 @@ final class SegmentFrames {
         return nextPosition;
     }
 
-    /** What is there instead of a batch; null at the end. */
+    /** Why no batch follows; null at the end. */
     String damage() {
         return damage;
     }

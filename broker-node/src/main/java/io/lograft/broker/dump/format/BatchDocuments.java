@@ -63,7 +63,7 @@ public final class BatchDocuments {
                 .with("isValid", isValid);
     }
 
-    /** What is shown of a message of an older format. */
+    /** The printed fields of a message of an older format. */
     public record LegacyFacts(
             int sizeBytes,
             long baseOffset,
@@ -96,7 +96,7 @@ public final class BatchDocuments {
                 .with("headers", headers);
     }
 
-    /** The type in the key of a control record: what ended; null where it has none. */
+    /** The type in the key of a control record; null where it has none. */
     public static String controlType(DecodedRecord record) {
         byte[] key = record.key();
         if (key == null || key.length < CONTROL_KEY_BYTES) {

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One thing that a dump shows: its kind, and values by name in a fixed order. A value is a string, number, boolean, null,
- * or a list or map of these.
+ * One thing that a dump shows: its kind, and values by name in a fixed order. A value is a string, number, boolean,
+ * null, or a list or map of these.
  */
 public final class Document {
     /** Strings longer than this are cut in the form for people. */
@@ -67,7 +67,10 @@ public final class Document {
         return value instanceof String string ? quoted(string) : String.valueOf(value);
     }
 
-    /** A word stays as it is; what has blanks, quotes or control characters is put into quotes, so that lines stay lines. */
+    /**
+     * A word stays as it is; a text with blanks, quotes or control characters is put into quotes, so that lines stay
+     * lines.
+     */
     private static String quoted(String string) {
         boolean isLong = string.length() > TEXT_CHARACTERS_MAX;
         String shown = isLong ? string.substring(0, TEXT_CHARACTERS_MAX) : string;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Records of the group log as values of a document: what they say of which group. Pure. */
+/** Records of the group log as values of a document. Pure. */
 public final class GroupDocuments {
     private GroupDocuments() {}
 
