@@ -10,12 +10,12 @@ import java.util.function.Supplier;
 
 /** Connects the SDK to its own broker, for the simple API and the console. */
 public record OwnClients(Supplier<String> address, Credentials ofBroker) {
-    /** May do everything, so what it is used for must have been judged. */
+    /** This client has all rights, so the caller must have authorized the request. */
     Lograft asBroker(Duration requestTimeout) {
         return connect(requestTimeout, ofBroker);
     }
 
-    /** May do what the user may, within their quotas. */
+    /** This client has the user's rights and quotas. */
     public Lograft onBehalfOf(Identity user, Duration requestTimeout) {
         return connect(requestTimeout, ofBroker.withHeader(CallHeaders.ON_BEHALF_OF.name(), user.text()));
     }

@@ -6,8 +6,8 @@ import io.lograft.record.NamedProducerId;
 import java.util.Map;
 
 /**
- * What the requests of one Publish stream have to keep to as a whole: the name comes first and stays, and sequences rise.
- * Pure; owned by whoever reads the stream.
+ * Checks the order of the requests of one Publish stream: the name comes first and stays, and sequences rise. Pure;
+ * owned by the thread that reads the stream.
  */
 final class PublishOrder {
     private boolean hasBegun;
@@ -22,7 +22,7 @@ final class PublishOrder {
         return producerName;
     }
 
-    /** Takes note of the next request; answers why it must not come here, null if it may. */
+    /** Records the next request; answers why it must not come here, null if it may. */
     Breach next(PublishRequest request) {
         if (!hasBegun) {
             hasBegun = true;

@@ -28,7 +28,7 @@ final class PublishSession implements StreamObserver<PublishRequest> {
     /** How much of a stream may be under way; a request that is read at the bound may pass that of the bytes. */
     record Limits(int recordsMax, long sizeBytesMax) {}
 
-    /** A request that was read; what it carries is let go once it is written, its answer once it is sent. */
+    /** A request that was read; its record is released once it is written, its answer once it is sent. */
     private static final class Entry {
         private final long correlationId;
         private PublishRequest request;
@@ -133,7 +133,7 @@ final class PublishSession implements StreamObserver<PublishRequest> {
         }
     }
 
-    /** Nobody waits for answers any more. */
+    /** Drops all requests, as no answer can be sent any more. */
     private synchronized void abandon() {
         isClosed = true;
         unwritten.clear();
@@ -141,7 +141,7 @@ final class PublishSession implements StreamObserver<PublishRequest> {
         notifyAll();
     }
 
-    /** Writes what is read until the stream has ended and everything is answered. On a thread that may wait. */
+    /** Writes the incoming records until the stream has ended and everything is answered. On a thread that may wait. */
     void run() {
         RecordWriter writer = null;
         try {

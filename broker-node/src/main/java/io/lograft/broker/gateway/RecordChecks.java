@@ -4,19 +4,19 @@ import io.lograft.proto.v1.NewRecord;
 import io.lograft.proto.v1.PublishOneRequest;
 import io.lograft.proto.v1.PublishRequest;
 
-/** What must be true of a record before it is handed on. Pure. */
+/** Validates a record before it is handed on. Pure. */
 final class RecordChecks {
     private static final int HEADERS_MAX = 1_000;
 
     private RecordChecks() {}
 
-    /** What is wrong with the request, null if nothing. */
+    /** The fault of the request, null if it has none. */
     static String fault(PublishOneRequest request) {
         String place = placeFault(request.getTopic(), request.hasPartition() ? request.getPartition() : 0);
         return place != null ? place : request.hasRecord() ? fault(request.getRecord()) : "record is missing";
     }
 
-    /** What is wrong with this record of a stream, null if nothing. */
+    /** The fault of this record of a stream, null if it has none. */
     static String fault(PublishRequest request) {
         String place = placeFault(request.getTopic(), request.hasPartition() ? request.getPartition() : 0);
         return place != null ? place : request.hasRecord() ? fault(request.getRecord()) : "record is missing";

@@ -24,7 +24,7 @@ interface RecordGateway extends AutoCloseable {
     record Written(int partition, long offset, long timestampMs, boolean isDuplicate) {}
 
     /**
-     * What was read.
+     * The result of a read.
      *
      * @param records in offset order, at least one where there is one
      */
@@ -53,7 +53,7 @@ interface RecordGateway extends AutoCloseable {
     /** Reads committed records from an offset on. */
     Read read(TopicPartition partition, long offset, Limits limits);
 
-    /** Makes what waits fail or return soon. */
+    /** Makes blocked calls fail or return soon. */
     @Override
     void close();
 }

@@ -19,10 +19,10 @@ interface RecordReader extends AutoCloseable {
 
     /** Is told which partitions come and go; called within {@link #begin}, {@link #poll} and {@link #close}. */
     interface Partitions {
-        /** These are read from now on, from these offsets, as far as they are known. */
+        /** These partitions are read from now on, from these offsets, as far as they are known. */
         void assigned(Map<TopicPartition, Long> offsets);
 
-        /** These go to others once this returns. */
+        /** These partitions go to other members once this returns. */
         void revoked(Set<TopicPartition> partitions);
 
         /** Others may have these already. */
@@ -35,7 +35,7 @@ interface RecordReader extends AutoCloseable {
     /** The next records; waits for the first one, unless it is woken. */
     List<LogRecord> poll(long waitMs);
 
-    /** Reads nothing more from these until {@link #resume}; what was not polled yet comes later. */
+    /** Reads nothing more from these partitions until {@link #resume}; records not polled yet come later. */
     void pause(Collection<TopicPartition> partitions);
 
     /** Goes on with these. */

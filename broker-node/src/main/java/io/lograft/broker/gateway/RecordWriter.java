@@ -6,7 +6,7 @@ import io.lograft.model.ErrorCode;
 /** Takes the records of one stream, with acks=all. Used by one thread; the answers come on any. */
 interface RecordWriter extends AutoCloseable {
 
-    /** Is told once what became of a record. Must not block. */
+    /** Receives the outcome of a record, once. Must not block. */
     interface Answer {
         void written(RecordGateway.Written written);
 
@@ -14,14 +14,14 @@ interface RecordWriter extends AutoCloseable {
     }
 
     /**
-     * Takes a record; waits while too much is under way. Records of one partition are written in the order in which they
-     * were given.
+     * Takes a record; waits while too much is under way. Records of one partition are written in the order in which
+     * they were given.
      *
      * @param sequence of a named producer; without a name it says nothing
      */
     void write(ProducerRecord record, long sequence, Answer answer) throws InterruptedException;
 
-    /** Gives up what is not answered, if the writer is of a named producer. */
+    /** Gives up the unanswered records, if the writer is of a named producer. */
     @Override
     void close();
 }

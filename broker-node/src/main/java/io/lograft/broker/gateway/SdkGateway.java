@@ -140,7 +140,7 @@ final class SdkGateway implements RecordGateway {
         }
     }
 
-    /** Waits for the first records, and takes what came with them. */
+    /** Waits for the first records, and takes all that came with them. */
     private List<LogRecord> poll(Consumer consumer, Limits limits, long waitMs) {
         long deadlineNs = System.nanoTime() + waitMs * NANOS_PER_MS;
         List<LogRecord> records = new ArrayList<>();

@@ -38,13 +38,13 @@ final class SdkReader implements RecordReader {
     private static final long PREFETCH_BYTES_MAX = 1 << 20;
     private static final int POLL_RECORDS_MAX = 1_000;
     private static final long FIRST_OFFSET = 0;
-    /** Beyond the time to release: what the broker itself may need for a rebalance. */
+    /** Added to the time to release, for the broker's own part of a rebalance. */
     private static final int REBALANCE_MARGIN_MS = 10_000;
 
     private final SubscribeRequest.Start start;
     private final Consumer consumer;
     private final Runnable closed;
-    /** What the client has been told that it reads, where it has no group. */
+    /** The partitions announced to a client without a group. */
     private final Set<TopicPartition> told = new HashSet<>();
     /** Null with a group. */
     private Partitions listener;
@@ -109,7 +109,7 @@ final class SdkReader implements RecordReader {
         return offsets;
     }
 
-    /** Says at once what is wrong with the expression; the coordinator would when the member joins. */
+    /** Refuses a bad expression at once; the coordinator would do so only when the member joins. */
     static void checkPattern(SubscribeRequest.Start start) {
         try {
             Pattern.compile(start.getTopicPattern());

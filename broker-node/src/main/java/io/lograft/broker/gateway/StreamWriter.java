@@ -10,9 +10,9 @@ import io.lograft.model.ErrorCode;
 import java.time.Duration;
 
 /**
- * Writes the records of one stream by the SDK. All streams together have so many bytes under way; more waits. A topic that
- * was not found is not looked for again for a second, so that a stream of records for it does not wait for each; a producer
- * with a name writes nothing more to such a topic, and says so by itself.
+ * Writes the records of one stream by the SDK. All streams share a limit on bytes in flight; further records wait. A
+ * topic that was not found is not looked for again for a second, so that a stream of records for it does not wait for
+ * each; a producer with a name writes nothing more to such a topic, and says so by itself.
  */
 final class StreamWriter implements RecordWriter {
     private static final long MISSING_NS = 1_000_000_000;

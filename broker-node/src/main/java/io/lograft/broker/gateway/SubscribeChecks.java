@@ -3,7 +3,7 @@ package io.lograft.broker.gateway;
 import io.lograft.proto.v1.SubscribeRequest;
 import io.lograft.proto.v1.TopicPartition;
 
-/** What must be true of the messages of a Subscribe stream. Pure. */
+/** Validates the messages of a Subscribe stream. Pure. */
 final class SubscribeChecks {
     static final int RELEASE_TIMEOUT_MS_DEFAULT = 5_000;
     private static final int RELEASE_TIMEOUT_MS_MAX = 60_000;
@@ -14,7 +14,7 @@ final class SubscribeChecks {
 
     private SubscribeChecks() {}
 
-    /** What is wrong with the first message, null if nothing. */
+    /** The fault of the first message, null if it has none. */
     static String faultOfFirst(SubscribeRequest first) {
         if (!first.hasStart()) {
             return "the first message has to be start, not " + nameOf(first);
@@ -66,7 +66,7 @@ final class SubscribeChecks {
                 : null;
     }
 
-    /** What is wrong with another message, null if nothing. */
+    /** The fault of a later message, null if it has none. */
     static String faultOfNext(SubscribeRequest request, boolean hasGroup) {
         return switch (request.getMessageCase()) {
             case CREDIT_BYTES ->
@@ -87,7 +87,7 @@ final class SubscribeChecks {
         return null;
     }
 
-    /** What is wrong with a position, null if nothing. */
+    /** The fault of a position, null if it has none. */
     static String fault(SubscribeRequest.Position position) {
         if (position.getTopic().isEmpty()) {
             return "the topic of a position is missing";

@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * The commits of one Subscribe stream that are under way, answered in their order. At most so many; one more waits for the
- * oldest. Owned by: the stream's thread.
+ * The commits of one Subscribe stream that are under way, answered in their order. At the limit a new commit waits for
+ * the oldest. Owned by: the stream's thread.
  */
 final class SubscribeCommits {
     private static final int UNDER_WAY_MAX = 64;
@@ -29,7 +29,7 @@ final class SubscribeCommits {
     private final RecordReader reader;
     private final ArrayDeque<Commit> underWay = new ArrayDeque<>();
 
-    /** One commit: what becomes of it, and what was wrong with some of its positions before it was sent. */
+    /** One commit with its outcome, and the positions that were refused before it was sent. */
     private record Commit(
             List<SubscribeRequest.Position> positions,
             Map<SubscribeRequest.Position, Failure> refused,

@@ -17,15 +17,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The life of one Subscribe stream: polls its reader, sends records as far as the client's credit goes, and carries the
- * group's changes down and the client's commits and releases up. Holds at most what one poll returned besides what the
- * reader fetches ahead. Owned by: the stream's thread.
+ * group's changes down and the client's commits and releases up. Holds at most the records of one poll, besides the
+ * reader's prefetch. Owned by: the stream's thread.
  */
 final class SubscribeRun implements RecordReader.Partitions {
     private static final Logger LOG = LoggerFactory.getLogger(SubscribeRun.class);
     // Below the 4 MiB that gRPC clients take in one message unless told otherwise.
     private static final int MESSAGE_BYTES_MAX = 3 << 20;
     private static final long POLL_MS = 1_000;
-    /** A client that takes nothing for so long has the reader paused, which then looks after the group alone. */
+    /** If the client takes nothing for this long the reader is paused, and only keeps up its group membership. */
     private static final long STALL_MS = 200;
 
     private final SubscribeSession session;
@@ -135,9 +135,9 @@ final class SubscribeRun implements RecordReader.Partitions {
         try {
             pending.addAll(reader.poll(waitMs));
         } catch (LograftException e) {
-            // What passes by itself is tried again by the reader; without a group nobody gives up a topic that is gone.
+            // The reader retries passing failures; but without a group a deleted topic would stay assigned for ever.
             boolean isGone = e.code() == ErrorCode.UNKNOWN_TOPIC || e.code() == ErrorCode.UNKNOWN_PARTITION;
-            // A damaged batch stays where it is until somebody passes it by.
+            // A damaged batch stays where it is until the client skips it.
             boolean isStuck = e.code() == ErrorCode.CORRUPT_BATCH;
             if (!e.code().isRetriable() || isStuck || (isGone && !hasGroup)) {
                 throw e;
@@ -145,7 +145,7 @@ final class SubscribeRun implements RecordReader.Partitions {
         }
     }
 
-    /** Sends what the client takes, several records to a message. */
+    /** Sends as many records as the client takes, several to a message. */
     private void sendRecords() {
         while (!pending.isEmpty() && creditBytes > 0 && session.isReady()) {
             SubscribeResponse.Builder response = SubscribeResponse.newBuilder();

@@ -12,8 +12,8 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
 /**
- * The gRPC end of one Subscribe stream: checks what comes and keeps it for the stream's thread, wakes that, and sends what it
- * says. At most so many messages wait; more are not read from the stream. For all threads.
+ * The gRPC end of one Subscribe stream: validates requests, queues them for the stream's thread, and sends that
+ * thread's responses. While the queue is full the stream is not read. For all threads.
  */
 final class SubscribeSession implements StreamObserver<SubscribeRequest> {
     private static final int INBOX_MAX = 64;
@@ -95,12 +95,12 @@ final class SubscribeSession implements StreamObserver<SubscribeRequest> {
         wake();
     }
 
-    /** Has something else than the stream's own waiting woken, too, from now on; null: nothing. */
+    /** Sets an action that each {@link #wake} runs as well; null for none. */
     synchronized void wakeBy(Runnable newWaker) {
         waker = newWaker;
     }
 
-    /** Has the stream's thread look what there is to do. */
+    /** Wakes the stream's thread. */
     synchronized void wake() {
         isWoken = true;
         notifyAll();
@@ -109,7 +109,7 @@ final class SubscribeSession implements StreamObserver<SubscribeRequest> {
         }
     }
 
-    /** Takes what has come, oldest first. */
+    /** Takes the queued requests, oldest first. */
     void drain(Consumer<SubscribeRequest> handler) {
         for (SubscribeRequest request = poll(); request != null; request = poll()) {
             handler.accept(request);
