@@ -14,11 +14,11 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
-/** What all groups of a shard have committed. Owned by: the shard's loop. */
+/** The committed offsets of all groups of a shard. Owned by: the shard's loop. */
 final class CommittedOffsets {
     private final Map<String, SortedMap<PartitionId, Kept>> byGroup = new HashMap<>();
 
-    /** {@code decidedMs} is monotonic, Long.MIN_VALUE for what another coordinator decided. */
+    /** {@code decidedMs} is monotonic, Long.MIN_VALUE for a commit that another coordinator decided. */
     private record Kept(CommittedOffset committed, long decidedMs) {}
 
     void replay(Offset record, long decidedMs) {
@@ -58,19 +58,19 @@ final class CommittedOffsets {
         return removal(groupId, (partition, kept) -> true);
     }
 
-    /** Those that remove what was committed for such partitions. */
+    /** The records that remove the offsets of such partitions. */
     List<GroupRecord> removalOf(String groupId, Predicate<PartitionId> isTo) {
         return removal(groupId, (partition, kept) -> isTo.test(partition));
     }
 
-    /** Those that remove what was committed at this time or before, by both clocks. */
+    /** The records that remove the offsets committed at this time or before, by both clocks. */
     List<GroupRecord> removalOlderThan(String groupId, long wallBoundMs, long boundMs) {
         return removal(
                 groupId,
                 (partition, kept) -> kept.committed().committedAtMs() <= wallBoundMs && kept.decidedMs() <= boundMs);
     }
 
-    /** Those that remove what was committed for such topics, of all groups. */
+    /** The records that remove the offsets of such topics, of all groups. */
     List<GroupRecord> removalOfTopics(Predicate<TopicId> isGone) {
         List<GroupRecord> records = new ArrayList<>();
         for (String groupId : groups()) {

@@ -5,8 +5,8 @@ import io.lograft.model.TopicId;
 import java.util.Optional;
 
 /**
- * A group of one kind: its members and their assignment, without its offsets, which are the shard's. Changes itself only
- * in {@code replay}; what it decides goes through {@link GroupContext#append}, which replays.
+ * A group of one kind: its members and their assignment, without its offsets, which are the shard's. Changes itself
+ * only in {@code replay}; its decisions go through {@link GroupContext#append}, which replays.
  *
  * <p>Owned by: the shard's loop.
  */
@@ -23,8 +23,8 @@ public interface Group {
     void handle(long requestId, GroupRequest request, GroupContext context);
 
     /**
-     * The connection is gone by which this request came, if it is not answered yet. It may be that its member died, or
-     * that it will go on by another connection; the request is answered all the same.
+     * The connection is gone by which this request came, if it is not answered yet. The member may have died, or may
+     * continue by another connection; the request is answered all the same.
      */
     void abandoned(long requestId, GroupContext context);
 
@@ -40,7 +40,7 @@ public interface Group {
     /** A durable change of this group. */
     void replay(GroupRecord record);
 
-    /** All was replayed, and the coordinator begins to serve: members have a whole session to be heard of. */
+    /** All was replayed, and the coordinator begins to serve: members have a whole session to make contact. */
     void loaded(GroupContext context);
 
     /** Topics or partitions came or went. */

@@ -3,7 +3,7 @@ package io.lograft.broker.group;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 
-/** What a group may use while it decides. */
+/** The services of its shard that a group uses while it decides. */
 public interface GroupContext {
     /** Monotonic, for deadlines. */
     long nowMs();
@@ -18,7 +18,7 @@ public interface GroupContext {
     /** Replays the records, now, and has them appended as one batch. */
     void append(List<GroupRecord> records);
 
-    /** Answers a request, once what was appended so far is committed. */
+    /** Answers a request, once all records appended so far are committed. */
     void reply(long requestId, GroupReply reply);
 
     /** Refuses it. */

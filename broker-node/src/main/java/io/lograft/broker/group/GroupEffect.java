@@ -2,7 +2,7 @@ package io.lograft.broker.group;
 
 import java.util.List;
 
-/** What a shard wants done, in order. */
+/** The actions that a shard asks for, in order. */
 public sealed interface GroupEffect {
 
     /** Append these records as one batch. The shard has replayed them already. */

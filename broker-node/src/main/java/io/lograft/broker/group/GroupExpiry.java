@@ -63,8 +63,8 @@ final class GroupExpiry {
     }
 
     /**
-     * Records have the time of day at which they were written, which may have been wrong then. What this coordinator wrote
-     * itself it knows better, by the monotonic clock.
+     * Records have the time of day at which they were written, which may have been wrong then. For its own records this
+     * coordinator also checks the monotonic clock.
      */
     private void expire(GroupContext context) {
         long wallBoundMs = context.wallMs() - settings.offsetsRetentionMs();

@@ -1,6 +1,6 @@
 package io.lograft.broker.group;
 
-/** Who assigns. */
+/** The protocol of a group, which decides whether a member or the coordinator assigns. */
 public enum GroupKind {
     /** One of the members. */
     CLASSIC("classic"),

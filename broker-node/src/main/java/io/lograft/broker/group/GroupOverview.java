@@ -3,7 +3,7 @@ package io.lograft.broker.group;
 import io.lograft.model.PartitionId;
 import java.util.List;
 
-/** What there is to say about a group; both kinds use the words of the wire. */
+/** The state and members of a group; both kinds use the words of the wire. */
 public record GroupOverview(
         String groupId,
         GroupKind kind,
@@ -24,11 +24,11 @@ public record GroupOverview(
     /**
      * A member.
      *
-     * @param metadata of classic groups: what it sent; else empty
-     * @param assignment of classic groups: what it got; else empty
+     * @param metadata of classic groups: the member's subscription bytes; else empty
+     * @param assignment of classic groups: the member's assignment bytes; else empty
      * @param owned of consumer groups
-     * @param subscription of consumer groups: what it wants to read
-     * @param target of consumer groups: what it is to have in the end
+     * @param subscription of consumer groups: the topics that the member wants to read
+     * @param target of consumer groups: the partitions that the member is to have in the end
      */
     public record Member(
             MemberIdentity identity,

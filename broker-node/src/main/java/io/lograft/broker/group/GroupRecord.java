@@ -8,7 +8,7 @@ import java.util.Optional;
 public sealed interface GroupRecord {
     String groupId();
 
-    /** A generation of a group of the classic protocol, with all its members and what they were assigned. */
+    /** A generation of a group of the classic protocol, with all its members and their assignments. */
     record ClassicGroup(String groupId, ClassicGeneration generation) implements GroupRecord {}
 
     /** The group epoch of a group whose members are assigned by the coordinator. */
@@ -18,10 +18,12 @@ public sealed interface GroupRecord {
     record ConsumerMember(String groupId, String memberId, Optional<ConsumerMemberState> state)
             implements GroupRecord {}
 
-    /** What a group has committed for a partition; empty: nothing any more. */
+    /** A group's committed offset in a partition; empty removes it. */
     record Offset(String groupId, PartitionId partition, Optional<CommittedOffset> committed) implements GroupRecord {}
 
-    /** The group itself is no more, if it is of that kind; its members and offsets are removed by records of their own. */
+    /**
+     * The group itself is no more, if it is of that kind; its members and offsets are removed by records of their own.
+     */
     record GroupRemoved(String groupId, GroupKind kind) implements GroupRecord {}
 
     /**
@@ -44,7 +46,7 @@ public sealed interface GroupRecord {
     /**
      * A member of a generation.
      *
-     * @param protocols all that it offered, because whoever joins next has to have one in common with it
+     * @param protocols all that it offered, because the next member to join has to have one in common with it
      */
     record ClassicMemberState(
             MemberIdentity identity,
@@ -72,10 +74,10 @@ public sealed interface GroupRecord {
             boolean isAway) {}
 
     /**
-     * What a member holds, each partition with the time since when.
+     * The partitions that a member holds, each with the time when it got it.
      *
-     * @param assigned what it may read
-     * @param revoking what it was told to give up and has not given up yet
+     * @param assigned partitions that it may read
+     * @param revoking partitions that it was told to give up and has not given up yet
      */
     record Holdings(List<HeldPartition> assigned, List<HeldPartition> revoking) {
         public static final Holdings NONE = new Holdings(List.of(), List.of());

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 
-/** What a request is answered with, once all that was appended before is committed. */
+/** The answer to a request, sent once all records appended before are committed. */
 public sealed interface GroupReply {
 
     /** Refused; nothing changed. */
@@ -37,7 +37,7 @@ public sealed interface GroupReply {
     /** To Sync. */
     record Synced(Bytes assignment) implements GroupReply {}
 
-    /** To ConsumerHeartbeat: what the member may read now. */
+    /** To ConsumerHeartbeat: the partitions that the member may read now. */
     record Assigned(int memberEpoch, Set<PartitionId> assignment, int heartbeatIntervalMs) implements GroupReply {
         public Assigned {
             assignment = Set.copyOf(assignment);
@@ -51,7 +51,7 @@ public sealed interface GroupReply {
         }
     }
 
-    /** What became of one offset; {@link ErrorCode#NONE}: it is committed, or deleted. */
+    /** The outcome for one offset; {@link ErrorCode#NONE}: it is committed, or deleted. */
     record CommitResult(PartitionId partition, ErrorCode code, String message) {}
 
     /** To FetchOffsets. */

@@ -4,7 +4,7 @@ import io.lograft.model.PartitionId;
 import java.util.List;
 import java.util.Set;
 
-/** What members and tools ask of a group. One handler decides about each. */
+/** The requests of members and tools to a group. One handler decides about each. */
 public sealed interface GroupRequest {
     String groupId();
 
@@ -45,7 +45,7 @@ public sealed interface GroupRequest {
         }
     }
 
-    /** What the leader of a classic group gives to a member. */
+    /** The assignment that the leader of a classic group gives to a member. */
     record Assignment(String memberId, Bytes assignment) {}
 
     /** The classic protocol: still there. */
@@ -57,10 +57,12 @@ public sealed interface GroupRequest {
     /**
      * The protocol in which the coordinator assigns.
      *
-     * @param memberEpoch {@link #JOINING}, {@link #LEAVING}, {@link #LEAVING_FOR_A_WHILE}, or the epoch of the last answer
-     * @param owned what the member has not given up
+     * @param memberEpoch {@link #JOINING}, {@link #LEAVING}, {@link #LEAVING_FOR_A_WHILE}, or the epoch of the last
+     *     answer
+     * @param owned the partitions that the member has not given up
      * @param maxWaitMs how long the answer may take while there is nothing new
-     * @param unchanged what the member left out, as it is the same as before; the values here do not count for these
+     * @param unchanged the fields that the member left out, as they are the same as before; the values here do not
+     *     count for these
      */
     record ConsumerHeartbeat(
             String groupId,
@@ -76,7 +78,7 @@ public sealed interface GroupRequest {
         public static final int LEAVING = -1;
         public static final int LEAVING_FOR_A_WHILE = -2;
 
-        /** What a member may leave out. */
+        /** The fields that a member may leave out. */
         public enum Part {
             INSTANCE_ID,
             REBALANCE_TIMEOUT,
@@ -117,14 +119,14 @@ public sealed interface GroupRequest {
     /** All offsets that the group has committed. */
     record FetchOffsets(String groupId) implements GroupRequest {}
 
-    /** Forget what the group has committed for these partitions; refused for topics that its members read. */
+    /** Forget the group's offsets for these partitions; refused for topics that its members read. */
     record DeleteOffsets(String groupId, List<PartitionId> partitions) implements GroupRequest {
         public DeleteOffsets {
             partitions = List.copyOf(partitions);
         }
     }
 
-    /** What there is to say about the group. */
+    /** Asks for the state and members of the group. */
     record Describe(String groupId) implements GroupRequest {}
 
     /** Delete the group and its offsets; refused while it has members. */

@@ -10,7 +10,7 @@ package io.lograft.broker.group;
  * @param initialDelayMs how long the first rebalance of an empty classic group waits for further members
  * @param membersMax of a group
  * @param offsetMetadataBytesMax of the text that comes with an offset
- * @param offsetsRetentionMs offsets of a group without members are removed after so long
+ * @param offsetsRetentionMs offsets of a group without members are removed after this time
  */
 public record GroupSettings(
         int sessionMsMin,

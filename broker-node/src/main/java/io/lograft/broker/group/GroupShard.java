@@ -23,8 +23,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * All groups of one partition of {@code __consumer_offsets}, at its leader. First every record of the partition is
- * {@linkplain #replay replayed}, then {@link #loaded} is called once, and from then on requests are decided. What is
- * decided counts at once; the shell answers only when it is committed, and throws the shard away where it cannot be.
+ * {@linkplain #replay replayed}, then {@link #loaded} is called once, and from then on requests are decided. A decision
+ * counts at once; the shell answers only when it is committed, and throws the shard away where it cannot be.
  *
  * <p>Owned by: the shard's loop.
  */
@@ -45,7 +45,7 @@ public final class GroupShard {
         Group create(String groupId, GroupKind kind);
     }
 
-    /** Has no groups yet; {@code memberIds} makes a random member id out of a client's name. */
+    /** Creates a shard without groups; {@code memberIds} makes a random member id out of a client's name. */
     public GroupShard(
             GroupSettings settings, GroupFactory factory, TopicCatalog topics, UnaryOperator<String> memberIds) {
         this.settings = settings;
@@ -128,7 +128,7 @@ public final class GroupShard {
                     "group '" + request.groupId() + "' has members that use the " + group.kind() + " protocol");
             return;
         }
-        // A group that only answers with a refusal leaves nothing durable, and is forgotten when nobody joined.
+        // A group that only answers with a refusal leaves nothing durable, and is forgotten if no member joined.
         boolean isKnown = group != null && group.kind() == kind;
         Group addressed = isKnown ? group : factory.create(request.groupId(), kind);
         groups.put(request.groupId(), addressed);
@@ -191,7 +191,7 @@ public final class GroupShard {
                 .toList());
     }
 
-    /** Nobody waits for the answer to this request any more, as its connection is gone. */
+    /** The connection of this request is gone, so no client waits for its answer. */
     public void abandoned(String groupId, long requestId, Clocks now, List<GroupEffect> effects) {
         Group group = groups.get(groupId);
         if (group != null) {
@@ -259,7 +259,7 @@ public final class GroupShard {
      */
     public record Clocks(long nowMs, long wallMs, boolean isWallSound) {}
 
-    /** What one call decides. */
+    /** Collects the effects of one call. */
     private final class Turn implements GroupContext {
         private final Clocks now;
         private final List<GroupEffect> effects;

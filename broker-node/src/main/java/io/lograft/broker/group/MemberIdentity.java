@@ -1,7 +1,7 @@
 package io.lograft.broker.group;
 
 /**
- * Who a member is.
+ * The ids and the host of a member.
  *
  * @param instanceId empty for a dynamic member
  * @param clientId a name for people

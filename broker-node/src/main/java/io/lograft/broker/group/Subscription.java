@@ -3,12 +3,12 @@ package io.lograft.broker.group;
 import java.util.List;
 
 /**
- * What a member wants to read.
+ * The topics that a member wants to read.
  *
  * @param assignor how it wants partitions to be spread; empty: no wish
  * @param topics names of topics, sorted and without repetition
  * @param pattern empty, or a regular expression (RE2) for whole names
- * @param reader whose rights limit what the pattern matches; empty for no limit
+ * @param reader the user whose rights limit the pattern's matches; empty for no limit
  */
 public record Subscription(String assignor, List<String> topics, String pattern, String reader) {
     public static final Subscription NONE = new Subscription("", List.of(), "");

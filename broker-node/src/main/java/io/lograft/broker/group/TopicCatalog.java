@@ -17,7 +17,7 @@ public interface TopicCatalog {
 
     Optional<Topic> find(String name);
 
-    /** False where a topic was deleted, or made anew under another id. */
+    /** False where a topic was deleted, or recreated under another id. */
     boolean exists(TopicId id);
 
     /** False where the topic does not exist, or has no partition of this number. */

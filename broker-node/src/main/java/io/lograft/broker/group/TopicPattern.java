@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A pattern for names of topics. RE2 never takes more time than the text times the pattern, but counted repeats make the
- * pattern long: {@code ((x{1000}){1000}){1000}} would be a thousand million steps. So its length with all repeats written
- * out is bounded, before it is compiled.
+ * A pattern for names of topics. RE2 never takes more time than the text times the pattern, but counted repeats make
+ * the pattern long: {@code ((x{1000}){1000}){1000}} would be a thousand million steps. So its length with all repeats
+ * written out is bounded, before it is compiled.
  */
 public final class TopicPattern {
     private static final int LENGTH_MAX = 1_000;
@@ -18,7 +18,7 @@ public final class TopicPattern {
 
     private TopicPattern() {}
 
-    /** What is wrong with it; an empty one is none, and right. */
+    /** Why a pattern is invalid, if it is; the empty pattern is valid. */
     public static Optional<String> mistake(String pattern) {
         if (pattern.length() > LENGTH_MAX) {
             return Optional.of("the topic pattern has " + pattern.length() + " characters, at most " + LENGTH_MAX

@@ -1,5 +1,5 @@
 /**
- * Decides about consumer groups: who is a member, who reads which partitions, and how far each group got. {@link
+ * Decides about consumer groups: their members, the assignment of partitions, and how far each group got. {@link
  * io.lograft.broker.group.GroupShard} is the entry: all groups of one partition of {@code __consumer_offsets}.
  *
  * <p>Everything here is pure: requests and the time in, records and replies out. State changes only by {@link

@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * Who reads what.
+ * The members with their subscriptions, and the topics' partition counts.
  *
  * @param members by member id
  * @param partitionCounts of the topics that members read, all of them

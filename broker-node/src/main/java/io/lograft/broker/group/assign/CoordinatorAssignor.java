@@ -7,8 +7,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * A way to spread partitions over members: every partition that somebody reads goes to one of those who read its topic.
- * The same input has the same result.
+ * A way to spread partitions over members: every partition of a subscribed topic goes to one of the topic's
+ * subscribers. The same input has the same result.
  */
 public sealed interface CoordinatorAssignor permits UniformAssignor, CoordinatorRangeAssignor {
     /** All there are; the first is the one for members without a wish. */
@@ -17,7 +17,7 @@ public sealed interface CoordinatorAssignor permits UniformAssignor, Coordinator
     /** As on the wire. */
     String name();
 
-    /** What each member gets; every member is in the result. */
+    /** The partitions of each member; every member is in the result. */
     SortedMap<String, SortedSet<PartitionId>> assign(AssignorInput input);
 
     /** The one of this name; the first where it is empty. */

@@ -11,8 +11,8 @@ import java.util.Set;
 
 /**
  * Moves partitions from members with many to members with few. A member can pass a partition on to every member that
- * reads its topic, so what a member has too much can reach another over several who pass one on and get one. Every chain
- * makes the sum of the squared sizes smaller, so this ends.
+ * reads its topic, so a member's surplus can reach another through a chain of members that each give one and get one.
+ * Every chain makes the sum of the squared sizes smaller, so this ends.
  */
 final class LoadBalance {
     private final Loads loads;
@@ -24,11 +24,11 @@ final class LoadBalance {
 
     void run() {
         while (hasMovedFromAny()) {
-            // What moved may have opened chains for members that had none.
+            // The moves may have opened chains for members that had none.
         }
     }
 
-    /** Always takes one from the member with the most: who is relieved of more than that gets some back later. */
+    /** Always takes one from the member with the most: a member that gives too many gets some back later. */
     private boolean hasMovedFromAny() {
         boolean hasMoved = false;
         Set<Load> without = new HashSet<>();

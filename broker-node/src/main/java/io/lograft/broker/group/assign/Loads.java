@@ -10,12 +10,15 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What each member has so far, while an assignment is made. Begins with what it holds and still reads. */
+/**
+ * The partitions that each member has so far, while an assignment is made. A member begins with those that it holds and
+ * still subscribes to.
+ */
 final class Loads {
     private final List<Load> all = new ArrayList<>();
     private final Map<TopicId, List<Load>> readers = new TreeMap<>();
 
-    /** Of one member. */
+    /** The partitions of one member. */
     static final class Load {
         final String id;
         final SortedSet<PartitionId> held;
@@ -107,7 +110,7 @@ final class Loads {
         return all;
     }
 
-    /** Those who read a topic. */
+    /** The members that read a topic. */
     List<Load> readers(TopicId topic) {
         return readers.getOrDefault(topic, List.of());
     }

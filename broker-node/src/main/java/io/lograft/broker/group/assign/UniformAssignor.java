@@ -10,13 +10,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Gives to all members as equally many partitions as their subscriptions allow, and takes no more from those who hold
- * some than that needs.
+ * Balances partitions over the members as far as their subscriptions allow, and moves no more of them than that needs.
  *
- * <p>First every member keeps what it holds and still reads. What nobody holds goes to the member with the fewest, topics
- * with few readers first. Then partitions move from members with many to members with few, along the shortest chain of
- * members that read each other's topics, until no chain ends at a member with at least two fewer. Such an assignment is
- * as even as any can be (there is a chain whenever a more even one exists).
+ * <p>First every member keeps the partitions that it holds and still reads. An unowned partition goes to the member
+ * with the fewest, topics with few readers first. Then partitions move from members with many to members with few,
+ * along the shortest chain of members that read each other's topics, until no chain ends at a member with at least two
+ * fewer. Such an assignment is as even as any can be (there is a chain whenever a more even one exists).
  */
 public final class UniformAssignor implements CoordinatorAssignor {
     @Override

@@ -16,13 +16,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A group of which one member assigns. Subscriptions and assignments are bytes that nobody has to understand here. {@link
- * Rebalance} has the table of states.
+ * A group of which one member assigns. Subscriptions and assignments are opaque bytes here. {@link Rebalance} has the
+ * table of states.
  *
- * <p>Only generations are written, when their leader has assigned. A coordinator that takes over knows the last one, and
- * gives each of its members a whole session to be heard of; who had joined a later one that was never assigned is told
- * that its generation is not the group's, and joins again. So two coordinators may use the same number for different
- * attempts, but only one of these ever gets an assignment.
+ * <p>Only generations are written, when their leader has assigned. A coordinator that takes over knows the last one,
+ * and gives each of its members a whole session to make contact. A member that had joined a later one that was never
+ * assigned is told that its generation is not the group's, and joins again. So two coordinators may use the same number
+ * for different attempts, but only one of these ever gets an assignment.
  *
  * <p>Owned by: the shard's loop.
  */
@@ -84,8 +84,8 @@ public final class ClassicGroup implements Group {
     }
 
     /**
-     * Whoever waited by a connection that broke does not count as joined any more. A live client asks again at once; of a
-     * new member it never learnt the id, so that nobody will ever speak for that one.
+     * A member that waited on a connection that broke does not count as joined any more. A live client asks again at
+     * once; but a new member's client never learnt its id, so that id will never be used.
      */
     @Override
     public void abandoned(long requestId, GroupContext context) {
@@ -99,7 +99,7 @@ public final class ClassicGroup implements Group {
         });
     }
 
-    /** While members join, nobody else has got their partitions yet, so that they may commit what they have read. */
+    /** While members join their partitions are not reassigned yet, so they may still commit. */
     @Override
     public Optional<GroupReply.Refused> refusalToCommit(CommitOffsets request, GroupContext context) {
         Optional<GroupReply.Refused> refusal = generationCheck.refusal(request.member());
@@ -113,7 +113,7 @@ public final class ClassicGroup implements Group {
         return Optional.empty();
     }
 
-    /** Nobody here knows which partitions a member has. */
+    /** The coordinator does not know which partitions a member has. */
     @Override
     public Optional<GroupReply.Refused> refusalToCommit(CommitOffsets request, OffsetCommit offset) {
         return Optional.empty();

@@ -11,15 +11,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A member: what it offered, what it was assigned, and which of its requests waits. At most one request waits at a time;
- * a newer one takes the place of an older one, whose client has given it up. While one waits, the member cannot be
- * expected to send heartbeats, and counts as alive; every wait ends with the state that it belongs to, so this too is
- * bounded.
+ * A member with its protocols, its assignment and its waiting request. At most one request waits at a time; a newer one
+ * takes the place of an older one, whose client has given it up. While one waits, the member cannot be expected to send
+ * heartbeats, and counts as alive; every wait ends with the state that it belongs to, so this too is bounded.
  *
  * <p>Owned by: the shard's loop.
  */
 final class ClassicMember {
-    /** How long a member whose connection broke has to be heard of. */
+    /** How long a member whose connection broke has to make contact. */
     static final long CONNECTION_GRACE_MS = 1_000;
 
     private final MemberIdentity identity;
@@ -72,7 +71,7 @@ final class ClassicMember {
         return protocols;
     }
 
-    /** What it offered for a protocol; empty where it does not know that one. */
+    /** The member's metadata for a protocol; empty where it does not know that one. */
     Optional<Bytes> metadata(String protocolName) {
         return metadata(protocols, protocolName);
     }
@@ -84,7 +83,7 @@ final class ClassicMember {
                 .findFirst();
     }
 
-    /** It may offer something else each time it joins. */
+    /** A member may offer other protocols each time it joins. */
     void offers(Timeouts itsTimeouts, List<Protocol> itsProtocols) {
         timeouts = itsTimeouts;
         protocols = List.copyOf(itsProtocols);
@@ -94,7 +93,7 @@ final class ClassicMember {
         return assignment;
     }
 
-    /** It is of a generation that was written, so it has heard of itself. */
+    /** A member of a written generation has had the answer to its join. */
     void assign(Bytes assigned) {
         assignment = assigned;
         hasJoined = true;
@@ -107,7 +106,7 @@ final class ClassicMember {
         beginSession(nowMs);
     }
 
-    /** It has a whole session to be heard of by a coordinator that has read of it. */
+    /** Gives the member a whole session to make contact. */
     void beginSession(long nowMs) {
         sessionDueMs = nowMs + timeouts.sessionMs();
     }
@@ -117,12 +116,12 @@ final class ClassicMember {
         return hasMadeContact;
     }
 
-    /** When it is taken for dead unless it is heard of; Long.MAX_VALUE while a request of it waits. */
+    /** When the member is taken for dead unless it makes contact; Long.MAX_VALUE while a request of it waits. */
     long sessionDueMs() {
         return wait == Wait.NONE ? sessionDueMs : Long.MAX_VALUE;
     }
 
-    // ---- what it waits for
+    // ---- the waiting request
 
     boolean waitsForJoin() {
         return wait == Wait.JOIN;
@@ -160,7 +159,10 @@ final class ClassicMember {
         return wait != Wait.NONE && waitingRequestId == requestId;
     }
 
-    /** As {@link #giveUpWaiting}, and it has little time to be heard of, unless it is a static one, which may be away. */
+    /**
+     * As {@link #giveUpWaiting}, and leaves the member little time to make contact, unless it is a static one, which
+     * may be away.
+     */
     void loseConnection(GroupContext context) {
         if (wait == Wait.SYNC) {
             owesSync = true;
@@ -178,7 +180,7 @@ final class ClassicMember {
         context.reply(waitingRequestId, reply);
     }
 
-    /** Refuses what waits; nothing happens where nothing does. */
+    /** Refuses the waiting request, if there is one. */
     void refuseWaiting(ErrorCode code, String message, GroupContext context) {
         if (wait != Wait.NONE) {
             answer(new GroupReply.Refused(code, message), context);

@@ -67,7 +67,7 @@ final class ClassicMembers {
                 .findFirst();
     }
 
-    /** Why nobody is a member under these names; empty: one is. */
+    /** Why these ids name no member; empty if they do. */
     Optional<Refused> refusal(String memberId, String instanceId) {
         if (instanceId.isEmpty() ? byId.containsKey(memberId) : memberId.equals(idByInstance.get(instanceId))) {
             return Optional.empty();
@@ -84,9 +84,9 @@ final class ClassicMembers {
     }
 
     /**
-     * As {@link #refusal}, of a member that may be newer than the one that is known by its instance id. A member that takes
-     * another's place is written with the next assignment; if the coordinator changes before that, the next one has read
-     * of the former only. So the newer is not fenced but unknown, and joins again without a member id.
+     * As {@link #refusal}, of a member that may be newer than the one that is known by its instance id. A member that
+     * takes another's place is written with the next assignment; if the coordinator changes before that, the next one
+     * has read of the former only. So the newer is not fenced but unknown, and joins again without a member id.
      */
     Optional<Refused> refusalOfNewer(String memberId, String instanceId) {
         return refusal(memberId, instanceId)
@@ -152,7 +152,7 @@ final class ClassicMembers {
         }
     }
 
-    // ---- what they have in common
+    // ---- common protocols
 
     /** Names of protocols that all of them know, and the offer too. */
     static Set<String> common(Collection<ClassicMember> members, List<Protocol> offer) {
@@ -209,7 +209,7 @@ final class ClassicMembers {
                 .toList();
     }
 
-    /** As they are to be written, each with what it is assigned here. */
+    /** The members as they are to be written, each with its part of these assignments. */
     List<ClassicMemberState> states(Map<String, Bytes> assignments) {
         return byId.values().stream()
                 .map(member -> new ClassicMemberState(
@@ -221,7 +221,7 @@ final class ClassicMembers {
                 .toList();
     }
 
-    /** What they have now. */
+    /** The current assignments, by member id. */
     Map<String, Bytes> assignments() {
         Map<String, Bytes> assignments = new HashMap<>();
         byId.values().forEach(member -> assignments.put(member.id(), member.assignment()));
@@ -229,8 +229,8 @@ final class ClassicMembers {
     }
 
     /**
-     * Those of the generation are the members. Where the generation was decided here they are the same ones, and their
-     * requests wait on.
+     * Replaces the members by those of the generation. Where the generation was decided here they are the same ones,
+     * and their requests wait on.
      */
     void replay(ClassicGeneration generation) {
         List<ClassicMember> members = new ArrayList<>();

@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads what consumers send as their metadata and get as their assignment. Metadata are a version (int16), names of topics,
- * the assignor's bytes and, from version 1 on, owned partitions. An assignment begins with a version and partitions.
+ * Reads the bytes that consumers send as their metadata and get as their assignment. Metadata are a version (int16),
+ * names of topics, the assignor's bytes and, from version 1 on, owned partitions. An assignment begins with a version
+ * and partitions.
  */
 final class ConsumerBytes {
     private ConsumerBytes() {}

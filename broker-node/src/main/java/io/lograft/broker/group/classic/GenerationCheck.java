@@ -6,7 +6,7 @@ import io.lograft.model.ErrorCode;
 import java.util.Optional;
 
 /**
- * Who may speak for the present generation: a member of the group that knows its number.
+ * Checks that a request comes from a member of the current generation.
  *
  * <p>Owned by: the shard's loop.
  */
@@ -46,7 +46,7 @@ final class GenerationCheck {
                 "group '" + groupId + "' rebalances, its generation " + rebalance.generationId() + " ends");
     }
 
-    /** The members have joined the generation; what belongs to whom is not said yet. */
+    /** The members have joined the generation, but its leader has not assigned yet. */
     Refused isBeginning() {
         return new Refused(
                 ErrorCode.REBALANCE_IN_PROGRESS,

@@ -82,7 +82,7 @@ final class JoinHandler {
 
     private void joinAgain(long requestId, Join request, ClassicMember member, GroupContext context) {
         boolean isToldThePresent = mayKeepGeneration(member, request)
-                // The leader joins again when it wants to assign anew: it alone watches the topics.
+                // The leader joins again when it wants to reassign: it alone watches the topics.
                 && (rebalance.state() == ClassicState.COMPLETING || !members.leads(member));
         rebalance.isFor(request.protocolType());
         member.offers(resolved(request.timeouts(), context.settings()), request.protocols());
@@ -105,7 +105,7 @@ final class JoinHandler {
 
     /**
      * A static member came back without its member id: another process under the same instance id. The former one is
-     * fenced. If it offers the same, nobody else has to hear of it: it takes over the assignment.
+     * fenced. If the new member offers the same, it takes over the assignment without a rebalance.
      */
     private void replace(long requestId, Join request, ClassicMember former, GroupContext context) {
         boolean takesOver = rebalance.state() == ClassicState.STABLE

@@ -38,7 +38,7 @@ final class Rebalance {
     private String protocolName = "";
     private long emptySinceMs;
 
-    /** In PREPARING: when it ends, whoever has joined. */
+    /** In PREPARING: when it ends, even if members are missing. */
     private long joinsDueMs;
 
     /** In the first PREPARING of an empty group: when it ends even if members still come. Else Long.MIN_VALUE. */
@@ -74,7 +74,7 @@ final class Rebalance {
         return emptySinceMs;
     }
 
-    /** Members that there are speak of the same; without any, the first one says what the group is for. */
+    /** All members share a protocol type; the first member sets it. */
     void isFor(String type) {
         protocolType = type;
     }
@@ -117,7 +117,7 @@ final class Rebalance {
     }
 
     private void completeIfAllJoined(GroupContext context) {
-        // The first one of an empty group would never meet a second one if nobody waited for it.
+        // Without this wait the first member of an empty group would always form a generation alone.
         boolean mayMoreCome = latestJoinsDueMs > context.nowMs() && joinsDueMs > context.nowMs();
         if (!mayMoreCome && members.all().stream().allMatch(ClassicMember::waitsForJoin)) {
             complete(context);
@@ -143,7 +143,7 @@ final class Rebalance {
         } else if (members.all().stream().anyMatch(ClassicMember::waitsForJoin)) {
             complete(context);
         } else {
-            // Nobody is there who could lead. One of them comes, or their sessions end.
+            // No member has joined that could lead. One of them comes, or their sessions end.
             latestJoinsDueMs = Long.MIN_VALUE;
             joinsDueMs = now + Math.max(1, members.rebalanceMsMax());
         }
@@ -216,7 +216,7 @@ final class Rebalance {
                 context.wallMs());
     }
 
-    /** Of what members sent; the rest is short. */
+    /** Counts only the bytes that members sent; the rest is short. */
     static long bytesOf(ClassicGeneration generation) {
         long bytes = 0;
         for (ClassicMemberState member : generation.members()) {

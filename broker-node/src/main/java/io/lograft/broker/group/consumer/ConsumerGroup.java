@@ -24,11 +24,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A group in which the coordinator assigns. What is in the package comment holds; this class hands requests, records and
- * time to those who decide.
+ * A group in which the coordinator assigns. The package comment describes the protocol; this class hands requests,
+ * records and time to the classes that decide.
  *
  * <pre>
- * Empty ──a member joins──▶ Reconciling ──everybody has its target──▶ Stable
+ * Empty ──a member joins──▶ Reconciling ──all reach their targets───▶ Stable
  *   ▲                          ▲                                        │
  *   │                          └── members, subscriptions or topics ────┘
  *   └──── the last member leaves or expires, from either of both
@@ -37,14 +37,14 @@ import java.util.stream.Stream;
  * <p>Owned by: the shard's loop.
  */
 public final class ConsumerGroup implements Group {
-    /** How long a member whose connection broke has to be heard of. */
+    /** How long a member whose connection broke has to make contact. */
     static final long CONNECTION_GRACE_MS = 1_000;
 
     private final String groupId;
     private final MemberAssignments membership;
     private final HeartbeatHandler heartbeats;
 
-    /** Has no members yet. */
+    /** Creates a group without members. */
     public ConsumerGroup(String groupId) {
         this.groupId = groupId;
         membership = new MemberAssignments(groupId);
@@ -76,9 +76,9 @@ public final class ConsumerGroup implements Group {
     }
 
     /**
-     * A member whose long poll breaks off died, as a rule; a live one asks again at once. So it has only a moment left to
-     * be heard of, however long its session is. A static one keeps its session, which it is there for, and whoever joins
-     * with its instance id meanwhile takes its place.
+     * A member whose long poll breaks off died, as a rule; a live one asks again at once. So it has only a moment left
+     * to make contact, however long its session is. A static one keeps its session, which it is there for, and a member
+     * that joins with its instance id meanwhile takes its place.
      */
     @Override
     public void abandoned(long requestId, GroupContext context) {

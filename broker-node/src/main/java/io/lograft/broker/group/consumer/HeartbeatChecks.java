@@ -11,7 +11,7 @@ import io.lograft.broker.group.assign.CoordinatorAssignor;
 import io.lograft.model.ErrorCode;
 import java.util.Optional;
 
-/** What is wrong with a heartbeat, whoever sends it. */
+/** The checks of a heartbeat that do not depend on the member's state. */
 final class HeartbeatChecks {
     static final int TOPICS_MAX = 10_000;
     static final int TOPIC_CHARACTERS_MAX = 200_000;

@@ -9,7 +9,10 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Fills in what a member left out of a heartbeat: from its last one, or at a new coordinator from its durable state. */
+/**
+ * Fills in the fields that a member left out of a heartbeat: from its last one, or at a new coordinator from its
+ * durable state.
+ */
 final class HeartbeatCompletion {
     private HeartbeatCompletion() {}
 

@@ -16,7 +16,9 @@ import java.util.TreeMap;
 
 /** Decides about the one request of this protocol: joins, goes on, leaves, or leaves for a while. */
 final class HeartbeatHandler {
-    /** How long an answer waits that the same heartbeat got before, so that a member that asks in a loop does no harm. */
+    /**
+     * How long an answer waits that the same heartbeat got before, so that a member that asks in a loop does no harm.
+     */
     static final long REPEATED_WAIT_MS = 100;
 
     private final String groupId;
@@ -133,8 +135,8 @@ final class HeartbeatHandler {
 
     /**
      * One that left for a while, or whose connection broke, is replaced at once. Any other may live, or may have died
-     * without a word; so it is asked, by an answer to its heartbeat if one waits, and the successor tries again until the
-     * member was heard of, or was silent for longer than a live one would be.
+     * without a word; so it is asked, by an answer to its heartbeat if one waits, and the successor tries again until
+     * the member has sent a heartbeat, or was silent for longer than a live one would be.
      */
     private Optional<Refused> refusalToReplace(Member member, ConsumerHeartbeat successor, GroupContext context) {
         MemberSession session = member.session();
@@ -195,7 +197,7 @@ final class HeartbeatHandler {
         context.reply(requestId, GroupReply.Done.INSTANCE);
     }
 
-    /** It has said that it reads nothing, so what it was to give up is free. */
+    /** The member reads nothing any more, so the partitions that it was to give up are free. */
     private void leaveForAWhile(long requestId, Member member, GroupContext context) {
         Optional<HeldHeartbeat> earlier = member.session().endWait();
         ConsumerMemberState state = member.state();

@@ -6,11 +6,11 @@ import java.util.Set;
 /**
  * A heartbeat whose answer waits for something new.
  *
- * @param told what the answer would have been when the wait began
+ * @param told the answer as it was when the wait began
  */
 record HeldHeartbeat(long requestId, long endsAtMs, Told told) {
 
-    /** What an answer says. */
+    /** The content of an answer. */
     record Told(int memberEpoch, Set<PartitionId> assignment) {
         static Told to(Member member) {
             return new Told(member.state().memberEpoch(), member.assigned());

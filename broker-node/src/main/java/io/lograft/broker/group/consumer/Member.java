@@ -52,7 +52,10 @@ final class Member {
         return session;
     }
 
-    /** The last one that this coordinator took; it may say more than the state, as one of an older epoch changes nothing. */
+    /**
+     * The last one that this coordinator took; it may say more than the state, as one of an older epoch changes
+     * nothing.
+     */
     Optional<ConsumerHeartbeat> lastHeartbeat() {
         return lastHeartbeat;
     }
@@ -61,12 +64,12 @@ final class Member {
         lastHeartbeat = Optional.of(heartbeat);
     }
 
-    /** What it may read. */
+    /** The partitions that the member may read. */
     SortedSet<PartitionId> assigned() {
         return assigned;
     }
 
-    /** What it was told to give up, and has not. */
+    /** The partitions that the member was told to give up, and has not. */
     SortedSet<PartitionId> revoking() {
         return revoking;
     }
@@ -84,7 +87,7 @@ final class Member {
         return heldSinceEpochs.getOrDefault(partition, 0);
     }
 
-    /** It begins anew: what it still commits with an older epoch is not to count. */
+    /** The member starts over: its commits with an older epoch must not count. */
     void holdsAllSince(int epoch) {
         heldSinceEpochs.replaceAll((partition, since) -> epoch);
     }

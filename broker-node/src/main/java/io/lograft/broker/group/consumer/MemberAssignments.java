@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The members, what each shall have, and the steps by which they get there. Members are moved when they can be told: with
+ * The members, their targets, and the steps by which they get there. Members are moved when they can be told: with
  * their heartbeat, or at once while one waits for its answer.
  */
 final class MemberAssignments {
@@ -75,7 +75,7 @@ final class MemberAssignments {
         return epoch;
     }
 
-    /** Of the last change of the group epoch. */
+    /** The time of the last change of the group epoch. */
     long writtenAtMs() {
         return writtenAtMs;
     }
@@ -84,7 +84,7 @@ final class MemberAssignments {
         return members.isEmpty() ? "" : target.assignorName();
     }
 
-    /** What the members want to read, of the topics that there are. */
+    /** The existing topics that the members subscribe to. */
     SubscribedTopics interest(TopicCatalog topics) {
         return SubscribedTopics.of(states(), topics);
     }
@@ -93,7 +93,7 @@ final class MemberAssignments {
         return List.copyOf(target.of(member.id()));
     }
 
-    /** Everybody has what it shall have, and nothing else. */
+    /** True if every member holds exactly its target. */
     boolean isSettled() {
         return members.view().stream()
                 .allMatch(member ->
@@ -101,8 +101,8 @@ final class MemberAssignments {
     }
 
     /**
-     * A member comes, or comes again and begins anew. It keeps what it holds as far as that stays its own, for nothing
-     * proves that it reads nothing: an earlier request to join may arrive after a later one was answered.
+     * A member joins, or rejoins. It keeps the partitions that stay in its target, for nothing proves that it reads
+     * nothing: an earlier request to join may arrive after a later one was answered.
      */
     void enter(ConsumerMemberState declared, GroupContext context) {
         Change change = new Change(context);
@@ -115,7 +115,7 @@ final class MemberAssignments {
         settle(context);
     }
 
-    /** A static member that is away goes on as another, which said this. */
+    /** Replaces a static member that is away by its successor. */
     void takeOver(Member away, ConsumerMemberState declared, GroupContext context) {
         Change change = new Change(context);
         change.remove(away.id());
@@ -130,7 +130,7 @@ final class MemberAssignments {
         settle(context);
     }
 
-    /** A member said something; where that changes nothing, nothing is written. */
+    /** Applies the state that a member declares; where that changes nothing, nothing is written. */
     void update(Member member, ConsumerMemberState declared, GroupContext context) {
         Change change = new Change(context);
         if (!declared.subscription().equals(member.state().subscription())) {
@@ -168,7 +168,10 @@ final class MemberAssignments {
         }
     }
 
-    /** Moves everybody on that can be: first who is away, since that frees partitions, then who waits for news. */
+    /**
+     * Advances all members that can move: first those that are away, since that frees partitions, then those with a
+     * waiting heartbeat.
+     */
     void settle(GroupContext context) {
         advanceAll(member -> member.state().isAway(), context);
         advanceAll(member -> member.session().waiting().isPresent(), context);
@@ -187,7 +190,7 @@ final class MemberAssignments {
         change.append();
     }
 
-    /** Answers a heartbeat of the member that waits, if there is one, with what is so now. */
+    /** Answers the member's waiting heartbeat, if any, with its current assignment. */
     void endWait(Member member, GroupContext context) {
         member.session().endWait().ifPresent(wait -> context.reply(wait.requestId(), answer(member)));
     }

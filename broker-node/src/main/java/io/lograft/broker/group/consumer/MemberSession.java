@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What the coordinator knows of a member while it is in charge, and the next one will not know. */
+/** The state of a member that is not durable, and is lost when the coordinator changes. */
 final class MemberSession {
     private static final int CHALLENGERS_MAX = 100;
 
@@ -18,9 +18,9 @@ final class MemberSession {
     private long endsAtMs = Long.MAX_VALUE;
     private boolean isConnectionLost;
     private long heartbeatCount;
-    /** Members that want the instance id of this one, with how often it had been heard of when they came. */
+    /** Members that want the instance id of this one, with its count of heartbeats when they came. */
     private final Map<String, Long> challengers = new LinkedHashMap<>();
-    /** When it may be replaced unless it is heard of before; Long.MAX_VALUE while nobody wants its place. */
+    /** When the member may be replaced unless it sends a heartbeat; Long.MAX_VALUE while it has no challenger. */
     private long silentFromMs = Long.MAX_VALUE;
 
     private Optional<HeldHeartbeat> wait = Optional.empty();
@@ -29,7 +29,7 @@ final class MemberSession {
     /** A heartbeat and its answer, to notice when a member asks the same again. */
     record Repeatable(int epoch, Set<PartitionId> owned, HeldHeartbeat.Told told) {}
 
-    /** The member was heard of. */
+    /** The member has sent a heartbeat. */
     void restart(long nowMs, Timeouts timeouts) {
         isConnectionLost = false;
         silentFromMs = Long.MAX_VALUE;
@@ -37,7 +37,7 @@ final class MemberSession {
         endsAtMs = nowMs + timeouts.sessionMs();
     }
 
-    /** The connection broke by which the member was heard of last. */
+    /** The connection of the member's last heartbeat broke. */
     void connectionLost() {
         isConnectionLost = true;
     }
@@ -47,9 +47,10 @@ final class MemberSession {
     }
 
     /**
-     * Another member wants its instance id. Whether this one lives only it can show: until then, it has as long as this.
+     * Another member wants its instance id. Whether this one lives only it can show: until then, it has as long as
+     * this.
      *
-     * @return true where it was heard of since that member came first, so that both live
+     * @return true where this member has sent a heartbeat since the challenger first came, so that both live
      */
     boolean isChallenged(String challengerId, long untilMs) {
         Long before = challengers.get(challengerId);
@@ -64,17 +65,17 @@ final class MemberSession {
         return false;
     }
 
-    /** It was given time to show that it lives, and did not. */
+    /** True if the member was given time to show that it lives, and did not. */
     boolean isSilent(long nowMs) {
         return silentFromMs <= nowMs;
     }
 
-    /** Unless the member is heard of, the session ends by then at the latest. */
+    /** Without a heartbeat the session ends by then at the latest. */
     void endBy(long timeMs) {
         endsAtMs = Math.min(endsAtMs, timeMs);
     }
 
-    /** What it is to give up now; each partition has its own time. */
+    /** Sets the partitions that the member is to give up now; each has its own deadline. */
     void expectToGiveUp(Set<PartitionId> revoking, long byMs) {
         giveUpByMs.keySet().retainAll(revoking);
         revoking.forEach(partition -> giveUpByMs.putIfAbsent(partition, byMs));

@@ -80,7 +80,7 @@ final class Members {
         return Optional.ofNullable(idsByInstance.get(instanceId)).flatMap(this::find);
     }
 
-    /** Nobody but this member holds it. */
+    /** True if no other member holds the partition. */
     boolean isFreeFor(String memberId, PartitionId partition) {
         String holder = holders.get(partition);
         return holder == null || holder.equals(memberId);

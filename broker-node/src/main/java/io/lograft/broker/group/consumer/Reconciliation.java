@@ -11,13 +11,13 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Predicate;
 
-/** One step of a member from what it holds to its target. */
+/** One step of a member from its holdings to its target. */
 final class Reconciliation {
     private static final Comparator<HeldPartition> ORDER = Comparator.comparing(HeldPartition::partition);
 
     private Reconciliation() {}
 
-    /** Gives up first; gets what is free once it has nothing to give up. */
+    /** The member gives partitions up first, and gets free ones once it has none left to give up. */
     static Holdings step(Holdings now, SortedSet<PartitionId> target, Predicate<PartitionId> isFree, long sinceMs) {
         List<HeldPartition> assigned = new ArrayList<>();
         List<HeldPartition> revoking = new ArrayList<>(now.revoking());
@@ -42,7 +42,7 @@ final class Reconciliation {
         }
     }
 
-    /** A member that is away reads nothing: what is not in its target is free at once, and it gets nothing. */
+    /** A member that is away reads nothing: a partition outside its target is free at once, and it gets nothing. */
     static Holdings stepWhileAway(Holdings now, SortedSet<PartitionId> target) {
         return new Holdings(
                 now.assigned().stream()
@@ -51,7 +51,7 @@ final class Reconciliation {
                 List.of());
     }
 
-    /** Of what it was told to give up, only this is left. */
+    /** Of the partitions to be given up, keeps only those that the member still owns. */
     static Holdings keptOfRevoking(Holdings now, Set<PartitionId> owned) {
         return new Holdings(
                 now.assigned(),

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What the subscriptions of all members come to, with the topics that there are.
+ * The subscriptions of all members, resolved against the existing topics.
  *
  * @param topics that each member reads, by member id
  * @param partitionCounts of all these

@@ -17,8 +17,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * What each member shall have in the end. No two members have the same partition. It is computed from what members hold
- * at that time, so that another coordinator comes to a target that moves as little. Immutable.
+ * The partitions that each member shall have in the end. No two members have the same partition. It is computed from
+ * the members' current holdings, so that another coordinator comes to a target that moves as little. Immutable.
  */
 final class TargetAssignment {
     static final TargetAssignment NONE = new TargetAssignment(SubscribedTopics.NONE, CoordinatorAssignor.ALL.getFirst(), new TreeMap<>());

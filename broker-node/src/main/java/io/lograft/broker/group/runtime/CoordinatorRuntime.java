@@ -212,7 +212,9 @@ public final class CoordinatorRuntime implements PartitionRegistry.Watcher {
                         .toList());
     }
 
-    /** For metrics, which had better lack some groups than wait: those of a shard that is loading or busy are left out. */
+    /**
+     * For metrics, which had better lack some groups than wait: those of a shard that is loading or busy are left out.
+     */
     public CompletableFuture<List<GroupStanding>> standings(long withinMs) {
         List<CompletableFuture<Collection<GroupStanding>>> parts = new ArrayList<>();
         for (Hosted hosted : shards.values()) {

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The groups of one partition of {@code __consumer_offsets}, while this broker leads it. Loads the partition as far as
  * it reached when this leadership was seen, once all of that is committed; then decides. Answers wait until everything
- * that was decided before them is committed. Where the outcome of an append is not known, the shard forgets what it
- * decided and loads anew.
+ * that was decided before them is committed. Where the outcome of an append is not known, the shard drops its state and
+ * reloads.
  *
  * <p>Owned by: its group loop, but for {@link #viewChanged}.
  */
@@ -58,7 +58,7 @@ final class CoordinatorShard {
     private int epoch = -1;
     private GroupLogReader reader;
     private GroupShard core;
-    /** The newest topics that were heard of while loading; null: none. */
+    /** The newest topics that arrived while loading; null: none. */
     private TopicCatalog newerTopics;
 
     private long lastRequestId;
@@ -95,7 +95,7 @@ final class CoordinatorShard {
         }
     }
 
-    /** Forgets what was decided; nothing that waits was promised to anybody. */
+    /** Drops the shard's state; no uncommitted decision was answered yet. */
     private void stop(ErrorCode code, String message) {
         state = State.FOLLOWING;
         core = null;
@@ -199,7 +199,7 @@ final class CoordinatorShard {
 
     /**
      * As {@link #handle}, for an answer that must not come from an earlier leadership than this one: refused where the
-     * shard has not seen it yet, and might show what the group had before.
+     * shard has not seen it yet, and might show outdated offsets.
      */
     void handleAsOf(int leaderEpoch, GroupRequest request, CompletableFuture<Void> gone, Consumer<GroupReply> reply) {
         if (state == State.FOLLOWING || epoch < leaderEpoch) {
@@ -228,7 +228,7 @@ final class CoordinatorShard {
         }
     }
 
-    /** Of the groups that are coordinated here now; none while they are being loaded. */
+    /** The standings of the groups that are coordinated here now; none while they are being loaded. */
     Collection<GroupStanding> standings() {
         return state == State.ACTIVE ? core.standings() : List.of();
     }
@@ -301,8 +301,8 @@ final class CoordinatorShard {
     }
 
     /**
-     * Nothing can be written now. What was decided stands, and is written later; but who waits would give up soon, and not
-     * know why. All of them ask again.
+     * Nothing can be written now. The decisions stand, and are written later; but waiting clients would soon time out
+     * without learning why. All of them ask again.
      */
     private void refuseWaiting(ErrorCode code, String message) {
         GroupReply refused = new GroupReply.Refused(

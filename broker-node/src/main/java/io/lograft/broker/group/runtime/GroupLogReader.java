@@ -26,7 +26,7 @@ final class GroupLogReader {
     enum Progress {
         /** There is more to be read at once. */
         MORE,
-        /** What comes next is not committed yet. */
+        /** The next records are not committed yet. */
         WAITING,
         DONE
     }

@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * Appends records to a partition of {@code __consumer_offsets}: one batch is under way at a time, and what is decided
- * meanwhile goes into the next ones. A batch that was surely not appended is sent again; where the outcome is not known,
- * the owner is told, and has to load anew.
+ * Appends records to a partition of {@code __consumer_offsets}: one batch is under way at a time, and records decided
+ * meanwhile go into the next ones. A batch that was surely not appended is sent again; where the outcome is not known,
+ * the owner is told, and has to reload.
  *
  * <p>Owned by: its group loop.
  */
@@ -27,7 +27,7 @@ final class GroupLogWriter {
     private static final int BATCH_BYTES = 256 << 10;
     private static final long COMMIT_TIMEOUT_MS = 5_000;
     private static final long AGAIN_AFTER_MS = 50;
-    /** After so long without success the owner is told; clients wait little longer for their answers. */
+    /** After this long without success the owner is told; clients wait little longer for their answers. */
     private static final long PATIENCE_MS = 2_000;
 
     private static final long NEVER = Long.MIN_VALUE;
@@ -46,10 +46,10 @@ final class GroupLogWriter {
     /** Since when the batch under way is refused, {@link #NEVER} where it is not. */
     private long refusedSinceMs = NEVER;
 
-    /** Of the leadership by which the owner decides: under another one, what it decided must not get into the log. */
+    /** The leader epoch in which the owner decides; its records must not get into the log in another one. */
     private int leaderEpoch = -1;
 
-    /** Counts abandonments: what is still under way from before one concerns nobody. */
+    /** Counts abandonments, so that the outcome of an append from before one is ignored. */
     private long era;
 
     /** {@code stuck} is told again and again while nothing can be appended, with the reason. */
@@ -66,7 +66,7 @@ final class GroupLogWriter {
         this.stuck = stuck;
     }
 
-    /** What is appended from now on is decided by this leadership. */
+    /** Sets the leader epoch for all further appends. */
     void begin(int epoch) {
         leaderEpoch = epoch;
     }

@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 
 /** The loop that a coordinator runs on: a thread's, or one in simulated time. Any thread. */
 interface GroupLoop extends Executor {
-    /** Runs a task once, after at least so long. */
+    /** Runs a task once, after at least this delay. */
     void schedule(long delayMs, Runnable task);
 
     Clock clock();

@@ -6,14 +6,12 @@ import io.lograft.broker.replica.runtime.ProduceWork;
 import io.lograft.broker.replica.runtime.ReadView;
 import java.io.IOException;
 
-/**
- * What a coordinator needs of the replica that holds its groups: a broker's own, or a simulated one. Any thread.
- */
+/** A coordinator's port to the replica that holds its groups: a broker's own, or a simulated one. Any thread. */
 interface GroupPartition {
     /** Topic name and partition number, for people. */
     String name();
 
-    /** What may be known of the replica now. */
+    /** The replica's current state. */
     ReadView view();
 
     /** The offset that the next record gets. */

@@ -27,7 +27,7 @@ import java.util.Optional;
 public final class GroupRecordCodec {
     private GroupRecordCodec() {}
 
-    /** A record as it is in the log; without a value it removes what the key names. */
+    /** A record as it is in the log; without a value it removes its key. */
     record Encoded(ByteString key, Optional<ByteString> value) {}
 
     static Encoded encode(GroupRecord record) {

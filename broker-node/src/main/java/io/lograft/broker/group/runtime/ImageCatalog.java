@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 
-/** The topics of an image, as groups see them. Immutable, but for the list of names, which is made when it is needed. */
+/**
+ * The topics of an image, as groups see them. Immutable, but for the list of names, which is made when it is needed.
+ */
 final class ImageCatalog implements TopicCatalog {
     private final ClusterImage image;
     private final BiPredicate<String, String> mayRead;

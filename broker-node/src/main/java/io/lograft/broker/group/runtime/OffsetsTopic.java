@@ -14,9 +14,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Sees to it that {@code __consumer_offsets} exists: made when the first group asks for its coordinator, with as many
- * replicas as configured where the cluster has that many brokers. While fewer of them are live it is not made: the groups
- * would keep too few replicas for ever. Safe for use by several threads.
+ * Ensures that {@code __consumer_offsets} exists: made when the first group asks for its coordinator, with as many
+ * replicas as configured where the cluster has that many brokers. While fewer of them are live it is not made: the
+ * groups would keep too few replicas for ever. Safe for use by several threads.
  */
 public final class OffsetsTopic {
     private final Supplier<ClusterImage> image;
