@@ -31,8 +31,8 @@ public final class HttpEndpoints implements AutoCloseable {
     }
 
     /**
-     * How long a client may take to send its request; the server waits for ever by default. Whatever sends half a request
-     * and falls silent, such as a prober that speaks TLS, would keep its connection and its thread.
+     * How long a client may take to send its request; the server waits for ever by default. A client that sends half a
+     * request and falls silent, such as a prober that speaks TLS, would keep its connection and its thread.
      */
     private static final String REQUEST_SECONDS_MAX = "5";
 

@@ -23,8 +23,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Who has sent an HTTP request: by {@code authorization}, by the console's cookie, or by a certificate. Blocks while a
- * password is checked; refusals are {@link RefusedException}s. Safe for use by several threads.
+ * Identifies the sender of an HTTP request: by {@code authorization}, by the console's cookie, or by a certificate.
+ * Blocks while a password is checked; refusals are {@link RefusedException}s. Safe for use by several threads.
  */
 public final class Visitors {
     private static final long SESSION_MS = 12 * 3_600_000;
