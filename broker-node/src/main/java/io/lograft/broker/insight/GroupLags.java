@@ -22,7 +22,7 @@ public final class GroupLags {
     /** The next record to read, which is behind the committed offset where records were deleted. */
     public record Unread(long offset, long ageMs) {}
 
-    /** Asks the leaders of partitions. May block; what is not answered in time is left out. */
+    /** Asks the leaders of partitions. May block; late answers are left out. */
     public interface Leaders {
         Map<PartitionId, Long> ends(Set<PartitionId> partitions);
 

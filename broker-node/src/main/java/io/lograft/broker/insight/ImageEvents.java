@@ -20,9 +20,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Says in sentences what changed between two images; one sentence for all partitions that had the same change. Pure. */
+/**
+ * Says in sentences what changed between two images; one sentence for all partitions that had the same change. Pure.
+ */
 final class ImageEvents {
-    /** A sentence, and what it is about. */
+    /** The text of an event, and its kind. */
     record Sentence(String kind, String text) {}
 
     private final ClusterImage before;

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What this broker has seen happen to the cluster since its start. Safe for use by several threads. */
+/** The cluster events that this broker has seen since its start. Safe for use by several threads. */
 public final class Journal {
     static final int EVENTS_MAX = 2_000;
 

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * Which value of a setting holds, and where it comes from. Pure.
  *
  * @param configured all keys of the broker's configuration
- * @param topicDefaults what follows from these for a topic, by the topic's names
+ * @param topicDefaults the values that follow from these for a topic, by the topic's names
  */
 public record SettingSources(BrokerId self, Map<String, SettingValue> configured, Map<String, String> topicDefaults) {
 

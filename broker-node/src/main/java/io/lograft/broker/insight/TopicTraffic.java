@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Adds up the traffic of this broker's replicas by topic. The sums outlive a replica that moves away: a counter that falls
- * reads as a restart, and its rate as a spike. Safe for use by several threads.
+ * Adds up the traffic of this broker's replicas by topic. The sums outlive a replica that moves away: a counter that
+ * falls reads as a restart, and its rate as a spike. Safe for use by several threads.
  */
 public final class TopicTraffic {
     private final PartitionRegistry partitions;
@@ -38,7 +38,7 @@ public final class TopicTraffic {
         sums.keySet().removeIf(topic -> image.topic(topic).isEmpty());
     }
 
-    /** Of the topics that have a replica here, in the text format of Prometheus. */
+    /** The metrics of the topics that have a replica here, in the text format of Prometheus. */
     public String metrics(ClusterImage image) {
         Map<TopicId, Long> sizes = new HashMap<>();
         partitions

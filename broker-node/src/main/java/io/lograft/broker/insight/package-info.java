@@ -1,2 +1,2 @@
-/** What a broker works out for operators: events, the age of troubles, traffic by topic, lag of groups, settings in use. */
+/** Figures for operators: events, the age of troubles, traffic by topic, lag of groups, settings in use. */
 package io.lograft.broker.insight;
