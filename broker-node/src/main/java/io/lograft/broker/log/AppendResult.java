@@ -4,7 +4,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.record.BatchHeader;
 import java.util.List;
 
-/** What came of an append. */
+/** The outcome of an append. */
 public sealed interface AppendResult {
 
     /**
@@ -26,6 +26,6 @@ public sealed interface AppendResult {
         }
     }
 
-    /** Nothing was appended: what came is damaged or does not continue the log. */
+    /** Nothing was appended: the batches are damaged or do not continue the log. */
     record Refused(ErrorCode error, String message) implements AppendResult {}
 }

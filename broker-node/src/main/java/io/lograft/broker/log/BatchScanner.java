@@ -125,7 +125,7 @@ final class BatchScanner {
         nextPosition = position + header.sizeBytes();
     }
 
-    /** Has at least so many bytes from the next position on in the window. False if the file ends before. */
+    /** Loads at least this many bytes from the next position into the window. False if the file ends before. */
     private boolean load(int bytes) throws IOException {
         long offsetInWindow = nextPosition - windowPosition;
         if (offsetInWindow >= 0 && offsetInWindow + bytes <= window.limit()) {
@@ -168,7 +168,7 @@ final class BatchScanner {
         return window.slice((int) (position - windowPosition), header.sizeBytes());
     }
 
-    /** What stopped the scan; null if it was the end. */
+    /** The damage that stopped the scan; null if it was the end. */
     String damage() {
         return damage;
     }

@@ -18,35 +18,35 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One compaction of one log: takes note of the newest offset of each key in the dirty part, as far as memory goes, and
- * writes the closed segments anew without what is superseded. Made on the partition's loop by {@link
- * PartitionLog#beginCompaction}, {@link #run} on a thread that may block. What is written takes its place on the loop again
- * ({@link PartitionLog#replace}), one group of segments after the other, the oldest first. For one use.
+ * One compaction of one log: maps the newest offset of each key in the dirty part, as far as memory goes, and rewrites
+ * the closed segments without superseded records. Made on the partition's loop by {@link PartitionLog#beginCompaction},
+ * {@link #run} on a thread that may block. The new segments are swapped in on the loop ({@link PartitionLog#replace}),
+ * one group of segments after the other, the oldest first. For one use.
  *
- * <p>Memory: the map of offsets, one buffer for what is written, one for what is read, and one batch with its records.
+ * <p>Memory: the map of offsets, a write buffer, a read buffer, and one batch with its records.
  */
 public final class Compaction {
     private static final int OPAQUE_ATTRIBUTES = BatchHeader.TRANSACTIONAL_ATTRIBUTE | BatchHeader.CONTROL_ATTRIBUTE;
 
     /**
-     * What it works with.
+     * The resources of a compaction.
      *
      * @param mapBytesMax size of the map of offsets at most
-     * @param bufferBytes size of the buffer for what is written
+     * @param bufferBytes size of the write buffer
      */
     public record Means(long mapBytesMax, int bufferBytes, Host host, KeyHasher hasher) {}
 
-    /** What the compaction asks of its surroundings. */
+    /** Throttles a compaction, and connects it with the partition's loop. */
     public interface Host {
         /** Bytes were read or written; pauses as long as it has to. False if the compaction is to be given up. */
         boolean moved(long bytes);
 
-        /** Has a replacement made on the partition's loop ({@link PartitionLog#replace}), and waits for it. */
+        /** Runs a replacement on the partition's loop ({@link PartitionLog#replace}), and waits for it. */
         boolean replace(Replacement replacement) throws IOException;
     }
 
     /**
-     * What came of it.
+     * The outcome of a compaction.
      *
      * @param isDone false if it was given up
      * @param cleanedTo up to where the log is compacted now
@@ -62,14 +62,14 @@ public final class Compaction {
             long recordsKept,
             long opaqueBatches) {}
 
-    /** A closed segment, and what was to be seen of it when the compaction began. */
+    /** A closed segment, and its view from when the compaction began. */
     record Source(Segment segment, Segment.View view) {
         SegmentShape shape() {
             return shapeOf(view);
         }
     }
 
-    /** What the loop tells of the log. */
+    /** The state of the log when the compaction begins, taken on the loop. */
     record Input(
             PartitionFiles files,
             LogConfig config,
@@ -175,8 +175,8 @@ public final class Compaction {
     }
 
     /**
-     * Does it. Nothing of the log has changed where it was given up or failed, but for groups of segments that were
-     * replaced before.
+     * Runs the compaction. Nothing of the log has changed where it was given up or failed, but for groups of segments
+     * that were replaced before.
      *
      * @throws java.nio.channels.ClosedChannelException if a segment left the log meanwhile
      * @throws CorruptLogException if a segment is damaged

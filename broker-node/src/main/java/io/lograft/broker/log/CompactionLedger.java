@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** What a log knows of its compactions. Owned by the partition loop. */
+/** Tracks how far a log is compacted, and swaps compacted segments in. Owned by the partition loop. */
 final class CompactionLedger {
     private final PartitionFiles files;
     private CompactionCheckpoint checkpoint;
@@ -18,7 +18,7 @@ final class CompactionLedger {
     /** Names given to a compacted segment are not durable yet. */
     private boolean isUnsettled;
 
-    /** A damaged checkpoint may have said anything: then no follower that lacks something can be sure. */
+    /** With a damaged checkpoint, any tombstone below the log end is taken to be gone. */
     CompactionLedger(PartitionFiles files, long logEndOffset) throws IOException {
         this.files = files;
         this.checkpoint =
@@ -49,7 +49,7 @@ final class CompactionLedger {
                 || !segments.subList(first, end).equals(old)) {
             return false;
         }
-        // That tombstones are gone has to be known before they are.
+        // The checkpoint has to record the loss of tombstones before the swap removes them.
         remember(checkpoint.withTombstonesGoneBelow(replacement.tombstonesGoneBelow()));
         Segment placed = replacement.takePlace(nowMs);
         placed.lastAppendAt(old.getLast().retained().lastAppendMs());
@@ -62,12 +62,12 @@ final class CompactionLedger {
         return true;
     }
 
-    /** A compaction begins; so many truncations came before. */
+    /** A compaction begins, at this count of truncations. */
     void begin(long truncations) {
         truncationsBefore = truncations;
     }
 
-    /** It came to its end; where the log was truncated meanwhile it may have to be done again. */
+    /** A compaction has finished; where the log was truncated meanwhile it may have to be done again. */
     void compacted(Compaction.Result result, long truncations) throws IOException {
         if (result.nextHorizonMs() != nextHorizonMs || checkpoint.cleanedTo() == 0) {
             files.writeTombstoneHorizon(result.nextHorizonMs());

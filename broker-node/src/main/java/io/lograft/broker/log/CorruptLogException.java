@@ -3,7 +3,7 @@ package io.lograft.broker.log;
 import java.io.IOException;
 
 /**
- * A file holds something else than what was written and flushed, so that the replica is lost and has to be refilled from
+ * A file differs from the bytes that were written and flushed, so that the replica is lost and has to be refilled from
  * its peers.
  */
 public final class CorruptLogException extends IOException {
@@ -19,7 +19,7 @@ public final class CorruptLogException extends IOException {
      * @param file path of the file in its log directory
      * @param position byte in the file where the damage begins
      * @param offset first offset that cannot be read
-     * @param reason what is wrong there
+     * @param reason the kind of damage
      */
     public CorruptLogException(String file, long position, long offset, String reason) {
         super(file + " is damaged at position " + position + ", offset " + offset + ": " + reason);

@@ -16,14 +16,15 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * What of a partition's files is not durable yet. Owned by the partition loop.
+ * Tracks which files of a partition still need an fsync. Owned by the partition loop.
  *
- * <p>A producer snapshot is written only once all below its offset is durable. So a valid snapshot at the offset where a
- * segment begins proves, after a power cut, that the segment before it had been flushed: what is damaged there is damage
+ * <p>A producer snapshot is written only once all below its offset is durable. So a valid snapshot at the offset where
+ * a segment begins proves, after a power cut, that the segment before it had been flushed: bad bytes there are damage
  * and not a torn tail.
  *
- * <p>Snapshots within a segment, every few megabytes, prove nothing and are not forced: they bound what has to be read
- * after the process was killed. The newest one at or below the recorded recovery point is kept, and those after it.
+ * <p>Snapshots within a segment, every few megabytes, prove nothing and are not forced: they bound how much has to be
+ * read after the process was killed. The newest one at or below the recorded recovery point is kept, and those after
+ * it.
  */
 final class FlushLedger {
 
@@ -31,7 +32,7 @@ final class FlushLedger {
     static final int PARTIAL_BYTES = 4 << 20;
 
     private static final int PARTIAL_SNAPSHOTS_MAX = 256;
-    /** Of what is written, snapshots are to be a small part, however many producers there are. */
+    /** Keeps snapshots a small share of all writes, however many producers there are. */
     private static final int BYTES_PER_SNAPSHOT_BYTE = 16;
 
     private record Snapshot(long offset, ByteBuffer content, boolean isPartial) {}
@@ -200,7 +201,9 @@ final class FlushLedger {
         }
     }
 
-    /** Writes a snapshot where the log ends, durably; all is flushed. Where a segment begins it is about the one before. */
+    /**
+     * Writes a snapshot where the log ends, durably; all is flushed. Where a segment begins it is about the one before.
+     */
     void closed(List<Segment> segments, ProducerStates producers, int lastEpoch) throws IOException {
         boolean isNew = segments.getLast().isEmpty() && segments.size() > 1;
         Segment last = segments.get(segments.size() - (isNew ? 2 : 1));
@@ -230,7 +233,7 @@ final class FlushLedger {
     }
 
     /**
-     * Segments below this offset are about to go, and then its snapshot alone tells what producers did before: makes it
+     * Segments below this offset are about to go, and then its snapshot alone has the earlier producer states: makes it
      * durable. False where there is none, and {@link PartitionFiles#writeSnapshot} has to be called.
      */
     boolean keepSnapshot(long offset) throws IOException {

@@ -14,7 +14,7 @@ import java.util.List;
 public final class FlushRound {
 
     /**
-     * What the round has to do.
+     * The files and state that the round makes durable.
      *
      * @param endOffset log end when it began
      * @param truncations how often the log had been truncated by then

@@ -42,7 +42,7 @@ final class IndexFile {
         return writtenCount + pendingCount;
     }
 
-    /** Whether the file has so many entries, and nothing else. */
+    /** Whether the file has exactly this many entries. */
     boolean hasExactly(int entries) throws IOException {
         return file.sizeBytes() == (long) entries * entryBytes;
     }
@@ -83,7 +83,7 @@ final class IndexFile {
         }
     }
 
-    /** Writes what waits in memory to the file. */
+    /** Writes the entries in memory to the file. */
     void write() throws IOException {
         if (pendingCount == 0) {
             return;
@@ -122,7 +122,7 @@ final class IndexFile {
         return new View(file, entryBytes, writtenCount, pending, pendingCount);
     }
 
-    /** What readers see of the index at one moment. */
+    /** The readers' view of the index at one moment. */
     static final class View {
         private final LogFile file;
         private final int entryBytes;
@@ -154,7 +154,7 @@ final class IndexFile {
             return bytes.getInt(bytes.limit() - 4);
         }
 
-        /** Whether so many entries are of offsets below this relative one. */
+        /** Whether exactly this many entries are of offsets below this relative one. */
         boolean splits(int entries, long relativeOffset) throws IOException {
             return count() >= entries
                     && (entries == 0 || relativeOffset(entries - 1) < relativeOffset)

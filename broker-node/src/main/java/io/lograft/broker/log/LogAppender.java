@@ -101,7 +101,7 @@ final class LogAppender {
     }
 
     /**
-     * Batches are kept whole: the files begin with the one in which the log starts. What is known to be committed reaches up
+     * Batches are kept whole: the files begin with the one in which the log starts. The known high watermark reaches up
      * to the log start, so the log never ends before it, whatever becomes of the batch.
      */
     private AppendResult appendAroundStart(ByteBuffer batches, long nowMs)
@@ -126,7 +126,9 @@ final class LogAppender {
         return AppendResult.Appended.of(headers, batches.remaining());
     }
 
-    /** Writes a segment of one batch, durably, that is about to take its place in the log; where that fails it is gone. */
+    /**
+     * Writes a segment of one batch beside the log, durably; deletes it again on failure.
+     */
     private Segment writeAside(BatchHeader header, ByteBuffer batch, long nowMs) throws IOException {
         Segment written = Segment.createAside(files, header.baseOffset(), PartitionFiles.FIRST_SUFFIX);
         boolean isWritten = false;
@@ -136,7 +138,7 @@ final class LogAppender {
             written.seal();
             written.forceAll();
             written.close();
-            // Durable with what follows; from there on a recovery finishes it.
+            // The rename becomes durable with the next directory fsync; from there on a recovery finishes it.
             files.store().rename(written.log().path(), files.swapPath(header.baseOffset(), start.offset() + 1));
             isWritten = true;
         } finally {

@@ -114,7 +114,7 @@ final class LogContents {
         publish();
     }
 
-    /** Hides from readers what is to be dropped, before its files change. */
+    /** Hides from readers the records that are to be dropped, before their files change. */
     void hide(long startOffset, long endOffset, int keptSegment) {
         truncations++;
         tail.clear();

@@ -20,28 +20,28 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 
 /**
- * One log directory of the broker, locked by this process. Used by one thread at a time, except for
- * {@link #openPartition}, which several threads may call for different partitions before the first
- * {@link #checkpoint}; the logs in it belong to their loops. The order of a start: {@link #open}, compare
- * {@link #identity}, {@link #lastStop}; {@link #beginWriting}; {@link #openPartition} for each of {@link #partitions};
- * {@link #lossesTold} once nobody counts on what was lost. The order of a clean stop: close each log cleanly,
- * {@link #checkpoint} their last values, {@link #closeCleanly}.
+ * One log directory of the broker, locked by this process. Used by one thread at a time, except for {@link
+ * #openPartition}, which several threads may call for different partitions before the first {@link #checkpoint}; the
+ * logs in it belong to their loops. The order of a start: {@link #open}, compare {@link #identity}, {@link #lastStop};
+ * {@link #beginWriting}; {@link #openPartition} for each of {@link #partitions}; {@link #lossesTold} once the cluster
+ * no longer counts on lost records. The order of a clean stop: close each log cleanly, {@link #checkpoint} their last
+ * values, {@link #closeCleanly}.
  *
- * <p>A process may die before it has told what its directory lacks. So nothing that shows a later one how the directory
- * was found is overwritten before {@link #lossesTold}: neither the boot id after an unclean stop of the machine, nor the
- * missing mark of a clean stop.
+ * <p>A process may die before it has reported its directory's losses. So nothing that shows a later one how the
+ * directory was found is overwritten before {@link #lossesTold}: neither the boot id after an unclean stop of the
+ * machine, nor the missing mark of a clean stop.
  */
 public final class LogDirectory implements AutoCloseable {
 
-    /** Whose directory it is, from {@code meta.properties}. */
+    /** The ids of the directory and its owner, from {@code meta.properties}. */
     public record Identity(String clusterId, String directoryId, int brokerId, long brokerEpoch) {}
 
-    /** How the last process left it: whether cleanly, and whether the machine has not been started anew since. */
+    /** Whether the last process stopped cleanly, and whether the machine has run without a reboot since. */
     public record LastStop(boolean isClean, boolean isSameBoot) {}
 
     /**
-     * All below is on the disk with the side files, as of so many truncations of the log: a truncation that comes before
-     * it is written makes it count for less.
+     * The offset below which records and side files are on the disk, with the log's count of truncations at that time.
+     * A truncation before the point is written lowers it.
      */
     public record RecoveryPoint(long offset, long truncations) {}
 
@@ -54,7 +54,7 @@ public final class LogDirectory implements AutoCloseable {
         }
     }
 
-    /** What is checkpointed of a partition. */
+    /** The checkpointed offsets of a partition. */
     public record Checkpoint(RecoveryPoint recoveryPoint, long highWatermark, long logStartOffset) {}
 
     private static final String LOCK = ".lock";
@@ -150,8 +150,8 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * To be called once nobody counts on what this directory may have lost by the time that it was opened: a later start
-     * need not find that out again.
+     * To be called once the cluster no longer counts on records that this directory may have lost before it was opened:
+     * a later start need not find that out again.
      */
     public void lossesTold() throws IOException {
         if (!isLossKnown) {
@@ -165,7 +165,7 @@ public final class LogDirectory implements AutoCloseable {
      *
      * @param topics their topic ids
      * @param damaged those without a topic id, as that file is missing or damaged: these are lost
-     * @param shut those that cannot be looked into, and why; what is in them may be in order
+     * @param shut those that cannot be looked into, and why; their files may be in order
      */
     public record Inventory(
             SequencedMap<TopicPartition, TopicId> topics,
@@ -191,12 +191,12 @@ public final class LogDirectory implements AutoCloseable {
         return found;
     }
 
-    /** Those of {@link #inventory} that have a topic id. */
+    /** The partitions of {@link #inventory} that have a topic id. */
     public SequencedMap<TopicPartition, TopicId> partitions() throws IOException {
         return inventory().topics();
     }
 
-    /** Whose a partition's directory is; empty where it does not say so. */
+    /** The topic id in a partition's directory; empty if it is missing or damaged. */
     public Optional<TopicId> topicOf(TopicPartition name) throws IOException {
         return new PartitionFiles(store, name.toString()).readMetadata().map(PartitionFiles.Metadata::topicId);
     }
@@ -260,7 +260,7 @@ public final class LogDirectory implements AutoCloseable {
         PartitionFiles files = new PartitionFiles(store, unfinished);
         PartitionFiles.Metadata metadata = new PartitionFiles.Metadata(topicId, mode);
         files.writeFirstMetadata(metadata);
-        // What is checkpointed under this name, if anything, is of a log that is gone.
+        // A checkpoint under this name belongs to a log that is gone.
         boolean isNameUsed = recoveryPoints.mayHave(name) || highWatermarks.mayHave(name) || logStarts.mayHave(name);
         if (isNameUsed) {
             files.writeTruncationPoint(0);
@@ -273,12 +273,12 @@ public final class LogDirectory implements AutoCloseable {
         return new PartitionLog(name, renamed, config, LogRecovery.empty(renamed, metadata, isNameUsed));
     }
 
-    /** True for a file of a partition that its next opening deletes, and somebody may be deleting now. */
+    /** True for a file of a partition that its next opening deletes, and another thread may be deleting now. */
     public static boolean isLeftover(String file) {
         return PartitionFiles.isLeftover(file);
     }
 
-    /** The disk itself, for what is done to whole files. */
+    /** The disk itself, for operations on whole files. */
     public FileStore store() {
         return store;
     }
@@ -294,8 +294,8 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * The high watermark that was checkpointed last, as far as it is of the log that is there now: not beyond what that
-     * was truncated to since, nor of a log that had the name before. 0 if there is none.
+     * The high watermark that was checkpointed last, as far as it is of the log that is there now: not beyond a later
+     * truncation, nor of a log that had the name before. 0 if there is none.
      */
     public long checkpointedHighWatermark(TopicPartition name) throws IOException {
         long checkpointed = highWatermarks.offset(name);
@@ -304,8 +304,8 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Takes a partition out, durably; its log must be closed or abandoned. Its files are left to {@link DeletedTrees}: to
-     * delete them may take long.
+     * Takes a partition out, durably; its log must be closed or abandoned. Its files are left to {@link DeletedTrees}:
+     * to delete them may take long.
      */
     public void deletePartition(TopicPartition name, TopicId topicId) throws IOException {
         new DeletedTrees(store).giveAway(name.toString(), name.topic(), "-" + name.partition() + "." + topicId);
@@ -322,7 +322,7 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Writes the checkpoints of these partitions, durably; partitions not named keep what they had. Afterwards each log
+     * Writes the checkpoints of these partitions, durably; partitions not named keep their values. Afterwards each log
      * is to be told ({@link PartitionLog#recorded}).
      */
     public void checkpoint(Map<TopicPartition, Checkpoint> partitions) throws IOException {
@@ -348,8 +348,8 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Writes the mark of a clean stop and unlocks; every log must have been closed cleanly, before its checkpoint. There
-     * is no mark as long as a loss is not told: what the next start would trust might be what has lost records.
+     * Writes the mark of a clean stop and unlocks; every log must have been closed cleanly, before its checkpoint. No
+     * mark is written while a loss is unreported: the next start would trust logs that may have lost records.
      */
     public void closeCleanly() throws IOException {
         Check.that(!hasFailed, store + " has failed and cannot be closed cleanly");

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Reads batches from one view of a log: from memory where they are there, else from the file, whose checksums are verified
- * then: what a disk has changed must not go to followers, which would refuse it for ever, nor to consumers. Stateless.
+ * Reads batches from one view of a log: from memory where they are there, else from the file, whose checksums are
+ * verified then: a damaged batch must not go to followers, which would refuse it for ever, nor to consumers. Stateless.
  */
 final class LogReader {
     private static final int READ_ATTEMPTS = 5;
@@ -125,7 +125,7 @@ final class LogReader {
             throw new CorruptLogException(segment.log().path(), position + count, offset, "the file is too short");
         }
         bytes.flip();
-        // One that seems to end beyond what may be read is looked at, too: its header may be what is damaged.
+        // A batch that seems to end beyond the readable range is verified too: its header may be the damaged part.
         int to = isBeyondEnd ? wanted : endOfBatches(bytes, 0, maxBytes, end, true);
         bytes.limit(to);
         List<BatchHeader> headers = new ArrayList<>();
@@ -145,8 +145,8 @@ final class LogReader {
     }
 
     /**
-     * What stands for batches that compaction removed may begin before an offset at which a batch ended once, and at which
-     * a follower goes on: then it is handed out from there.
+     * The empty batch that stands for compacted ones may begin before the offset at which a follower resumes: then it
+     * is cut to begin there.
      */
     private static List<ByteBuffer> fromOffset(List<ByteBuffer> slices, long offset) {
         if (slices.isEmpty()) {
@@ -167,7 +167,7 @@ final class LogReader {
         return handedOut;
     }
 
-    /** The format's checksum does not cover the leader epoch, but the history of epochs says what it has to be. */
+    /** The format's checksum does not cover the leader epoch, but the history of epochs has the expected value. */
     private static void requireEpochs(LogView view, List<BatchHeader> headers, String path, long position)
             throws CorruptLogException {
         long at = position;

@@ -18,10 +18,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Opens the files of a partition and makes everything fit the {@code .log} files again. Segments that were flushed whole
- * are taken as the summary in the snapshot at their end says, with no look into them. After an unclean stop it verifies all
- * batches from the last snapshot below the recovery point on, cuts a torn tail, and fsyncs the rest. Runs once per log, on
- * any thread.
+ * Opens the files of a partition and makes everything fit the {@code .log} files again. Segments that were flushed
+ * whole are taken as the summary in the snapshot at their end says, with no look into them. After an unclean stop it
+ * verifies all batches from the last snapshot below the recovery point on, cuts a torn tail, and fsyncs the rest. Runs
+ * once per log, on any thread.
  *
  * <p>Where the bytes end that may be torn: not below the recovery point, nor below the known high watermark; and not in
  * a segment that was flushed when the next one had begun, of which a producer snapshot at the next one's start is the
@@ -30,7 +30,7 @@ import java.util.Set;
 final class LogRecovery {
 
     /**
-     * What the log directory knows of the partition.
+     * The partition's checkpoints from the log directory.
      *
      * @param isClean true if the last process closed all logs and everything was flushed
      * @param logStartOffset -1 if it is not known
@@ -65,7 +65,7 @@ final class LogRecovery {
     private final OptionalLong truncationPoint;
     private final List<Segment> segments = new ArrayList<>();
     private final SnapshotFiles snapshots;
-    /** Segments whose indexes were made anew. */
+    /** Segments whose indexes were rebuilt. */
     private final Set<Segment> rebuilt = new HashSet<>();
 
     private boolean isChanged;
@@ -146,7 +146,10 @@ final class LogRecovery {
         return state(metadata, end);
     }
 
-    /** What lay up to the log start was not flushed, and is lost; the log is empty, and nobody may use its offsets again. */
+    /**
+     * The records up to the log start were not flushed, and are lost; the log is empty, and their offsets must not be
+     * reused.
+     */
     private Opened startOver(long end) throws IOException {
         ProducerStates producers = LogReplay.rebuildProducers(files, segments, end, nowMs);
         files.recordLostProducers();
@@ -160,7 +163,7 @@ final class LogRecovery {
         return bases.isEmpty() ? segments.getFirst().baseOffset() : bases.getFirst();
     }
 
-    /** False if the segment was cut and what follows it does not count. */
+    /** False if the segment was cut and the segments after it do not count. */
     private boolean load(Segment segment, long nextBase) throws IOException {
         boolean isTrusted = known.isClean() || (nextBase >= 0 && nextBase <= known.recoveryPoint());
         if (isTrusted && restore(segment, nextBase)) {
@@ -185,8 +188,8 @@ final class LogRecovery {
     }
 
     /**
-     * Takes the state of a segment that was flushed with its indexes from the summary at its end. One without a summary, or
-     * with another size since (which it has after a compaction), is taken as its indexes say.
+     * Takes the state of a segment that was flushed with its indexes from the summary at its end. One without a
+     * summary, or with another size since (which it has after a compaction), is taken as its indexes say.
      */
     private boolean restore(Segment segment, long nextBase) throws IOException {
         Optional<SegmentSummary> summary = nextBase >= 0
@@ -206,7 +209,7 @@ final class LogRecovery {
         return true;
     }
 
-    /** What was read again need not be read again at the next start. */
+    /** Saves the next start from scanning a rebuilt segment again. */
     private void summarizeRebuilt(Segment segment, long nextBase) throws IOException {
         if (nextBase < 0 || !rebuilt.contains(segment)) {
             return;
@@ -214,7 +217,7 @@ final class LogRecovery {
         try {
             writeSummary(segment, nextBase);
         } catch (DiskFullException notNeeded) {
-            // It only saves work; the next start does this work again.
+            // The summary only saves work; the next start does this work again.
             isChanged = true;
         }
     }
@@ -230,7 +233,7 @@ final class LogRecovery {
         }
     }
 
-    /** Beyond the last truncation proofs do not count: they may be remains of what was to be deleted. */
+    /** Beyond the last truncation proofs do not count: they may be remains of files that were to be deleted. */
     private boolean hasProofOfFlush(long offset) throws IOException {
         return offset <= truncationPoint.orElse(Long.MAX_VALUE)
                 && snapshots.producersAt(offset).isPresent();
@@ -248,8 +251,8 @@ final class LogRecovery {
     }
 
     /**
-     * Reads and verifies the batches behind the last snapshot below the recovery point, all of them where there is none,
-     * and makes the indexes anew from there. Returns what stopped it, null if it came to the end.
+     * Reads and verifies the batches behind the last snapshot below the recovery point, all of them where there is
+     * none, and rebuilds the indexes from there. Returns the damage that stopped it, null if it came to the end.
      */
     private String scan(Segment segment, long nextBase, boolean isTrusted) throws IOException {
         Optional<SegmentSummary> begin =
@@ -290,7 +293,10 @@ final class LogRecovery {
         }
     }
 
-    /** Forces what may not be on the disk. Where nothing lies beyond the recovery point nothing is to be forced. */
+    /**
+     * Forces the segments that may not be on the disk. Where nothing lies beyond the recovery point nothing is to be
+     * forced.
+     */
     private void makeDurable(long end) throws IOException {
         for (Segment segment : segments) {
             if (segment.nextOffset() > known.recoveryPoint() || rebuilt.contains(segment)) {

@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * Where a log starts, and how much of that a restart would find again. After a truncation the checkpoints of the log
- * directory count only up to the truncation point, until they are written anew. Owned by the partition loop.
+ * directory count only up to the truncation point, until they are rewritten. Owned by the partition loop.
  */
 final class LogStart {
     private final PartitionFiles files;
@@ -41,7 +41,7 @@ final class LogStart {
         return hasLostProducers;
     }
 
-    /** The log starts over here, with what its leader knows of producers below. */
+    /** The log starts over here, with its leader's producer states. */
     void startedOver(long newOffset) throws IOException {
         offset = newOffset;
         if (hasLostProducers) {
@@ -51,8 +51,8 @@ final class LogStart {
     }
 
     /**
-     * Takes the segments that lie wholly below out of the log: only what is flushed, and once what it tells of producers is
-     * kept; else it is to be tried again later. False if nothing was taken out.
+     * Takes the segments wholly below the log start out of the log, once they are flushed and a snapshot has their
+     * producer states; until then the caller has to retry. False if nothing was taken out.
      */
     boolean drop(List<Segment> segments, FlushLedger ledger, List<Deletion> discarded) throws IOException {
         int kept = segments.size() - 1;
@@ -73,7 +73,7 @@ final class LogStart {
         return true;
     }
 
-    /** The files of a segment that retention or somebody who deletes records no longer wants. */
+    /** The files of a segment that retention or a deletion of records took out of the log. */
     private record Dropped(Segment segment) implements Deletion {
         @Override
         public void run() throws IOException {
@@ -86,7 +86,7 @@ final class LogStart {
         }
     }
 
-    /** Sees to it that a restart knows of producers what the records below the base offset of a segment tell. */
+    /** Ensures that a producer snapshot exists at a segment's base offset, for a restart without the records below. */
     private boolean keepProducers(FlushLedger ledger, List<Segment> segments, long base) throws IOException {
         try {
             if (!ledger.keepSnapshot(base)) {

@@ -14,7 +14,7 @@ import java.util.Optional;
  * Finds records by their time in one view of a log, between its start and an end. For one search, on one thread.
  *
  * <p>Index entries only say where to begin: every batch from there on is verified before anything in it counts, and
- * entries that do not fit each other or the batches are not believed. So what a disk has changed costs a walk through a
+ * entries that do not fit each other or the batches are not believed. So a damaged entry costs a walk through a
  * segment, or is reported as damage, but never leads to a wrong record.
  */
 final class LogTimes {
@@ -85,7 +85,8 @@ final class LogTimes {
                 .thenComparingLong(Segment.View::baseOffset));
         Optional<OffsetAndTime> best = Optional.empty();
         for (Segment.View segment : candidates) {
-            // What a segment claims is an upper bound: its greatest may lie below the log start or beyond the end.
+            // A segment's greatest timestamp is only an upper bound: its record may lie below the log start or beyond
+            // the end.
             if (best.isPresent() && best.get().timestampMs() > segment.maxTimestampMs()) {
                 break;
             }
@@ -157,15 +158,17 @@ final class LogTimes {
         return best;
     }
 
-    /** The last entry below a timestamp: all batches up to the offset in it are older than that. -1 if there is none. */
+    /**
+     * The last entry below a timestamp: all batches up to the offset in it are older than that. -1 if there is none.
+     */
     private static int entryBelow(Segment.View segment, long timestampMs) throws IOException {
         return timestampMs == Long.MIN_VALUE ? -1 : segment.times().floor(timestampMs - 1);
     }
 
     /**
-     * The offset to begin at so that nothing behind the entry is missed: that of the entry before it, if the two fit each
-     * other and the batch there has the time that the entry says; else the segment's start. Of two entries, one of which
-     * is damaged, either the other is right, which is enough, or they do not fit.
+     * The offset to begin at so that nothing behind the entry is missed: that of the entry before it, if the two fit
+     * each other and the batch there has the time that the entry says; else the segment's start. Of two entries, one of
+     * which is damaged, either the other is right, which is enough, or they do not fit.
      */
     private static long walkFrom(Segment.View segment, int entry) throws IOException {
         if (entry < 1) {

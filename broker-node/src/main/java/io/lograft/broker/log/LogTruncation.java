@@ -6,7 +6,10 @@ import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.util.List;
 
-/** Cuts records off the end of a log, in an order of steps that survives a power cut. {@link PartitionLog} states the contracts. Owned by the partition loop. */
+/**
+ * Cuts records off the end of a log, in an order of steps that survives a power cut. {@link PartitionLog} states the
+ * contracts. Owned by the partition loop.
+ */
 final class LogTruncation {
 
     private final TopicPartition name;
@@ -34,7 +37,8 @@ final class LogTruncation {
         while (contents.segments().get(kept).baseOffset() > offset) {
             kept--;
         }
-        // What is recorded must not lie within the batch: nothing is lost that is not there.
+        // The truncation point must not lie within a batch, or a recovery would take the shorter log for one that lost
+        // records.
         long end = contents.segments().get(kept).view().endBelow(offset);
         compactions.beginTruncation(end);
         start.beginTruncation(end);

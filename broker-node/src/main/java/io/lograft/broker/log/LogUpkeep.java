@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Takes old segments out of a log, for retention or compaction. {@link PartitionLog} states the contracts. Owned by the partition loop. */
+/**
+ * Takes old segments out of a log, for retention or compaction. {@link PartitionLog} states the contracts. Owned by the
+ * partition loop.
+ */
 final class LogUpkeep {
 
     private final LogContents contents;
@@ -40,7 +43,7 @@ final class LogUpkeep {
 
     boolean tick(long nowMs) throws IOException {
         contents.segments().forEach(segment -> segment.notAppendedAfter(nowMs));
-        // Most logs are idle, and all of them come here once a second. What makes room comes first.
+        // Most logs are idle, and all of them come here once a second. The steps that free space come first.
         boolean hasExpired = contents.tail().expire(nowMs - contents.config().tail().age().toMillis());
         if (dropBelowStart() || hasExpired) {
             contents.publish();

@@ -17,7 +17,7 @@ public final class LogVerifier {
     private static final int PROBLEMS_MAX = 100;
 
     /**
-     * What was found.
+     * The result of a check.
      *
      * @param firstOffset offset of the first batch
      * @param nextOffset offset that follows the last good batch

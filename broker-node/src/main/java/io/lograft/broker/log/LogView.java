@@ -7,10 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What threads other than the partition's loop see of a log at one moment. Immutable; each change publishes a new one.
+ * A log at one moment, for threads other than the partition's loop. Immutable; each change publishes a new one.
  *
- * @param truncations count that changes with every truncation, before the files do: bytes read under another one are not to be
- *     used
+ * @param truncations count that changes with every truncation, before the files do: bytes read under another one are
+ *     not to be used
  * @param sealed all segments but the last
  */
 record LogView(
@@ -42,7 +42,7 @@ record LogView(
         }
     }
 
-    /** What is left before a truncation changes the files: less than this view, and nothing from memory. */
+    /** The view to publish before a truncation changes the files: less than this view, and nothing from memory. */
     LogView cut(long nextTruncations, long startOffset, long endOffset, int keptSegment) {
         return new LogView(
                 nextTruncations,

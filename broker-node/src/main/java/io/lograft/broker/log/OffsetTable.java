@@ -15,7 +15,7 @@ import java.util.TreeMap;
 final class OffsetTable {
     private final String path;
     private final Map<TopicPartition, Long> offsets = new TreeMap<>();
-    /** What the file may still have, although it is not in the table any more. */
+    /** Partitions that have left the table but may still be in the file. */
     private final Set<TopicPartition> removed = new HashSet<>();
 
     private boolean isChanged;

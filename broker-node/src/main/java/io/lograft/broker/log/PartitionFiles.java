@@ -41,7 +41,7 @@ record PartitionFiles(FileStore store, String directory) {
     static final String FIRST_SUFFIX = ".first";
 
     private static final String SWAP_SUFFIX = ".swap";
-    /** Of the file that says at which offset the log is starting over. */
+    /** Suffix of the file that says at which offset the log is starting over. */
     private static final String START_OVER_SUFFIX = ".start-over";
 
     private static final String COMPACTION = "compaction-checkpoint";
@@ -56,7 +56,7 @@ record PartitionFiles(FileStore store, String directory) {
     private static final String TRUNCATION_POINT = "truncation-point";
     private static final String LOST_PRODUCERS = "lost-producers";
 
-    /** What {@code partition.metadata} says. */
+    /** The content of {@code partition.metadata}. */
     record Metadata(TopicId topicId, FlushMode flushMode) {}
 
     String path(long offset, String suffix) {
@@ -88,9 +88,9 @@ record PartitionFiles(FileStore store, String directory) {
     }
 
     /**
-     * Finishes a replacement or a new start that was interrupted, and deletes what a deletion left behind. Where the log
-     * start had passed a segment, older ones go as well: the power may have gone when the new name of the later one only
-     * was durable.
+     * Finishes a replacement or a new start that was interrupted, and deletes the files that a deletion left behind.
+     * Where the log start had passed a segment, older ones go as well: the power may have gone when the new name of the
+     * later one only was durable.
      */
     void deleteLeftovers() throws IOException {
         List<Long> startsOver = offsets(START_OVER_SUFFIX);
@@ -135,7 +135,7 @@ record PartitionFiles(FileStore store, String directory) {
         return path(baseOffset, "." + digits(endOffset) + SWAP_SUFFIX);
     }
 
-    /** Finishes the replacements by other segments that were under way. Their indexes are made anew. */
+    /** Finishes the replacements by other segments that were under way. Their indexes are rebuilt. */
     void finishSwaps() throws IOException {
         for (String name : store.list(directory)) {
             boolean isSwap =
@@ -192,8 +192,8 @@ record PartitionFiles(FileStore store, String directory) {
     }
 
     /**
-     * Carries out what {@link #beginStartOver} has recorded. One empty segment takes the place of those in the list, which
-     * stay there, closed, where that fails.
+     * Carries out the new start that {@link #beginStartOver} has recorded. One empty segment takes the place of those
+     * in the list, which stay there, closed, where that fails.
      */
     void finishStartOver(long offset, List<Segment> segments) throws IOException {
         try {
@@ -229,8 +229,8 @@ record PartitionFiles(FileStore store, String directory) {
     }
 
     /**
-     * Records durably that batches below the log start are lost, and with them what they told of producers: before it is let
-     * in again, the replica has to start over with what its leader knows.
+     * Records durably that batches below the log start are lost, and with them their producer states: before it is let
+     * in again, the replica has to start over with its leader's.
      */
     void recordLostProducers() throws IOException {
         WholeFile.replace(store, directory + "/" + LOST_PRODUCERS, new byte[0]);
@@ -249,7 +249,9 @@ record PartitionFiles(FileStore store, String directory) {
         }
     }
 
-    /** Writes a producer snapshot durably, in one step: one that is there already may be all that is known of producers. */
+    /**
+     * Writes a producer snapshot durably, in one step: one that is there already may be all that is known of producers.
+     */
     void writeSnapshot(long offset, byte[] content) throws IOException {
         WholeFile.replace(store, path(offset, SNAPSHOT_SUFFIX), content);
     }
@@ -261,7 +263,7 @@ record PartitionFiles(FileStore store, String directory) {
         }
     }
 
-    /** What was remembered of compactions; empty if the file is damaged. */
+    /** The compaction checkpoint; empty if the file is damaged. */
     Optional<CompactionCheckpoint> readCompaction() throws IOException {
         String path = directory + "/" + COMPACTION;
         return store.exists(path)
@@ -328,7 +330,7 @@ record PartitionFiles(FileStore store, String directory) {
         WholeFile.replace(store, directory + "/" + METADATA, content(metadata));
     }
 
-    /** Writes the metadata of a directory that nobody knows yet; its name is durable with the directory. */
+    /** Writes the metadata of a directory that is not in use yet; its name is durable with the directory. */
     void writeFirstMetadata(Metadata metadata) throws IOException {
         try (LogFile file = store.open(directory + "/" + METADATA, FileStore.OpenMode.REPLACE)) {
             file.write(0, ByteBuffer.wrap(content(metadata)));

@@ -96,24 +96,24 @@ public final class PartitionLog {
 
     /**
      * Appends one or more whole batches as the leader sent them, with offsets and epochs in place. Refuses all of them
-     * unless they continue the log without a gap and their checksums hold. Takes the buffer over, as above. If the disk is
-     * full the first of them may have been appended.
+     * unless they continue the log without a gap and their checksums hold. Takes the buffer over, as above. If the disk
+     * is full the first of them may have been appended.
      */
     public AppendResult appendAsFollower(ByteBuffer batches, long nowMs) throws IOException {
         return appender.appendAsFollower(batches, nowMs);
     }
 
-    /** What the producer states say about a batch that is about to be appended as leader. */
+    /** Checks a batch against the producer states, before it is appended as leader. */
     public SequenceCheck checkSequence(BatchHeader header) {
         return checkSequence(header, SentSequences.NONE);
     }
 
-    /** The same, with what the client said of its sequences beside the batch. */
+    /** The same, with the sequences that the client sent beside the batch. */
     public SequenceCheck checkSequence(BatchHeader header, SentSequences sent) {
         return contents.producers().check(header, sent);
     }
 
-    /** Takes note of what was said beside the batch that was appended last, as far as the log does not tell it. */
+    /** Records the sequences sent beside the batch appended last, which the log itself does not hold. */
     public void noteSequences(BatchHeader header, SentSequences sent) {
         contents.producers().noteFirst(header, sent);
     }
@@ -123,7 +123,7 @@ public final class PartitionLog {
         return contents.producers().lastOf(producerId);
     }
 
-    /** What is known of producers from batches that end below an offset. */
+    /** The producer states from batches that end below an offset. */
     public List<ProducerStates.Entry> producersBelow(long offset) {
         return contents.producers().entriesBelow(offset);
     }
@@ -136,8 +136,8 @@ public final class PartitionLog {
     // ---- reading
 
     /**
-     * Any thread. Reads whole batches from the one that holds the offset, up to about {@code maxBytes} but at least one,
-     * none that reaches beyond {@code endOffsetExclusive}.
+     * Any thread. Reads whole batches from the one that holds the offset, up to about {@code maxBytes} but at least
+     * one, none that reaches beyond {@code endOffsetExclusive}.
      */
     public LogRead read(long offset, int maxBytes, long endOffsetExclusive) throws IOException {
         return LogReader.consistently(contents::view, v -> LogReader.read(v, offset, maxBytes, endOffsetExclusive));
@@ -199,8 +199,8 @@ public final class PartitionLog {
     }
 
     /**
-     * Drops everything, durably; goes on at this offset, without tombstones below another, and with these producers. After
-     * a power cut it has not begun, or is carried out to its end.
+     * Drops everything, durably; goes on at this offset, without tombstones below another, and with these producers.
+     * After a power cut it has not begun, or is carried out to its end.
      */
     public void startOver(long offset, long tombstonesGoneBelow, List<ProducerStates.Entry> known) throws IOException {
         truncation.startOver(offset, tombstonesGoneBelow, known);
@@ -208,14 +208,17 @@ public final class PartitionLog {
 
     // ---- upkeep
 
-    /** What depends on time alone; about once a second. True if a segment was closed, by its age, and is to be flushed. */
+    /**
+     * Does the work that depends on time alone; about once a second. True if a segment was closed, by its age, and is
+     * to be flushed.
+     */
     public boolean tick(long nowMs) throws IOException {
         return upkeep.tick(nowMs);
     }
 
     /**
-     * Forgets producers that appended nothing for long. A clock that is wrong would have it forget them all, and take the
-     * next retry for new: only for a time that is to be trusted.
+     * Forgets producers that appended nothing for long. A clock that is wrong would have it forget them all, and take
+     * the next retry for new: only for a time that is to be trusted.
      */
     public void expireProducers(long nowMs) {
         contents.producers().expire(nowMs - contents.config().producerExpiry().toMillis());
@@ -228,14 +231,16 @@ public final class PartitionLog {
 
     /**
      * Raises the log start; segments that lie wholly below it leave the log and wait in {@link #takeDiscarded}, the one
-     * that is written to with the next tick. False if the log start is there already. Beyond the log end nothing changes
-     * but up to it.
+     * that is written to with the next tick. False if the log start is there already. Beyond the log end nothing
+     * changes but up to it.
      */
     public boolean advanceLogStart(long offset) throws IOException {
         return upkeep.advanceLogStart(offset);
     }
 
-    /** Hands over what deletes the files of segments that left the log; to be run on any thread that may block. */
+    /**
+     * Hands over the tasks that delete the files of segments that left the log; to be run on any thread that may block.
+     */
     public List<Deletion> takeDiscarded() {
         return upkeep.takeDiscarded();
     }
@@ -253,18 +258,19 @@ public final class PartitionLog {
     /**
      * Puts a compacted segment in the place of those it was made from, durably; false if one of them has left.
      *
-     * <p>Blocks the loop for a few fsyncs. Once the first rename is durable a recovery finishes the swap, so a truncation
-     * or retention between the check and the renames could see its records come back. Both run on the loop, which
-     * keeps them out without a lock. The compactor's thread has forced the records already: only the directory and small
-     * side files are left.
+     * <p>Blocks the loop for a few fsyncs. Once the first rename is durable a recovery finishes the swap, so a
+     * truncation or retention between the check and the renames could see its records come back. Both run on the loop,
+     * which keeps them out without a lock. The compactor's thread has forced the records already: only the directory
+     * and small side files are left.
      */
     public boolean replace(Compaction.Replacement replacement, long nowMs) throws IOException {
         return upkeep.replace(replacement, nowMs);
     }
 
     /**
-     * Records how far a finished compaction got. Blocks the loop for a few fsyncs: truncations write the same checkpoint,
-     * and a late write from another thread would mark the records that replace the truncated ones as compacted.
+     * Records how far a finished compaction got. Blocks the loop for a few fsyncs: truncations write the same
+     * checkpoint, and a late write from another thread would mark the records that replace the truncated ones as
+     * compacted.
      */
     public void compacted(Compaction.Result result) throws IOException {
         upkeep.compacted(result);
@@ -282,7 +288,7 @@ public final class PartitionLog {
         return ledger.isBehind(contents.active().nextOffset());
     }
 
-    /** Takes note of what a round has to force; none may be under way. */
+    /** Begins a round with the files that need an fsync; no other round may be under way. */
     public FlushRound beginFlush() {
         return ledger.begin(contents.active(), contents.epochs(), contents.truncations());
     }
@@ -299,12 +305,14 @@ public final class PartitionLog {
         return true;
     }
 
-    /** Any thread. What the partition's own file says: asked at start instead of the configuration. */
+    /** Any thread. The mode in the partition's own file, which counts at a start instead of the configuration. */
     public FlushMode flushMode() {
         return contents.view().flushMode();
     }
 
-    /** Records the mode durably: {@code OS} before page caches count, {@code COMMIT} once all that counted is flushed. */
+    /**
+     * Records the mode durably: {@code OS} before page caches count, {@code COMMIT} once all that counted is flushed.
+     */
     public void recordFlushMode(FlushMode mode) throws IOException {
         if (mode != flushMode()) {
             contents.files().writeMetadata(new PartitionFiles.Metadata(topicId, mode));
@@ -312,7 +320,7 @@ public final class PartitionLog {
         }
     }
 
-    /** What the checkpoint of the log directory records for this partition. */
+    /** The point that the checkpoint of the log directory records for this partition. */
     public LogDirectory.RecoveryPoint recoveryPoint() {
         return new LogDirectory.RecoveryPoint(ledger.recoveryPoint(), contents.truncations());
     }

@@ -67,7 +67,7 @@ final class Segment {
         }
     }
 
-    /** Opens the files of a segment, with its contents still to be taken note of. Missing index files are made. */
+    /** Opens the files of a segment without reading their content. Missing index files are made. */
     static Segment open(PartitionFiles files, long baseOffset) throws IOException {
         return open(files, baseOffset, OpenMode.WRITE, "");
     }
@@ -135,7 +135,7 @@ final class Segment {
         firstAppendMs = ms;
     }
 
-    /** What retention looks at. */
+    /** The facts that retention decides by. */
     RetainedSegment retained() {
         return new RetainedSegment(baseOffset, nextOffset, sizeBytes, maxTimestampMs, lastAppendMs);
     }
@@ -156,8 +156,9 @@ final class Segment {
     }
 
     /**
-     * Writes batches at the end. {@link #note} has to follow for each of them. After a failure the segment is as before;
-     * a part may be in the file beyond its end, which nothing reads and {@link #cutRemainsOfFailure} or a recovery cuts off.
+     * Writes batches at the end. {@link #note} has to follow for each of them. After a failure the segment is as
+     * before; a part may be in the file beyond its end, which nothing reads and {@link #cutRemainsOfFailure} or a
+     * recovery cuts off.
      */
     void write(ByteBuffer batches, long nowMs) throws IOException {
         hasRemains = true;
@@ -183,7 +184,7 @@ final class Segment {
         isIndexSpillPostponed = false;
     }
 
-    /** The same in the middle of other work, which a full disk must not stop: what has no room waits in memory. */
+    /** The same in the middle of other work, which a full disk must not stop: entries without room wait in memory. */
     private void spillIndexesIfRoom() throws IOException {
         if (isIndexSpillPostponed) {
             return;
@@ -195,7 +196,7 @@ final class Segment {
         }
     }
 
-    /** Takes note of a batch that lies at the end of the file: size, offsets, indexes. */
+    /** Accounts for a batch that lies at the end of the file: size, offsets, indexes. */
     void note(BatchHeader batch, int indexIntervalBytes) {
         if (batch.maxTimestampMs() > maxTimestampMs) {
             maxTimestampMs = batch.maxTimestampMs();
@@ -225,7 +226,7 @@ final class Segment {
         times.write();
     }
 
-    /** What is known now, after {@link #seal}. */
+    /** The segment's current state, after {@link #seal}. */
     SegmentSummary summary(int lastEpoch) {
         return new SegmentSummary(
                 baseOffset,
@@ -236,7 +237,9 @@ final class Segment {
                 new SegmentSummary.Times(maxTimestampMs, maxTimestampOffset, firstAppendMs));
     }
 
-    /** Takes the state from a summary of the whole segment, and reads nothing. False if the files are not as it says. */
+    /**
+     * Takes the state from a summary of the whole segment, and reads nothing. False if the files are not as it says.
+     */
     boolean restore(SegmentSummary summary) throws IOException {
         return summary.baseOffset() == baseOffset
                 && log.sizeBytes() == summary.sizeBytes()
@@ -245,7 +248,10 @@ final class Segment {
                 && take(summary);
     }
 
-    /** Takes the state from a summary of the segment's first part; what follows has to be noted. False as above. */
+    /**
+     * Takes the state from a summary of the segment's first part; the batches behind it have to be noted. False as
+     * above.
+     */
     boolean resumeBehind(SegmentSummary summary) throws IOException {
         long end = summary.nextOffset() - baseOffset;
         boolean fits = summary.baseOffset() == baseOffset
@@ -335,8 +341,8 @@ final class Segment {
     }
 
     /**
-     * Takes note of a sealed or cleanly closed segment from its index files, and reads only the headers that follow the
-     * last index entry. False if the files do not fit each other: {@link #reset} and note each batch instead.
+     * Loads a sealed or cleanly closed segment from its index files, and reads only the headers that follow the last
+     * index entry. False if the files do not fit each other: {@link #reset} and note each batch instead.
      */
     boolean loadIndexed(long nowMs, int indexIntervalBytes) throws IOException {
         long fileBytes = log.sizeBytes();
@@ -376,7 +382,7 @@ final class Segment {
         return scanner.damage() == null;
     }
 
-    /** Takes note of the batch that the last index entry names, and of the last entry of the time index. */
+    /** Takes the state from the batch that the last index entry names, and from the last entry of the time index. */
     private void noteIndexed(BatchHeader batch, int position) throws IOException {
         int last = times.count() - 1;
         if (last >= 0) {
@@ -430,8 +436,8 @@ final class Segment {
     }
 
     /**
-     * Closes and deletes the files after {@link #discard}, by their names. The renaming of this segment and of those before it is made
-     * durable first, so that a power cut cannot leave a gap between segments.
+     * Closes and deletes the files after {@link #discard}, by their names. The renaming of this segment and of those
+     * before it is made durable first, so that a power cut cannot leave a gap between segments.
      */
     void deleteDiscarded(String suffix) throws IOException {
         close();
@@ -446,7 +452,7 @@ final class Segment {
                 baseOffset, nextOffset, log, sizeBytes, offsets.view(), times.view(), maxTimestampMs, firstAppendMs);
     }
 
-    /** What readers see of a segment at one moment. */
+    /** The readers' view of a segment at one moment. */
     record View(
             long baseOffset,
             long nextOffset,
@@ -468,8 +474,8 @@ final class Segment {
         }
 
         /**
-         * A scanner at or before the batch that holds the offset. An index entry that leads astray costs a scan from the
-         * segment's start, nothing else.
+         * A scanner at or before the batch that holds the offset. An index entry that leads astray costs a scan from
+         * the segment's start, nothing else.
          */
         private BatchScanner near(long offset) throws IOException {
             int entry = offsets.floor(offset - baseOffset);

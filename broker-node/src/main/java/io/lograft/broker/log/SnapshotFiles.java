@@ -34,7 +34,9 @@ final class SnapshotFiles {
                 : Optional.empty();
     }
 
-    /** Restores the producers from the newest whole snapshot between two offsets; returns its offset, else the first. */
+    /**
+     * Restores the producers from the newest whole snapshot between two offsets; returns its offset, else the first.
+     */
     long restoreNewest(ProducerStates producers, long from, long to) throws IOException {
         for (Long offset = offsets.floor(to); offset != null && offset >= from; offset = offsets.lower(offset)) {
             Optional<List<ProducerStates.Entry>> entries = producersAt(offset);

@@ -9,7 +9,8 @@ import java.util.List;
 
 /**
  * The batches appended last, kept in memory so that followers and consumers that are up to date never read the file.
- * Bounded by bytes and by age, and by the room that all logs share. Owned by the partition loop; other threads search a {@link View}.
+ * Bounded by bytes and by age, and by the room that all logs share. Owned by the partition loop; other threads search a
+ * {@link View}.
  *
  * <p>Slots of the array are written once, before a view that covers them is published. A dropped slot is set to null,
  * which readers of older views may or may not see: null sends them to the file.
@@ -54,7 +55,7 @@ final class Tail {
         }
     }
 
-    /** Makes room by what this log has in memory, where other logs have left none. */
+    /** Makes room by dropping this log's oldest batches, where other logs have left none. */
     private boolean takeRoom(int size) {
         if (size > bytesMax) {
             return false;
@@ -76,7 +77,7 @@ final class Tail {
         to = count;
     }
 
-    /** Drops what was appended before this time; true if there was anything in memory. */
+    /** Drops the batches appended before this time; true if there was anything in memory. */
     boolean expire(long beforeMs) {
         boolean hasAny = slots.length > 0;
         while (from < to && slots[from].appendedMs() < beforeMs) {
@@ -111,7 +112,7 @@ final class Tail {
         return new View(slots, from, to);
     }
 
-    /** What readers see of the tail at one moment. */
+    /** The readers' view of the tail at one moment. */
     static final class View {
         static final View EMPTY = new View(new Entry[0], 0, 0);
 

@@ -11,30 +11,30 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decides what is left of each batch of a log, in the order of their offsets, and hands it to a {@link Sink}. For one
- * compaction, for one thread.
+ * Decides which records stay in each batch of a log, in the order of their offsets, and hands them to a {@link Sink}.
+ * For one compaction, for one thread.
  *
  * <p>A record stays if its key has none that is newer, among those that the {@link OffsetMap} covers; one without a key
- * goes. A tombstone stays until the delete horizon, which the first compaction that meets it writes into its batch. What is
- * part of a transaction stays untouched, and so does a batch whose records cannot be decoded.
+ * goes. A tombstone stays until the delete horizon, which the first compaction that meets it writes into its batch. A
+ * transactional batch stays untouched, and so does a batch whose records cannot be decoded.
  *
  * <p>Offsets have no gap afterwards either (R6): for each run of batches that are gone there is one batch without
- * records, which stands for their offsets. It never spans leader epochs, so that the history of epochs can be read from the
- * batches still. A batch that a producer may retry leaves its header.
+ * records, which stands for their offsets. Such a batch never spans leader epochs, so that the history of epochs can be
+ * read from the batches still. A batch that a producer may retry leaves its header.
  */
 public final class BatchCleaner {
     private static final int OPAQUE_ATTRIBUTES = BatchHeader.TRANSACTIONAL_ATTRIBUTE | BatchHeader.CONTROL_ATTRIBUTE;
 
-    /** Takes what is left. */
+    /** Takes the cleaned batches. */
     public interface Sink<X extends Exception> {
         /** A whole batch, whose bytes are valid until the call returns. */
         void batch(BatchHeader header, ByteBuffer bytes) throws X;
     }
 
     /**
-     * What to go by.
+     * The inputs of the decisions.
      *
-     * @param newest newest offsets of all keys below {@code end}, but for what was compacted before
+     * @param newest newest offsets of all keys below {@code end}, but for the part that was compacted before
      * @param end records from here on stay
      * @param headers batches whose sequences must stay known
      * @param nowMs time that is compared with delete horizons
@@ -156,7 +156,9 @@ public final class BatchCleaner {
         gapLast = header.lastOffset();
     }
 
-    /** Hands over what stands for the batches dropped last; to be called at the end of each new segment. */
+    /**
+     * Hands over the empty batch that stands for the batches dropped last; to be called at the end of each new segment.
+     */
     public <X extends Exception> void endGap(Sink<X> sink) throws X {
         if (gapBase >= 0) {
             ByteBuffer filler = BatchRewriter.filler(gapBase, gapLast, gapEpoch);

@@ -7,11 +7,11 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * What a replica remembers of its compactions.
+ * The durable progress of a replica's compactions.
  *
- * @param cleanedTo all below was compacted; if it is lost, the next compaction begins anew
- * @param tombstonesGoneBelow tombstones below this may have been removed: a follower that ends before has to start over,
- *     as it may have the values and would never see that they are deleted
+ * @param cleanedTo all below was compacted; if it is lost, the next compaction starts at the beginning
+ * @param tombstonesGoneBelow tombstones below this may have been removed: a follower that ends before has to start
+ *     over, as it may have the values and would never see that they are deleted
  */
 public record CompactionCheckpoint(long cleanedTo, long tombstonesGoneBelow) {
     public static final CompactionCheckpoint NOTHING = new CompactionCheckpoint(0, 0);

@@ -8,12 +8,12 @@ public final class CompactionPolicy {
     private CompactionPolicy() {}
 
     /**
-     * What there is to compact.
+     * The part of a log that is to be compacted.
      *
      * @param dirtyFrom all below is compacted
      * @param end up to where it may be compacted now; not above {@code dirtyFrom} if there is nothing to do
-     * @param cleanBytes size of what is below {@code dirtyFrom}
-     * @param dirtyBytes size of what lies between the two offsets
+     * @param cleanBytes size of the log below {@code dirtyFrom}
+     * @param dirtyBytes size of the log between the two offsets
      * @param lagMs age of the oldest record between them, 0 if there is none
      * @param isDue true if it should be done now
      */
@@ -24,7 +24,9 @@ public final class CompactionPolicy {
             return all == 0 ? 0 : (double) dirtyBytes / all;
         }
 
-        /** Due as well where tombstones may go that were met before: a log that is not written to has no other cause. */
+        /**
+         * Due as well where tombstones may go that were met before: a log that is not written to has no other cause.
+         */
         public Plan orOnceTombstonesMayGo(long horizonMs, long nowMs) {
             boolean mayGo = horizonMs <= nowMs && cleanBytes > 0;
             return new Plan(dirtyFrom, end, cleanBytes, dirtyBytes, lagMs, isDue || mayGo);

@@ -5,8 +5,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * SipHash-2-4 with a result of 128 bits. Two keys that hash alike are one key to a compaction, and one of them would lose
- * its value; so the hash takes a secret that is drawn anew for each run: nobody can make such keys on purpose, and by
+ * SipHash-2-4 with a result of 128 bits. Two keys that hash alike are one key to a compaction, and one of them would
+ * lose its value; so the hash takes a fresh secret for each run: a client cannot make such keys on purpose, and by
  * chance they do not happen. Holds the last result; for one thread.
  */
 public final class KeyHasher {

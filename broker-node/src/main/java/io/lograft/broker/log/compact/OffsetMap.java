@@ -1,8 +1,8 @@
 package io.lograft.broker.log.compact;
 
 /**
- * The newest offset of each key, in an array of fixed size: 24 bytes a slot, the hash of the key in place of the key. An
- * open-addressed table that takes keys until nine tenths of its slots are used. For one thread.
+ * The newest offset of each key, in an array of fixed size: 24 bytes a slot, the hash of the key in place of the key.
+ * An open-addressed table that takes keys until nine tenths of its slots are used. For one thread.
  */
 public final class OffsetMap {
     /** Bytes that one key takes. */
@@ -27,12 +27,12 @@ public final class OffsetMap {
         this.table = new long[slots * LONGS_PER_SLOT];
     }
 
-    /** How many bytes a table needs for so many keys. */
+    /** How many bytes a table needs for this many keys. */
     public static long bytesFor(long keys) {
         return (keys + keys / 8 + 2) * SLOT_BYTES;
     }
 
-    /** Takes note of a key's offset, which is above all noted before. False, and nothing changes, if there is no room. */
+    /** Records a key's offset, which is above all noted before. False, and nothing changes, if there is no room. */
     public boolean put(KeyHasher key, long offset) {
         int at = find(key);
         if (isFree(at)) {

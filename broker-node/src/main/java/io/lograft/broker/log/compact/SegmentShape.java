@@ -1,7 +1,7 @@
 package io.lograft.broker.log.compact;
 
 /**
- * What a decision needs to know of a closed segment.
+ * The facts about a closed segment that compaction decides by.
  *
  * @param maxTimestampMs greatest timestamp of its records, -1 if they have none
  * @param firstTimestampMs timestamp of its first batch, -1 if it has none

@@ -1,9 +1,9 @@
 package io.lograft.broker.log.compact;
 
-/** Holds what is read and written down to so many bytes a second. Pure; for one thread. */
+/** Limits the bytes read and written per second. Pure; for one thread. */
 public final class Throttle {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
-    /** What was not used in a pause may be used up to this long afterwards. */
+    /** An idle time earns credit for at most this long. */
     private static final long CREDIT_NANOS_MAX = NANOS_PER_SECOND / 10;
 
     private final double bytesPerSecond;
@@ -15,7 +15,7 @@ public final class Throttle {
         this.bytesPerSecond = bytesPerSecond;
     }
 
-    /** Takes note of bytes that were moved; returns how many nanoseconds to pause before the next. */
+    /** Counts bytes that were moved; returns how many nanoseconds to pause before the next. */
     public long moved(long bytes, long nowNs) {
         if (!isStarted || nowNs - freeAtNs > CREDIT_NANOS_MAX) {
             isStarted = true;

@@ -1,7 +1,7 @@
 package io.lograft.broker.log.config;
 
 /**
- * What becomes of old records.
+ * Whether and when old records are deleted or compacted.
  *
  * @param deletes old segments are deleted (the word "delete" in {@code cleanup.policy})
  * @param compacts of records with one key only the last is kept (the word "compact" there)

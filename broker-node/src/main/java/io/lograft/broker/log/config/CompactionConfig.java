@@ -3,9 +3,10 @@ package io.lograft.broker.log.config;
 import java.time.Duration;
 
 /**
- * When a log is compacted, and what is kept at least.
+ * When a log is compacted, and how long records are kept at least.
  *
- * @param dirtyRatioMin part of the log, in bytes, that has to be new since the last time ({@code min.cleanable.dirty.ratio})
+ * @param dirtyRatioMin part of the log, in bytes, that has to be new since the last time ({@code
+ *     min.cleanable.dirty.ratio})
  * @param lagMinMs records younger than this are not compacted ({@code min.compaction.lag.ms})
  * @param lagMaxMs once a record is this old it is compacted whatever the ratio ({@code max.compaction.lag.ms})
  * @param tombstoneMs how long a tombstone stays once it is the last record of its key ({@code delete.retention.ms})

@@ -20,7 +20,7 @@ public record LogConfig(
         Timestamps timestamps,
         CleanupConfig cleanup) {
 
-    /** Whose clock stamps the records. */
+    /** The clock that stamps the records. */
     public enum Timestamps {
         /** The producer's. */
         CREATE_TIME,
@@ -51,7 +51,9 @@ public record LogConfig(
         }
     }
 
-    /** When a segment is closed by its age: what has to be compacted by a time is in a closed segment by then. */
+    /**
+     * When a segment is closed by its age: a record that has to be compacted by a time is in a closed segment by then.
+     */
     public long rollAgeMs() {
         long age = segmentAge.toMillis();
         return cleanup.compacts() ? Math.min(age, cleanup.compaction().lagMaxMs()) : age;

@@ -5,9 +5,9 @@ import java.time.Duration;
 /**
  * Recently appended bytes that are kept in memory for readers.
  *
- * @param bytesMax at most so many; 0 for none
- * @param age at most so long
- * @param room what the tails of all logs may have together
+ * @param bytesMax limit of their size; 0 for none
+ * @param age limit of their age
+ * @param room the memory that the tails of all logs may have together
  */
 public record TailConfig(int bytesMax, Duration age, TailRoom room) {
     /** 4 MiB of each log for 10 seconds, and of all logs together a quarter of the greatest heap. */

@@ -3,8 +3,8 @@ package io.lograft.broker.log.config;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How many bytes the tails of all logs that share it may keep in memory together. Where many partitions are written to at
- * once, what each of them may keep would add up to more memory than there is. Safe for use by several threads.
+ * How many bytes the tails of all logs that share it may keep in memory together. Where many partitions are written to
+ * at once, their own limits would add up to more memory than there is. Safe for use by several threads.
  */
 public final class TailRoom {
     private final long bytesMax;
@@ -17,7 +17,7 @@ public final class TailRoom {
         this.bytesMax = bytesMax;
     }
 
-    /** Takes so many bytes; false, and nothing is taken, where not so many are left. */
+    /** Reserves bytes; false, and reserves none, if too few are left. */
     public boolean take(long bytes) {
         if (taken.addAndGet(bytes) <= bytesMax) {
             return true;
@@ -26,7 +26,7 @@ public final class TailRoom {
         return false;
     }
 
-    /** Gives back what was taken. */
+    /** Releases reserved bytes. */
     public void giveBack(long bytes) {
         taken.addAndGet(-bytes);
     }

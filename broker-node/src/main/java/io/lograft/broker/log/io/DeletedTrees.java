@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Directories of files that nobody needs any more. To delete large files takes the disk its time; so a directory is
- * renamed first, which is quick and for good, and its files are deleted later, also by a later process. Their names end
- * in {@code -delete}.
+ * Directories that wait for deletion. To delete large files takes the disk its time; so a directory is renamed first,
+ * which is quick and for good, and its files are deleted later, also by a later process. Their names end in {@code
+ * -delete}.
  */
 public final class DeletedTrees {
     private static final String SUFFIX = "-delete";
 
     private final FileStore store;
 
-    /** Of one store. */
+    /** Works on the directories of one store. */
     public DeletedTrees(FileStore store) {
         this.store = store;
     }
@@ -35,9 +35,9 @@ public final class DeletedTrees {
     }
 
     /**
-     * Deletes the files of all that was given away, file by file, and how many directories are gone then. Where one cannot
-     * be deleted, those after it are all the same, and the first failure is thrown in the end. Directories may be given
-     * away meanwhile, and a process before this one may be at the same still.
+     * Deletes the files of all that was given away, file by file, and how many directories are gone then. Where one
+     * cannot be deleted, those after it are all the same, and the first failure is thrown in the end. Directories may
+     * be given away meanwhile, and a process before this one may be at the same still.
      *
      * @param isEnded asked before each file: true where the rest is to be left
      */

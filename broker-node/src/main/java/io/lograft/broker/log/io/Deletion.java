@@ -2,7 +2,7 @@ package io.lograft.broker.log.io;
 
 import java.io.IOException;
 
-/** Files that nobody needs any more and that are still to be deleted; on any thread that may block. */
+/** Obsolete files that are still to be deleted; on any thread that may block. */
 public interface Deletion {
     /** Closes and deletes them. */
     void run() throws IOException;

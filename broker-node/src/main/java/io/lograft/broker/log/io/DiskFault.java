@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a failed operation on files says about the disk. Only what was not written or not forced, or what would befall each
- * other file as well, is a failed directory: after a failed fsync nobody knows what the disk has of any file. All else, such as a
- * name that is too long or a file of another user, is the trouble of that one file. A whole disk that only reads in vain
- * shows by the next write.
+ * Classifies a failed file operation by how much of the disk it concerns. A directory counts as failed only after a
+ * failed write or fsync, or an error that would hit every other file too: after a failed fsync the state of all its
+ * files is unknown. All else, such as a name that is too long or a file of another user, is the trouble of that one
+ * file. A whole disk that only reads in vain shows by the next write.
  */
 public enum DiskFault {
     /** The disk is full: it works again once there is room. */
@@ -23,7 +23,7 @@ public enum DiskFault {
     /** Nothing in the directory is to be trusted or used any more. */
     DIRECTORY;
 
-    /** What the system says of a disk, whatever the file; the JDK tells these apart by the text only. */
+    /** The system's messages that concern the whole disk; the JDK tells these apart by the text only. */
     private static final List<String> OF_ALL_FILES = List.of(
             "input/output error",
             "read-only file system",
@@ -60,7 +60,7 @@ public enum DiskFault {
         return OF_ALL_FILES.stream().anyMatch(text::contains);
     }
 
-    /** What went wrong, in one line: messages of {@link FileSystemException}s are often the path alone. */
+    /** The failure in one line: messages of {@link FileSystemException}s are often the path alone. */
     public static String inWords(Throwable failed) {
         return switch (failed) {
             case AccessDeniedException denied -> "permission denied: " + denied.getFile();

@@ -5,8 +5,8 @@ import java.nio.channels.FileChannel;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The open channel of a file, with a count of those who use it at this moment. Once it is retired nobody else gets to use
- * it; the file opens another. Safe for use by several threads.
+ * The open channel of a file, with a count of its current users. A retired handle gets no new users; the file opens
+ * another. Safe for use by several threads.
  */
 final class FileHandle {
     private static final int RETIRED = Integer.MIN_VALUE / 2;
@@ -17,7 +17,7 @@ final class FileHandle {
     /** Whether it was used since {@link OpenFiles} looked at it last; a stale value only makes a worse choice. */
     private boolean isRecent;
 
-    /** A handle with one user: who opened it. */
+    /** A handle with one user: the thread that opened it. */
     FileHandle(NioLogFile file, FileChannel channel) {
         this.file = file;
         this.channel = channel;
@@ -55,12 +55,14 @@ final class FileHandle {
         return was;
     }
 
-    /** Retires it if nobody uses it now; false if somebody does, or it is retired already. */
+    /** Retires the handle if it is unused; false if it is in use, or retired already. */
     boolean retireIfIdle() {
         return users.compareAndSet(0, RETIRED);
     }
 
-    /** Retires it, used or not: who still uses it will find the channel closed. False if it is retired already. */
+    /**
+     * Retires the handle, used or not: remaining users will find the channel closed. False if it is retired already.
+     */
     boolean retire() {
         return users.getAndSet(RETIRED) >= 0;
     }

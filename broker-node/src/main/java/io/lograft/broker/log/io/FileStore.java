@@ -9,10 +9,10 @@ import java.util.Optional;
  * One directory tree on one disk. Paths are relative to its root, with {@code /} between names; the empty path is the
  * root itself.
  *
- * <p>What survives a power cut: the bytes of a file up to the last {@link LogFile#force}, and names (created, renamed,
- * deleted) up to the last {@link #syncDirectory} of the directory that holds them. A rename replaces the target in one
- * step. Everything may be called from any thread. A full disk is reported as {@link DiskFullException}, whatever else
- * fails as another {@link IOException}.
+ * <p>A power cut spares the bytes of a file up to the last {@link LogFile#force}, and names (created, renamed, deleted)
+ * up to the last {@link #syncDirectory} of the directory that holds them. A rename replaces the target in one step.
+ * Everything may be called from any thread. A full disk is reported as {@link DiskFullException}, whatever else fails
+ * as another {@link IOException}.
  */
 public interface FileStore {
 
@@ -36,7 +36,9 @@ public interface FileStore {
     /** Size of a file, in bytes; fails if it is missing. */
     long sizeBytes(String path) throws IOException;
 
-    /** When a file was written to last, in milliseconds since 1970 by the clock of the machine; fails if it is missing. */
+    /**
+     * When a file was written to last, in milliseconds since 1970 by the clock of the machine; fails if it is missing.
+     */
     long lastModifiedMs(String path) throws IOException;
 
     /**

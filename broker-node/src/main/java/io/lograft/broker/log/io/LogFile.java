@@ -5,8 +5,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * An open file. Reads may run on any thread, beside a writer; writing and truncating belong to one thread at a time. All
- * but {@link #close} and {@link #path} throw {@link java.nio.channels.ClosedChannelException} once the file is closed.
+ * An open file. Reads may run on any thread, beside a writer; writing and truncating belong to one thread at a time.
+ * All but {@link #close} and {@link #path} throw {@link java.nio.channels.ClosedChannelException} once the file is
+ * closed.
  */
 public interface LogFile extends Closeable {
 

@@ -25,9 +25,9 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * The real disk. Safe for all threads; these must not be interrupted during a call. Of the files that are open in the
- * sense of {@link LogFile} only so many have a descriptor at a time ({@link OpenFiles}); so the store knows them by their
- * paths, and follows them when they are renamed. A directory that has open files must not be renamed.
+ * The real disk. Safe for all threads; these must not be interrupted during a call. Only a limited number of the open
+ * {@link LogFile}s have a descriptor at a time ({@link OpenFiles}); so the store knows them by their paths, and follows
+ * them when they are renamed. A directory that has open files must not be renamed.
  */
 public final class NioFileStore implements FileStore {
     /** For a store that is used by a command or a test, with a few files. */
@@ -141,7 +141,7 @@ public final class NioFileStore implements FileStore {
         return attributes(path).filter(BasicFileAttributes::isDirectory).isPresent();
     }
 
-    /** Empty only where there is nothing: what may not be looked at must not be taken for missing, and be made anew. */
+    /** Empty only if the path does not exist: an inaccessible file must not be taken for missing, and be recreated. */
     private Optional<BasicFileAttributes> attributes(String path) throws IOException {
         try {
             return Optional.of(Files.readAttributes(resolve(path), BasicFileAttributes.class));
@@ -211,7 +211,7 @@ public final class NioFileStore implements FileStore {
         }
     }
 
-    /** Whoever has the file of this path open can go on to use it when the path is gone. */
+    /** Keeps the open files of this path usable after the path is gone. */
     private void keepOpen(String path) throws IOException {
         List<NioLogFile> files = filesByPath.remove(path);
         if (files != null) {
@@ -273,8 +273,8 @@ public final class NioFileStore implements FileStore {
     }
 
     /**
-     * Gives "no space left" and "quota exceeded" their own type. The JDK tells them by the message only, which is in the
-     * system's language; so a disk without room is asked, too.
+     * Gives "no space left" and "quota exceeded" their own type. The JDK tells them by the message only, which is in
+     * the system's language; so a disk without room is asked, too.
      */
     IOException named(IOException failure) {
         return isFull(String.valueOf(failure.getMessage()))

@@ -8,11 +8,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 
 /**
- * A file on the real disk. Its descriptor comes and goes: {@link OpenFiles} closes that of a file which was not used for
- * long, and the next use opens it again by its path.
+ * A file on the real disk. Its descriptor comes and goes: {@link OpenFiles} closes that of a file which was not used
+ * for long, and the next use opens it again by its path.
  *
- * <p>What was written and not forced is forced before the descriptor is closed: a system tells only those of a write-back
- * that failed who had the file open by then. If that fails, it is told to whoever writes or forces the file next.
+ * <p>Unforced writes are forced before the descriptor is closed: the system reports a failed write-back only on
+ * descriptors that were open at the time. If that fails, the next write or force throws.
  *
  * <p>Locks are taken in this order: names of the store, this object's monitor, open files.
  */
@@ -39,7 +39,7 @@ final class NioLogFile implements LogFile {
         this.isWritable = isWritable;
     }
 
-    /** Gives the file the channel that made it; before anybody else knows the file. */
+    /** Gives the file the channel that made it; before another thread knows the file. */
     synchronized void opened(FileChannel channel) {
         FileHandle first = new FileHandle(this, channel);
         handle.set(first);
@@ -57,12 +57,12 @@ final class NioLogFile implements LogFile {
         }
     }
 
-    /** The path, for one who holds the lock of the names. */
+    /** The path, for a caller that holds the lock of the names. */
     String pathNow() {
         return path;
     }
 
-    /** It has another path now; the caller holds the lock of the names. */
+    /** The file has another path now; the caller holds the lock of the names. */
     void renamed(String newPath) {
         path = newPath;
     }
@@ -226,7 +226,7 @@ final class NioLogFile implements LogFile {
                 channel.force(false);
                 return null;
             });
-            // What was written through a descriptor that is gone by now may have failed to be forced with it meanwhile.
+            // A descriptor that was closed meanwhile may have failed to force its writes.
             checkFailure();
             forced(upTo);
         }

@@ -4,15 +4,15 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 
 /**
- * Keeps the number of open files within a limit, however many logs there are: a file that was not used for long is closed,
- * and opened again with its next use. Shared by all stores of a process. Safe for use by several threads.
+ * Keeps the number of open files within a limit, however many logs there are: a file that was not used for long is
+ * closed, and opened again with its next use. Shared by all stores of a process. Safe for use by several threads.
  *
- * <p>The limit is exceeded only by files that are in use at the same moment, of which there are no more than threads, and
- * by files that were deleted or replaced while they were open, which cannot be opened again.
+ * <p>The limit is exceeded only by files that are in use at the same moment, of which there are no more than threads,
+ * and by files that were deleted or replaced while they were open, which cannot be opened again.
  */
 public final class OpenFiles {
     private final int filesMax;
-    /** Those that may be closed, in the order in which they are looked at when one has to go. */
+    /** The handles that may be closed, in the order in which they are looked at when one has to go. */
     private final LinkedHashSet<FileHandle> handles = new LinkedHashSet<>();
 
     private final LinkedHashSet<FileHandle> kept = new LinkedHashSet<>();
@@ -36,18 +36,18 @@ public final class OpenFiles {
         return handles.size() + kept.size();
     }
 
-    /** How often a file was opened; if it grows all the time, the limit is too low for what is in use. */
+    /** How often a file was opened; if it grows all the time, the limit is too low for the files in use. */
     public synchronized long opened() {
         return opened;
     }
 
-    /** Takes note of a handle that was opened just now. */
+    /** Registers a handle that was opened just now. */
     synchronized void add(FileHandle handle) {
         opened++;
         handles.add(handle);
     }
 
-    /** Closes what is above the limit, and was not used for longest. Not to be called with a file's monitor held. */
+    /** Closes the least recently used handles above the limit. Not to be called with a file's monitor held. */
     void closeSurplus() {
         for (FileHandle retired = retireSurplus(); retired != null; retired = retireSurplus()) {
             retired.file().closeRetired(retired);
@@ -68,14 +68,14 @@ public final class OpenFiles {
         return null;
     }
 
-    /** It stays open until its file is closed. */
+    /** The handle stays open until its file is closed. */
     synchronized void keep(FileHandle handle) {
         if (handles.remove(handle)) {
             kept.add(handle);
         }
     }
 
-    /** It is about to be closed. */
+    /** The handle is about to be closed. */
     synchronized void remove(FileHandle handle) {
         if (!handles.remove(handle)) {
             kept.remove(handle);

@@ -17,7 +17,7 @@ import java.util.Optional;
 
 /**
  * Files of a directory that may be another process's: they are opened to read only, no lock is taken, nothing is made.
- * Whatever is looked at may vanish at any time, hence everything may be empty. Stateless.
+ * A file may vanish at any time, so every result may be empty. Stateless.
  */
 public final class ReadOnlyFiles {
     private ReadOnlyFiles() {}
@@ -60,7 +60,7 @@ public final class ReadOnlyFiles {
         }
     }
 
-    /** The whole path of what a user names. */
+    /** The absolute form of a path that a user names. */
     public static String absolute(String path) {
         return Path.of(path).toAbsolutePath().normalize().toString();
     }

@@ -31,8 +31,8 @@ public final class WholeFile {
     }
 
     /**
-     * Replaces a file durably and in one step: whatever happens, it has its old content or all of the new one. Costs two
-     * fsyncs. One thread at a time per path.
+     * Replaces a file durably and in one step: whatever happens, it has its old content or all of the new one. Costs
+     * two fsyncs. One thread at a time per path.
      */
     public static void replace(FileStore store, String path, byte[] content) throws IOException {
         String temporary = path + ".tmp";

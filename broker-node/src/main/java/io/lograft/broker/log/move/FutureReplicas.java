@@ -19,8 +19,8 @@ import java.util.TreeMap;
  * orders-3                   the replica
  * </pre>
  *
- * The metadata say which directory counts. As long as that is the other one, a future replica is a spare copy; from then
- * on it is the replica, whether it has its last name yet or not.
+ * The metadata say which directory counts. As long as that is the other one, a future replica is a spare copy; from
+ * then on it is the replica, whether it has its last name yet or not.
  */
 public final class FutureReplicas {
     private static final String COPYING_SUFFIX = "-copying";
@@ -29,7 +29,7 @@ public final class FutureReplicas {
     private final FileStore store;
     private final DeletedTrees deleted;
 
-    /** Of one log directory. */
+    /** Works on the copies in one log directory. */
     public FutureReplicas(FileStore store) {
         this.store = store;
         this.deleted = new DeletedTrees(store);
@@ -55,7 +55,7 @@ public final class FutureReplicas {
         return found;
     }
 
-    /** A name that is not of this form is somebody else's, and left alone. */
+    /** A name of another form is no copy, and is left alone. */
     private static void noteIfFuture(String name, Map<PartitionId, TopicPartition> found) {
         int dot = name.lastIndexOf('.');
         int dash = dot < 0 ? -1 : name.lastIndexOf('-', dot);
@@ -71,7 +71,9 @@ public final class FutureReplicas {
         }
     }
 
-    /** Makes the empty directory for a copy, in place of any earlier one; its name. A whole one goes with a later purge. */
+    /**
+     * Makes the empty directory for a copy, in place of any earlier one; its name. A whole one goes with a later purge.
+     */
     String begin(TopicPartition name, TopicId topic) throws IOException {
         giveAway(name, topic);
         dropUnfinished(name, topic);

@@ -14,11 +14,11 @@ import java.util.Map;
 
 /**
  * Copies the files of a replica into another log directory, in rounds: the first ones while the log is in use, the last
- * one after it was closed. A round copies what has come since the one before: of a {@code .log} file what was appended,
- * of others all, if they have changed.
+ * one after it was closed. A round copies the changes since the one before: the appended part of a {@code .log} file,
+ * and other changed files whole.
  *
- * <p>That a {@code .log} file has only grown is known by its identity; but for a truncation, which keeps the file. So
- * the caller says whether the log was truncated since the first round, and then all is copied anew.
+ * <p>A {@code .log} file with the same identity has only grown, unless it was truncated. So the caller says whether the
+ * log was truncated since the first round, and then all is copied again.
  */
 public final class ReplicaCopy {
     private static final int BUFFER_BYTES = 1 << 20;
@@ -28,7 +28,7 @@ public final class ReplicaCopy {
         boolean copied(int bytes) throws IOException;
     }
 
-    /** What was copied of a file: which one it was, and how much. */
+    /** The identity of a copied file, and how much of it was copied. */
     private record Copied(Object identity, long sizeBytes) {}
 
     private final FileStore from;
@@ -59,9 +59,9 @@ public final class ReplicaCopy {
     }
 
     /**
-     * Copies what has come since the last round, while the log is in use; how many bytes that were.
+     * Copies the changes since the last round, while the log is in use; returns their size.
      *
-     * @param segments base offset and size of each: beyond that a file may hold what was not appended in the end
+     * @param segments base offset and size of each: beyond that a file may hold the remains of a failed append
      */
     public long round(Map<Long, Long> segments) throws IOException {
         long bytes = 0;
@@ -73,7 +73,7 @@ public final class ReplicaCopy {
                 if (from.exists(source + "/" + file)) {
                     throw failed;
                 }
-                // It left the log after it was listed.
+                // The segment left the log after it was listed.
                 copied.remove(file);
             }
         }
@@ -81,7 +81,7 @@ public final class ReplicaCopy {
     }
 
     /**
-     * Copies the rest of a log that nobody uses any more, forces all to the disk and completes the copy.
+     * Copies the rest of a closed log, forces all to the disk and completes the copy.
      *
      * @param isTruncated the log was truncated since the first round
      */

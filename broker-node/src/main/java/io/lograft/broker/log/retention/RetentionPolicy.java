@@ -6,23 +6,24 @@ import java.util.OptionalLong;
 
 /**
  * Decides where a log is to start. Goes from the oldest segment to the newest and stops at the first one that is to be
- * kept; never beyond the high watermark, and to the end of the segment that is written to only where that is old itself.
+ * kept; never beyond the high watermark, and to the end of the segment that is written to only where that is old
+ * itself.
  *
  * <p>The age of a segment is that of its greatest record timestamp. Clocks of producers may be wrong:
  *
  * <ul>
- *   <li>A timestamp that lies in the future is not believed. The time of the last append takes its place, else the segment
- *       would stay for as long as that clock was ahead.
+ *   <li>A timestamp that lies in the future is not believed. The time of the last append takes its place, else the
+ *       segment would stay for as long as that clock was ahead.
  *   <li>A timestamp that lies long ago is believed only {@link #GRACE_MS} after the last append (or the retention time,
- *       where that is less), so that what was just written, be it by a clock that stands in 1970 or by a program that
- *       copies old records, can be read before it goes.
+ *       where that is less), so that records just written, be it by a clock that stands in 1970 or by a program that
+ *       copies old records, can be read before they go.
  * </ul>
  *
  * <p>The broker's own clock may have been wrong when it appended. Segments are written one after the other, so none was
  * written to later than one behind it.
  */
 public final class RetentionPolicy {
-    /** So long a segment stays in any case after it was written to, unless the retention time is shorter. */
+    /** The least time that a segment stays after its last append, unless the retention time is shorter. */
     public static final long GRACE_MS = 24L * 60 * 60 * 1000;
 
     private RetentionPolicy() {}

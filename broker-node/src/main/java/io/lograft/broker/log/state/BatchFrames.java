@@ -5,12 +5,12 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** What must be true of every batch in a log, whoever wrote it. Pure. */
+/** The checks that every batch in a log has to pass. Pure. */
 public final class BatchFrames {
     private BatchFrames() {}
 
     /**
-     * What is wrong with a header, null if nothing.
+     * The damage of a header, null if it has none.
      *
      * @param expectedOffset offset it must have, -1 if any
      * @param lastEpoch epoch of the batch before it
@@ -73,8 +73,8 @@ public final class BatchFrames {
     }
 
     /**
-     * Reads and verifies all batches in a buffer, which have to continue a log. Returns what is wrong with the first bad
-     * one, null if nothing; leaves the buffer's position.
+     * Reads and verifies all batches in a buffer, which have to continue a log. Returns the damage of the first bad
+     * one, null if there is none; leaves the buffer's position.
      *
      * @param expectedOffset offset of the first one
      * @param lastEpoch epoch of the last batch of the log

@@ -8,19 +8,19 @@ import java.util.Deque;
 
 /**
  * Whether the next batch of a producer with a name fits to those before it: sequences only rise, with gaps, and several
- * senders may go by the name at once, each of which sends the same records in the same order. So a batch above all that is
- * known is new, unless its sender says that it sent something before which the log lacks: then that would be missing for good,
- * since whatever is below the newest sequence counts as written. Where nothing is known of the producer, as after {@code
- * producer.id.expiration.ms}, the sender has to say so by sending the batch as its first one: it knows whether what it sent
- * before was acknowledged.
+ * senders may go by the name at once, each of which sends the same records in the same order. So a batch above all that
+ * is known is new, unless its sender says that it sent something before which the log lacks: then that would be missing
+ * for good, since whatever is below the newest sequence counts as written. Where nothing is known of the producer, as
+ * after {@code producer.id.expiration.ms}, the sender has to say so by sending the batch as its first one: it knows
+ * whether its earlier batches were acknowledged.
  *
  * <p>A batch wholly below the newest sequence is a duplicate. Its offsets are known where it ends as a remembered batch
- * does, or lies within one without gaps. A batch that is partly new, or reaches over several remembered ones, is refused as
- * out of order: the sender cuts it up, until a piece is new, or a duplicate, or a single record that was certainly skipped
- * and can no longer be written.
+ * does, or lies within one without gaps. A batch that is partly new, or reaches over several remembered ones, is
+ * refused as out of order: the sender cuts it up, until a piece is new, or a duplicate, or a single record that was
+ * certainly skipped and can no longer be written.
  *
- * <p>The log has of each batch the last sequence and the count; the sequence of its first record is remembered by the leader
- * that appended it, and by no other replica. Pure.
+ * <p>The log has of each batch the last sequence and the count; the sequence of its first record is remembered by the
+ * leader that appended it, and by no other replica. Pure.
  */
 final class NamedSequences {
     /** Stands for the offset of a duplicate that is no longer remembered. */
@@ -31,7 +31,7 @@ final class NamedSequences {
     /**
      * Judges a batch.
      *
-     * @param known what is remembered of the producer, the oldest first; null if nothing
+     * @param known the remembered batches of the producer, the oldest first; null if nothing
      */
     static SequenceCheck check(Deque<ProducerStates.Entry> known, BatchHeader batch, SentSequences sent) {
         long base = NamedProducerId.sequence(batch.producerEpoch(), batch.baseSequence());
@@ -73,7 +73,8 @@ final class NamedSequences {
     }
 
     /**
-     * The sequences of a batch: as many records as {@code base..last} has numbers, of which only the first may be below.
+     * The sequences of a batch: as many records as {@code base..last} has numbers, of which only the first may be
+     * below.
      */
     private record Span(long first, long base, long last) {
         boolean isWithoutGaps() {
@@ -83,7 +84,7 @@ final class NamedSequences {
 
     private static SequenceCheck checkOld(Deque<ProducerStates.Entry> known, BatchHeader batch, Span asked) {
         ProducerStates.Entry newest = known.getLast();
-        // Below the newest in the log, so what commits that one commits this one, too.
+        // Below the newest in the log, so it is committed once that one is.
         SequenceCheck placeUnknown = new SequenceCheck.Duplicate(UNKNOWN_OFFSET, newest.lastOffset());
         boolean isOldest = true;
         long before = 0;
@@ -143,7 +144,10 @@ final class NamedSequences {
                         + " some or all were skipped, or written in another batch; the last one written is " + newest);
     }
 
-    /** The sequence of an entry's first record, {@link ProducerStates.Entry#FIRST_UNKNOWN} where the log does not tell it. */
+    /**
+     * The sequence of an entry's first record, {@link ProducerStates.Entry#FIRST_UNKNOWN} where the log does not tell
+     * it.
+     */
     private static long firstOf(ProducerStates.Entry entry) {
         return entry.lastOffsetDelta() == 0 ? lastOf(entry) : entry.namedFirst();
     }

@@ -9,8 +9,9 @@ import java.util.zip.CRC32C;
 
 /**
  * The layout of a producer snapshot file, which is Kafka's version 1. Where Kafka writes the last batch of a producer,
- * this writes up to five entries, the oldest first; a reader that keeps the last one sees what Kafka would have written. A
- * {@link SegmentSummary} may follow; Kafka's reader takes its bytes into the checksum and does not look at them otherwise.
+ * this writes up to five entries, the oldest first; a reader that keeps the last one sees what Kafka would have
+ * written. A {@link SegmentSummary} may follow; Kafka's reader takes its bytes into the checksum and does not look at
+ * them otherwise.
  */
 public final class ProducerSnapshot {
     private static final short VERSION = 1;

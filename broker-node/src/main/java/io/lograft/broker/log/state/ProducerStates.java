@@ -15,14 +15,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a partition remembers of its idempotent producers: epoch and last five batches of each, so that a retried batch is
+ * The state of a partition's idempotent producers: epoch and last five batches of each, so that a retried batch is
  * recognised (R7). Pure; owned by the partition loop. A function of the log, but for the times, which are those of the
  * local append and serve expiry only.
  *
- * <p>A producer that is not known here starts at sequence 0, or with the batch that it goes back to after UNKNOWN_PRODUCER: so
- * one that was forgotten (after {@code producer.id.expiration.ms} without an append, or with a deleted topic) goes on. Were
- * any sequence accepted at once, a second batch that overtakes a lost first one would be appended before it. Producers that go
- * by a name have rules of their own, see {@link NamedSequences}.
+ * <p>A producer that is not known here starts at sequence 0, or with the batch that it goes back to after
+ * UNKNOWN_PRODUCER: so one that was forgotten (after {@code producer.id.expiration.ms} without an append, or with a
+ * deleted topic) goes on. Were any sequence accepted at once, a second batch that overtakes a lost first one would be
+ * appended before it. Producers that go by a name have rules of their own, see {@link NamedSequences}.
  */
 public final class ProducerStates {
     /** How many batches a producer may have under way and retry. */
@@ -32,9 +32,9 @@ public final class ProducerStates {
      * One appended batch of a producer.
      *
      * @param firstSequence as many below the last one as the batch has records before its last
-     * @param namedFirst the whole sequence of the first record of a producer with a name, whose sequences may leave some
-     *     out: then it is below {@code firstSequence}. The log does not tell it, so a replica that did not append the batch as
-     *     leader, or was started since, has {@link #FIRST_UNKNOWN}
+     * @param namedFirst the whole sequence of the first record of a producer with a name, whose sequences may leave
+     *     some out: then it is below {@code firstSequence}. The log does not tell it, so a replica that did not append
+     *     the batch as leader, or was started since, has {@link #FIRST_UNKNOWN}
      */
     public record Entry(
             long producerId,
@@ -63,14 +63,14 @@ public final class ProducerStates {
 
     private final Map<Long, Deque<Entry>> producers = new HashMap<>();
 
-    /** What a snapshot tells; entries of one producer come in the order of their offsets. */
+    /** The states from a snapshot; entries of one producer come in the order of their offsets. */
     public static ProducerStates of(List<Entry> entries) {
         ProducerStates states = new ProducerStates();
         entries.forEach(states::restore);
         return states;
     }
 
-    /** {@link #check(BatchHeader, SentSequences)} of a batch beside which nothing was said. */
+    /** {@link #check(BatchHeader, SentSequences)} of a batch that came without further sequences. */
     public SequenceCheck check(BatchHeader batch) {
         return check(batch, SentSequences.NONE);
     }
@@ -127,7 +127,7 @@ public final class ProducerStates {
                         + batch.baseSequence() + " to " + batch.lastSequence() + ": " + why);
     }
 
-    /** Takes note of a batch that is in the log at its final offset; the leader has checked it. */
+    /** Records a batch that is in the log at its final offset; the leader has checked it. */
     public void appended(BatchHeader batch, long nowMs) {
         if (!batch.hasProducer() || batch.isControl()) {
             return;
@@ -141,7 +141,9 @@ public final class ProducerStates {
                 nowMs));
     }
 
-    /** Takes note of what the log does not tell of the batch that was appended last, if it is of a producer with a name. */
+    /**
+     * For a producer with a name, records the first sequence of the batch appended last, which the log does not hold.
+     */
     public void noteFirst(BatchHeader batch, SentSequences sent) {
         if (batch.isControl() || !NamedProducerId.isNamed(batch.producerId())) {
             return;
@@ -161,7 +163,7 @@ public final class ProducerStates {
                 first));
     }
 
-    /** Takes note of an entry of a snapshot; those of one producer come in the order of their offsets. */
+    /** Restores an entry of a snapshot; those of one producer come in the order of their offsets. */
     public void restore(Entry entry) {
         Deque<Entry> known = producers.computeIfAbsent(entry.producerId(), id -> new ArrayDeque<>(BATCHES_KEPT));
         if (!known.isEmpty()
@@ -205,8 +207,8 @@ public final class ProducerStates {
          * Both ascending.
          *
          * @param lastOffsets last offsets of the batches that are remembered
-         * @param producerIds producers of which a truncation could take all that is remembered: whichever of their batches
-         *     were the last ones before has to be known then
+         * @param producerIds producers of which a truncation could take all that is remembered: whichever of their
+         *     batches were the last ones before has to be known then
          */
         private Needed(long[] lastOffsets, long[] producerIds) {
             this.lastOffsets = lastOffsets;
@@ -220,7 +222,7 @@ public final class ProducerStates {
         }
     }
 
-    /** What is needed of the batches below an offset, from which on the log may be truncated. */
+    /** The batch headers that compaction has to keep below an offset, from which on the log may be truncated. */
     public Needed neededBelow(long offset) {
         long[] lastOffsets = producers.values().stream()
                 .flatMap(Collection::stream)
@@ -237,7 +239,7 @@ public final class ProducerStates {
     }
 
     /**
-     * What is known from the batches that end below an offset. Where all that are remembered of a producer lie behind, the
+     * The states from the batches that end below an offset. Where all that are remembered of a producer lie behind, the
      * sequence before them tells how far it had come by then.
      */
     public List<Entry> entriesBelow(long offset) {

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * What is known of a segment up to an offset, so that it can be opened without a look into it or its indexes, and so that a
+ * The state of a segment up to an offset, so that it can be opened without a look into it or its indexes, and so that a
  * cut index is noticed. Trails the producer snapshot of that offset, with a checksum of its own.
  *
  * @param baseOffset where the segment begins
