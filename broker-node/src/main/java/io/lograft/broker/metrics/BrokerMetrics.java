@@ -57,7 +57,7 @@ public interface BrokerMetrics {
     /** Batches were pushed to a reader. */
     void fetched(int bytes);
 
-    /** A segment left its log and was deleted, as retention or somebody who deletes records wanted. */
+    /** A segment left its log and was deleted, by retention or a deletion of records. */
     void deleted(long bytes);
 
     /** An append to the page cache. */
@@ -72,7 +72,7 @@ public interface BrokerMetrics {
     /** This broker was made a leader from outside the in-sync and the eligible set. */
     void uncleanElection();
 
-    /** Registers a value that is asked for whenever somebody looks. */
+    /** Registers a value that is read at each scrape. */
     void gauge(String name, String description, DoubleSupplier value);
 
     /** Registers one value of several that have the same name. */
@@ -81,6 +81,6 @@ public interface BrokerMetrics {
     /** Tells values of the same name apart. */
     record Label(String name, String value) {}
 
-    /** Registers a count that only grows, and is asked for whenever somebody looks. */
+    /** Registers a count that only grows, and is read at each scrape. */
     void counter(String name, String description, DoubleSupplier value);
 }

@@ -3,8 +3,8 @@ package io.lograft.broker.metrics;
 import java.util.List;
 
 /**
- * The values of one metric for one scrape, in the text format of Prometheus. For topics and groups, which come and go and
- * may be tens of thousands: in the registry each would cost memory all the time. For one thread.
+ * The values of one metric for one scrape, in the text format of Prometheus. For topics and groups, which come and go
+ * and may be tens of thousands: in the registry each would cost memory all the time. For one thread.
  */
 public final class MetricFamily {
     private final String name;

@@ -26,7 +26,7 @@ import java.util.function.DoubleSupplier;
 public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
-    /** The registry itself holds on to what it asks by weak references only. */
+    /** The registry itself holds the suppliers by weak references only. */
     private final List<DoubleSupplier> counted = new CopyOnWriteArrayList<>();
 
     private final Counter producedRecords = counter(MetricNames.PRODUCED_RECORDS, "Records appended for clients");

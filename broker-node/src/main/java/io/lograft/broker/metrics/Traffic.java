@@ -2,7 +2,10 @@ package io.lograft.broker.metrics;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What clients write to and read from one replica. Counted and read on any thread, sampled on one. */
+/**
+ * The bytes and records that clients write to and read from one replica. Counted and read on any thread, sampled on
+ * one.
+ */
 public final class Traffic {
     /** A rate has covered 63 % of a change after this time. */
     private static final double MEMORY_MS = 15_000;
@@ -37,7 +40,7 @@ public final class Traffic {
         fetchedBytes.addAndGet(bytes);
     }
 
-    /** Returns what was counted since the last call, so long ago, and lets the rates follow it. */
+    /** Returns the counts since the last call, {@code passedMs} ago, and updates the rates. */
     public Flow sample(long passedMs) {
         Flow before = rates;
         if (producedBytes.get() == 0
