@@ -51,7 +51,7 @@ public record CompressionRules(Optional<Compression> type, Map<Compression, Inte
         };
     }
 
-    /** These with a topic's own settings over them; the quorum has checked their values. */
+    /** These rules with a topic's own settings over them; the quorum has checked their values. */
     CompressionRules with(Map<String, String> topic) {
         Map<Compression, Integer> merged = new EnumMap<>(Compression.class);
         merged.putAll(levels);
@@ -65,7 +65,7 @@ public record CompressionRules(Optional<Compression> type, Map<Compression, Inte
         return new CompressionRules(own == null ? type : typeOf(own), merged);
     }
 
-    /** What gives batches the topic's codec; empty where they keep their own. */
+    /** The recoder that gives batches the topic's codec; empty where they keep their own. */
     Optional<BatchRecoder> recoder() {
         return type.map(codec -> new BatchRecoder(codec, levels.getOrDefault(codec, codec.levelDefault())));
     }

@@ -14,13 +14,13 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Checks a client's batch by the rules of its topic, in two steps: {@link #checkFrame} is as quick as a checksum, {@link
- * #finish} looks at every record and may decompress and compress. Immutable, for any thread.
+ * Checks a client's batch by the rules of its topic, in two steps: {@link #checkFrame} is as quick as a checksum,
+ * {@link #finish} looks at every record and may decompress and compress. Immutable, for any thread.
  */
 public final class ProduceCheck {
     /**
-     * What the records of a batch may expand to. A reader has the same bound, so that what was taken can be read; one batch
-     * that is looked at takes no more than that, and only where its codec is changed.
+     * The most bytes that the records of a batch may expand to. A reader has the same bound, so that an accepted batch
+     * can be read; checking a batch takes no more memory than that, and only where its codec is changed.
      */
     public static final int PLAIN_BYTES_MAX = RecordCursor.DECOMPRESSED_BYTES_MAX;
 
@@ -81,10 +81,9 @@ public final class ProduceCheck {
     }
 
     /**
-     * The refusal of timestamps with what the clock said that they were measured by: if that clock is wrong, the records are
-     * not to blame.
+     * Adds the broker's time to a refusal of timestamps: if that clock is wrong, the records are not to blame.
      *
-     * @param now what the broker's clock says
+     * @param now the broker's time
      */
     public static BatchFault withClock(BatchFault fault, Optional<BrokerId> broker, String now) {
         return new BatchFault(

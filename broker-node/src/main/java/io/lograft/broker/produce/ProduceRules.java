@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What a topic asks of the batches that clients send.
+ * A topic's rules for the batches that clients send.
  *
  * @param batchBytesMax {@code max.message.bytes}: greatest size of a batch, as sent and as it is on disk; at most
  *     {@link #BATCH_BYTES_LIMIT}
@@ -13,7 +13,7 @@ import java.util.Objects;
 public record ProduceRules(
         int batchBytesMax, CompressionRules compression, TimestampRules timestamps, boolean areKeysNeeded) {
     /**
-     * No batch is larger, whatever the settings allow: it has to find room, with what is said of it, in one message of 16 MiB
+     * No batch is larger, whatever the settings allow: it has to find room, with its envelope, in one message of 16 MiB
      * to every replica and reader. Settings were taken above it before, and still are.
      */
     public static final int BATCH_BYTES_LIMIT = (16 << 20) - (4 << 10);
@@ -42,9 +42,9 @@ public record ProduceRules(
     }
 
     /**
-     * These, which are the broker's, with a topic's own settings over them; the quorum has checked their values.
+     * These rules of the broker with a topic's own settings over them; the quorum has checked their values.
      *
-     * @param isAppendTime the leader stamps the records, so what producers say of their time is not looked at
+     * @param isAppendTime the leader stamps the records, so the producers' timestamps are not checked
      */
     public ProduceRules with(Map<String, String> topic, boolean isAppendTime) {
         String own = topic.get(BATCH_BYTES_MAX_KEY);

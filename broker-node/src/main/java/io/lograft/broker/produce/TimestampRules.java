@@ -3,7 +3,8 @@ package io.lograft.broker.produce;
 import java.util.Map;
 
 /**
- * How far the timestamps of records may be from the broker's clock. They say nothing where the broker stamps the records.
+ * How far the timestamps of records may be from the broker's clock. They say nothing where the broker stamps the
+ * records.
  *
  * @param beforeMaxMs {@code message.timestamp.before.max.ms}: how long ago
  * @param afterMaxMs {@code message.timestamp.after.max.ms}: how far ahead
@@ -29,7 +30,7 @@ public record TimestampRules(long beforeMaxMs, long afterMaxMs) {
         }
     }
 
-    /** These with a topic's own settings over them; the quorum has checked their values. */
+    /** These rules with a topic's own settings over them; the quorum has checked their values. */
     TimestampRules with(Map<String, String> topic) {
         return new TimestampRules(
                 topic.containsKey(BEFORE_KEY) ? Long.parseLong(topic.get(BEFORE_KEY)) : beforeMaxMs,
