@@ -15,7 +15,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Changes users, rights and quotas for callers who may, whatever their protocol. Safe for use by several threads. */
+/**
+ * Changes users, rights and quotas for authorized callers, whatever their protocol. Safe for use by several threads.
+ */
 public record AccessChanges(CommandSubmitter controller) {
     /** Where rules would be stored and have no effect. */
     public static final Refusal DISABLED = new Refusal(

@@ -5,7 +5,7 @@ import io.lograft.model.BrokerId;
 import java.util.List;
 import java.util.Optional;
 
-/** What this broker knows of the cluster now. Safe for use by several threads. */
+/** This broker's current view of the cluster. Safe for use by several threads. */
 public interface ClusterState {
 
     /** The broker that answers. */

@@ -9,7 +9,7 @@ public interface CommandSubmitter {
 
     /**
      * Hands a command to the controller. Completes once the change is committed and this broker has applied it; never
-     * exceptionally: what the controller did not carry out is a refusal in the reply.
+     * exceptionally: a command that the controller did not carry out is a refusal in the reply.
      */
     CompletableFuture<CommandReply> submit(MetadataCommand command);
 }

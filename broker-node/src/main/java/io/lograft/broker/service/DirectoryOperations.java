@@ -60,7 +60,7 @@ public interface DirectoryOperations {
     /** All that are configured. */
     CompletableFuture<List<Directory>> directories();
 
-    /** Those under way and the last ones. */
+    /** The running moves and the latest finished ones. */
     List<Move> moves();
 
     /** Begins a move; refused where it makes no sense. */

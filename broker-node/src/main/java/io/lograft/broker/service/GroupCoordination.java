@@ -29,7 +29,7 @@ public final class GroupCoordination {
         this.barrier = barrier;
     }
 
-    /** Who coordinates a group now, or why nobody does. */
+    /** The coordinator of a group, or why there is none. */
     public sealed interface Coordinator {
         record Found(BrokerId broker) implements Coordinator {}
 
@@ -81,8 +81,8 @@ public final class GroupCoordination {
     }
 
     /**
-     * What a group has committed. After a barrier: a deposed coordinator that does not know it yet would show what the group
-     * had before.
+     * The committed offsets of a group. After a barrier: a deposed coordinator that does not know it yet would show
+     * outdated offsets.
      */
     public CompletableFuture<GroupReply> fetchOffsets(GroupRequest.FetchOffsets request, CompletableFuture<Void> gone) {
         return barrier.pass()

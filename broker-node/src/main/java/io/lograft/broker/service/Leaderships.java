@@ -5,12 +5,12 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.util.Optional;
 
-/** Who leads which partition, as this broker knows it. Safe for use by several threads. */
+/** The leaders of partitions, as this broker knows them. Safe for use by several threads. */
 public interface Leaderships {
 
     /**
-     * Why a call about this partition cannot be served by a broker that has no replica of it, or leads it no more: who does
-     * lead it, and in which epoch.
+     * Why a call about this partition cannot be served by a broker that has no replica of it, or leads it no more, with
+     * the current leader and its epoch.
      */
     Absence absence(PartitionId partition);
 

@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 
 /**
  * Takes batches of another log into the partitions that this broker leads, at the offsets that they have. Each is
- * appended only where the log ends at its offset; the leader decides that, so nothing can come in between. Safe for use by
- * several threads.
+ * appended only where the log ends at its offset; the leader decides that, so nothing can come in between. Safe for use
+ * by several threads.
  */
 public final class OffsetAppends {
     /** More batches in one request are refused. */
@@ -59,7 +59,7 @@ public final class OffsetAppends {
     /** A batch was refused, and with it those behind it; the ones before may be in the log. */
     public record Stopped(ProduceOutcome.Refused refusal) implements Outcome {}
 
-    /** Has all batches appended, or says what stopped it; the reply comes once, on any thread. */
+    /** Appends all batches, or reports the first refusal; the reply comes once, on any thread. */
     public void accept(Request request, Consumer<Outcome> reply) {
         Optional<PartitionRuntime> found = environment.partitions().find(request.partition());
         if (found.isEmpty()) {

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Elects leaders and moves replicas on behalf of administrators. Whatever is refused is so in the reply, never by an
- * exception. Safe for use by several threads.
+ * Elects leaders and moves replicas on behalf of administrators. A refusal comes in the reply, never as an exception.
+ * Safe for use by several threads.
  */
 public final class PartitionChanges {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionChanges.class);
@@ -44,10 +44,10 @@ public final class PartitionChanges {
     public record Target(String topic, int partition, List<Integer> replicas) {}
 
     /**
-     * What became of a request.
+     * The outcome of a request.
      *
      * @param whole a refusal of all of it, or OK
-     * @param partitions what became of each partition, in the order asked
+     * @param partitions the outcome for each partition, in the order asked
      */
     public record Outcome(CommandReply whole, Map<TopicPartition, CommandReply> partitions) {
         public Outcome {
@@ -110,7 +110,7 @@ public final class PartitionChanges {
 
     // ---- replicas
 
-    /** {@code throttleBytesPerSecond}: what a leader sends at most to replicas that are added; 0 for no limit. */
+    /** {@code throttleBytesPerSecond}: the most that a leader sends to replicas that are added; 0 for no limit. */
     public CompletableFuture<Outcome> reassign(
             List<Target> targets, long throttleBytesPerSecond, boolean validateOnly) {
         Optional<String> fault = fault(targets, throttleBytesPerSecond);
@@ -147,7 +147,7 @@ public final class PartitionChanges {
                 target.replicas().stream().map(BrokerId::new).toList());
     }
 
-    /** What makes no sense as a whole. */
+    /** Why the request as a whole is invalid, if it is. */
     private static Optional<String> fault(List<Target> targets, long throttleBytesPerSecond) {
         if (targets.isEmpty() || targets.size() > TARGETS_MAX) {
             return Optional.of(targets.size() + " partitions in one request, allowed are 1 to " + TARGETS_MAX);

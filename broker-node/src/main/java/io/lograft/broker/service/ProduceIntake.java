@@ -23,15 +23,16 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Takes the batches of one client into the partitions that this broker leads. They are checked here; compressed ones on a
- * loop of their own, as that takes long. Batches keep their order: where one is being checked, the next ones wait behind it.
+ * Takes the batches of one client into the partitions that this broker leads. They are checked here; compressed ones on
+ * a loop of their own, as that takes long. Batches keep their order: where one is being checked, the next ones wait
+ * behind it.
  *
  * <p>{@link #accept} is for one thread at a time.
  */
 public final class ProduceIntake {
 
     /**
-     * What all intakes of a broker share.
+     * The parts that all intakes of a broker share.
      *
      * @param codecs where batches are decompressed and compressed; each client has one of the loops
      */
@@ -42,7 +43,7 @@ public final class ProduceIntake {
      *
      * @param bytes the batch, which the partition takes over
      * @param clientLeaderEpoch the leader epoch that the client knows, -1 for no check
-     * @param sequences what the client said of its sequences beside the batch
+     * @param sequences those that the client sent beside the batch
      */
     public record Batch(
             PartitionId partition,
@@ -79,7 +80,7 @@ public final class ProduceIntake {
         this.answers = answers;
     }
 
-    /** Has the batch appended, or refuses it; the reply comes once, on any thread. */
+    /** Hands the batch to its partition, or refuses it; the reply comes once, on any thread. */
     public void accept(Batch batch, ProduceWork.Reply reply) {
         Optional<PartitionRuntime> found = partitions.find(batch.partition());
         if (found.isEmpty()) {

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Decides whether a client may read from an offset. That an offset is above the end is believed only after a barrier: a
+ * Decides whether a client may read from an offset. An offset is refused as above the end only after a barrier: a
  * deposed leader that does not know yet has an end that may be too low. Safe for use by several threads.
  */
 public final class ReadJudge {

@@ -11,7 +11,7 @@ import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Changes settings of brokers and groups while they run, on behalf of administrators. Whatever is refused is so in the reply.
+ * Changes settings of brokers and groups while they run, on behalf of administrators. A refusal comes in the reply.
  * Safe for use by several threads.
  */
 public final class RuntimeChanges {

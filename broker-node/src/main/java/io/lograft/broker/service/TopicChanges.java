@@ -19,11 +19,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Makes, changes and deletes topics on behalf of clients. Settings are taken as people write them. Whatever is refused is so
- * in the reply, never by an exception. Safe for use by several threads.
+ * Makes, changes and deletes topics on behalf of clients. Settings are taken as people write them. A refusal comes in
+ * the reply, never as an exception. Safe for use by several threads.
  */
 public final class TopicChanges {
-    /** Far above what any setting has, and far below what a command may have. */
+    /** Far above the length of any setting, and far below the limit of a command. */
     private static final int SETTING_CHARS_MAX = 1_024;
 
     private static final int SETTINGS_MAX = 100;
@@ -32,7 +32,7 @@ public final class TopicChanges {
     private final TopicDefaults defaults;
     private final SecureRandom random = new SecureRandom();
 
-    /** {@code defaults}: what a topic gets that is made without saying. */
+    /** {@code defaults}: for the values that a request leaves out. */
     public TopicChanges(CommandSubmitter controller, TopicDefaults defaults) {
         this.controller = controller;
         this.defaults = defaults;
@@ -103,7 +103,7 @@ public final class TopicChanges {
         return submit(name, Map.of(), List.of(), () -> new MetadataCommand.DeleteTopic(name, Optional.empty()));
     }
 
-    /** {@code partitionCount}: what the topic has afterwards. */
+    /** {@code partitionCount}: the number that the topic has afterwards. */
     public CompletableFuture<CommandReply> addPartitions(String name, int partitionCount) {
         return submit(
                 name,
@@ -138,7 +138,7 @@ public final class TopicChanges {
                 () -> new MetadataCommand.AlterTopic(name, TopicSettings.plain(set), emptied, validateOnly));
     }
 
-    /** Has the command carried out, unless what a client put into it is too long for the metadata log. */
+    /** Submits the command, unless the client's texts in it are too long for the metadata log. */
     private CompletableFuture<CommandReply> submit(
             String name, Map<String, String> settings, Collection<String> keys, Supplier<MetadataCommand> command) {
         return (name.length() > TopicRules.NAME_CHARS_MAX
@@ -149,8 +149,8 @@ public final class TopicChanges {
     }
 
     /**
-     * The refusal of texts that are longer than any that make sense. What they say is judged where the command is applied,
-     * but one that is too long would never get there.
+     * The refusal of texts that are longer than any that make sense. Their content is judged where the command is
+     * applied, but one that is too long would never get there.
      *
      * @param owner whose settings they are, for a message
      */

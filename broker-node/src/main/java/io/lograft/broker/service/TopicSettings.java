@@ -10,10 +10,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Settings of a topic from the way people write them ({@code 7d}, {@code 10GB}, {@code -1} for no limit, nothing for the
- * default) to the plain values that metadata commands carry. It is done before the command is made, because each voter
- * decides a command by itself, and one of an earlier version knows plain values only. What is not understood stays as it is,
- * for the quorum to refuse. Pure.
+ * Settings of a topic from the way people write them ({@code 7d}, {@code 10GB}, {@code -1} for no limit, nothing for
+ * the default) to the plain values that metadata commands carry. The conversion comes before the command is made,
+ * because each voter decides a command by itself, and one of an earlier version knows plain values only. A value that
+ * is not understood stays as it is, for the quorum to refuse. Pure.
  */
 final class TopicSettings {
     private static final String NO_LIMIT = "-1";
@@ -37,7 +37,7 @@ final class TopicSettings {
             "segment.index.bytes",
             "segment.jitter.ms");
 
-    /** Kafka's settings with the one value that holds here anyway; another would promise what is not there. */
+    /** Kafka's settings with the one value that holds here anyway; another would promise a missing feature. */
     private static final Map<String, String> FIXED = Map.of(
             "message.timestamp.difference.max.ms", Long.toString(Long.MAX_VALUE),
             "remote.log.copy.disable", "false",
@@ -45,7 +45,7 @@ final class TopicSettings {
             "remote.storage.enable", "false",
             "unclean.leader.election.enable", "false");
 
-    /** Kafka's bounds on what is not fsynced, which flush.mode=commit keeps whatever they are. */
+    /** Kafka's bounds on unflushed records, which flush.mode=commit keeps whatever they are. */
     private static final Set<String> FLUSH_BOUNDS = Set.of("flush.messages", "flush.ms");
 
     private TopicSettings() {}

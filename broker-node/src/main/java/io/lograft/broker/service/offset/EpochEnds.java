@@ -7,7 +7,10 @@ import io.lograft.broker.service.offset.OffsetFinding.Refused;
 import io.lograft.model.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 
-/** Answers how far the records of a leadership reach, by which a client sees whether what it read is still there. */
+/**
+ * Answers how far the records of a leadership reach, by which a client sees whether the records that it read are still
+ * there.
+ */
 final class EpochEnds {
     private EpochEnds() {}
 

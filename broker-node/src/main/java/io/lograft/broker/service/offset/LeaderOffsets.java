@@ -25,7 +25,7 @@ public final class LeaderOffsets {
     private final LeadershipBarrier barrier;
     private final Executor readers;
 
-    /** Answers from these replicas; {@code readers} runs what may wait for the disk. */
+    /** Answers from these replicas; {@code readers} runs the searches that may wait for the disk. */
     public LeaderOffsets(
             PartitionRegistry partitions, Leaderships leaderships, LeadershipBarrier barrier, Executor readers) {
         this.partitions = partitions;
@@ -34,7 +34,7 @@ public final class LeaderOffsets {
         this.readers = readers;
     }
 
-    /** Answers one question; what cannot be answered is refused, never an exception. */
+    /** Answers one question; a failure is a refusal, never an exception. */
     public CompletableFuture<OffsetFinding> find(OffsetQuestion question) {
         Optional<PartitionRuntime> led = partitions.find(question.partition());
         if (led.isEmpty()) {
@@ -120,8 +120,8 @@ public final class LeaderOffsets {
     }
 
     /**
-     * The verdict of a replica after the barrier. What the barrier has brought may say that another leads, or that this
-     * broker has no replica any more, and the replica's loop may not have heard of it yet.
+     * The verdict of a replica after the barrier. The image that the barrier has brought may say that another leads, or
+     * that this broker has no replica any more, and the replica's loop may not have seen it yet.
      */
     private CompletableFuture<FetchVerdict> confirmed(PartitionRuntime partition, int clientLeaderEpoch) {
         return judged(partition, clientLeaderEpoch).thenApply(verdict -> {

@@ -3,7 +3,7 @@ package io.lograft.broker.service.offset;
 import io.lograft.model.PartitionId;
 
 /**
- * What a client wants to know of a partition's offsets.
+ * A client's question about a partition's offsets.
  *
  * @param clientLeaderEpoch the leader epoch that the client knows, -1 for no check
  */
@@ -20,13 +20,13 @@ public record OffsetQuestion(PartitionId partition, int clientLeaderEpoch, Posit
         /** The first one whose record has this timestamp or a later one. */
         record AtOrAfter(long timestampMs) implements Position {}
 
-        /** That of the record with the greatest timestamp, the first of them where several have it. */
+        /** The offset of the record with the greatest timestamp, the first of them where several have it. */
         record GreatestTime() implements Position {}
 
         /** This one itself, to learn how old its record is. */
         record AgeOf(long offset) implements Position {}
 
-        /** That of the last record of the producer with this name. */
+        /** The offset of the last record of the producer with this name. */
         record LastOf(String producer) implements Position {}
 
         /** The one after the last record of this leader epoch or, where there is none, of the greatest below it. */

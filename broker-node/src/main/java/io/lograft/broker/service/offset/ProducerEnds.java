@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Answers which record of a producer with a name is the last one in a partition. One that is appended and not committed yet is
- * waited for: the client asks again.
+ * Answers which record of a producer with a name is the last one in a partition. One that is appended and not committed
+ * yet is waited for: the client asks again.
  */
 final class ProducerEnds {
     private ProducerEnds() {}

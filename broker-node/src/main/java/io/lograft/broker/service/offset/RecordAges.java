@@ -8,7 +8,7 @@ import io.lograft.record.RecordCursor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** How old the record at an offset is: what lag in seconds is made of. May wait for the disk. */
+/** How old the record at an offset is, for the lag in seconds. May wait for the disk. */
 final class RecordAges {
     /** Batches in a row without a record at or behind the offset are looked at up to this number. */
     private static final int BATCHES_MAX = 100;
@@ -30,7 +30,10 @@ final class RecordAges {
         }
     }
 
-    /** Of the first record at or behind the offset, which may be in a later batch; -1 where there is none near by. */
+    /**
+     * The timestamp of the first record at or behind the offset, which may be in a later batch; -1 where there is none
+     * near by.
+     */
     private static long timestampMs(PartitionRuntime partition, long offset, long highWatermark) throws IOException {
         long next = offset;
         for (int batches = 0; batches < BATCHES_MAX && next < highWatermark; batches++) {

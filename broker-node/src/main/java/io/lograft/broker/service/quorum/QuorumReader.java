@@ -12,7 +12,7 @@ public final class QuorumReader {
     private final Facts facts;
     private final LeaderCall leaderCall;
 
-    /** What the rest of the broker knows of the quorum. */
+    /** The broker's local facts about the quorum. */
     public interface Facts {
         BrokerId self();
 
@@ -25,7 +25,9 @@ public final class QuorumReader {
         /** Voters whose log stands still, as far as is known here. */
         Set<BrokerId> stalled();
 
-        /** Brokers whose clocks are wrong, with the milliseconds that they are ahead; only the controller knows of any. */
+        /**
+         * Brokers whose clocks are wrong, with the milliseconds that they are ahead; only the controller knows of any.
+         */
         Map<BrokerId, Long> wrongClocks();
     }
 
@@ -40,7 +42,7 @@ public final class QuorumReader {
         this.leaderCall = leaderCall;
     }
 
-    /** What the leader knows, or else what is known here; empty where that is nothing. Never fails. */
+    /** The leader's view, or else this broker's; empty if there is neither. Never fails. */
     public CompletableFuture<Optional<QuorumView>> describe() {
         return facts.controller()
                 .filter(leader -> !leader.equals(facts.self()))
@@ -54,7 +56,7 @@ public final class QuorumReader {
         return "broker " + facts.self() + " does not vote, and the quorum's leader is not known or not reachable";
     }
 
-    /** What this broker's voter knows, empty where it does not vote. */
+    /** The view of this broker's voter, empty where it does not vote. */
     public Optional<QuorumView> ownView() {
         return facts.status().map(status -> QuorumView.of(status, facts.stalled(), facts.wrongClocks()));
     }

@@ -14,7 +14,8 @@ import java.util.TreeMap;
  *
  * @param leader empty while none is known
  * @param snapshotIndex of the newest checkpoint, -1 for none
- * @param wrongClocks brokers whose clocks are wrong, with the milliseconds that they are ahead; only the leader knows of any
+ * @param wrongClocks brokers whose clocks are wrong, with the milliseconds that they are ahead; only the leader knows
+ *     of any
  */
 public record QuorumView(
         Optional<BrokerId> leader,
@@ -42,7 +43,7 @@ public record QuorumView(
             boolean isStalled,
             String directoryId) {
 
-        /** Entries that it lacks of what is committed, -1 where that is not known. */
+        /** Committed entries that the voter lacks, -1 where that is not known. */
         public long lag(long commitIndex) {
             return matchIndex < 0 ? -1 : Math.max(0, commitIndex - matchIndex);
         }

@@ -1,2 +1,2 @@
-/** What clients of any protocol ask about the metadata quorum. */
+/** Describes the metadata quorum to clients of any protocol. */
 package io.lograft.broker.service.quorum;
