@@ -133,7 +133,7 @@ public final class BrokerCommand extends NounCommand {
         return table;
     }
 
-    /** New brokers get replicas of new topics only; whoever adds one wants to know how it gets others. */
+    /** New brokers get replicas of new topics only; an operator who adds one wants to know how it gets others. */
     static void noteEmptyBrokers(CliContext context, ClusterDescription cluster) {
         List<Integer> live = cluster.brokers().stream()
                 .filter(broker -> !broker.isFenced() && !broker.isDraining())

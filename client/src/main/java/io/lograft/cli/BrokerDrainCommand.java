@@ -91,7 +91,7 @@ final class BrokerDrainCommand extends ClusterVerb {
                 "inSyncLeft", drain.inSyncLeft());
     }
 
-    /** What is left: a bar on a terminal, else a line whenever it changes. */
+    /** Shows the remaining work: a bar on a terminal, else a line whenever it changes. */
     private static final class Progress implements AutoCloseable {
         private final PrintStream err;
         private final int total;

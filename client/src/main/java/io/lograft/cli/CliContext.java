@@ -14,7 +14,7 @@ import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * What a command gets from the command line as a whole.
+ * The global options and the streams of a command.
  *
  * @param bootstrap brokers to ask first, {@code HOST:PORT,…}
  * @param environment the process's environment variables
@@ -68,7 +68,8 @@ public record CliContext(
         if (cluster.admin().listTopics().stream()
                 .noneMatch(listed -> listed.name().equals(topic))) {
             try {
-                // The list leaves out what the user may not see; a question by name tells that from a missing topic.
+                // The list leaves out topics that the user may not see; a question by name tells that from a missing
+                // topic.
                 cluster.admin().describeTopic(topic);
             } catch (LograftException refused) {
                 throw refused.code() != ErrorCode.UNKNOWN_TOPIC
@@ -78,7 +79,7 @@ public record CliContext(
         }
     }
 
-    /** A partition that somebody named; throws with UNKNOWN_PARTITION for a number that none can have. */
+    /** A partition that the user named; throws with UNKNOWN_PARTITION for a number that none can have. */
     public static TopicPartition partition(String topic, int number) {
         if (number < 0) {
             throw new LograftException(

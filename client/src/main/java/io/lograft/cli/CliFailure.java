@@ -13,7 +13,7 @@ public final class CliFailure extends RuntimeException {
      * Makes a failure.
      *
      * @param code one word in capitals; an {@code ErrorCode}'s name where one fits
-     * @param message what and why, with the values that matter
+     * @param message the failure and its cause, with the values that matter
      */
     public CliFailure(String code, String message) {
         super(message);

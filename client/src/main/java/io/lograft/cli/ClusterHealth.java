@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** What is wrong with a cluster, in words for a person, the worst first. Pure. */
+/** The problems of a cluster, in words for a person, the worst first. Pure. */
 final class ClusterHealth {
 
     private ClusterHealth() {}
@@ -19,7 +19,7 @@ final class ClusterHealth {
     /**
      * One sentence for each trouble; empty for a healthy cluster.
      *
-     * @param quorum empty where nobody could tell how the metadata quorum is
+     * @param quorum empty where no broker could describe the metadata quorum
      * @param ages how long each kind of trouble has lasted, as far as that is known
      */
     static List<String> troubles(
@@ -64,7 +64,7 @@ final class ClusterHealth {
         return troubles;
     }
 
-    /** It was drained and has neither a replica nor a vote, so nothing lacks it: as after a decommission. */
+    /** The broker was drained and has neither a replica nor a vote, so it is not missed: as after a decommission. */
     private static boolean isTakenOut(ClusterDescription.Broker broker) {
         return broker.isDraining() && broker.replicaCount() == 0 && !broker.isVoter();
     }

@@ -20,6 +20,9 @@ abstract class ClusterVerb implements Callable<Integer> {
         }
     }
 
-    /** Does it; returns the exit status. A {@link LograftException} becomes the line of an error and exit status 1. */
+    /**
+     * Runs the command; returns the exit status. A {@link LograftException} becomes the line of an error and exit
+     * status 1.
+     */
     abstract int run(CliContext context, Lograft cluster) throws InterruptedException, IOException;
 }

@@ -26,7 +26,10 @@ final class EventsCommand extends ClusterVerb {
     private boolean isFollowing;
 
     private long index;
-    /** Of that index. The controller changes without a new index, so the last index is asked for again. */
+    /**
+     * The events printed for that index. The controller changes without a new index, so the last index is asked for
+     * again.
+     */
     private final List<String> printed = new ArrayList<>();
 
     @Override

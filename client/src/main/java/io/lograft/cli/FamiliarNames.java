@@ -9,8 +9,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * Takes what users of Kafka's tools type for the names here, where it means the same: {@code --bootstrap-server} for {@code
- * --bootstrap}, {@code --topic T} for the argument T. A command's own options come first.
+ * Accepts the names of Kafka's tools where they mean the same: {@code --bootstrap-server} for {@code --bootstrap},
+ * {@code --topic T} for the argument T. A command's own options come first.
  */
 final class FamiliarNames {
     private static final Map<String, String> OPTIONS = Map.of(

@@ -7,7 +7,10 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
-/** Says what is wrong with a file. The exceptions of the JDK have the cause in their type, and often only a path as text. */
+/**
+ * Puts the failure of a file operation into words. The exceptions of the JDK have the cause in their type, and often
+ * only a path as text.
+ */
 public final class FileTrouble {
     private FileTrouble() {}
 

@@ -5,8 +5,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets a command finish when Ctrl-C or SIGTERM ends the process: the process waits until the command has printed all that
- * it has to say. One thread, but for the one that the signal starts.
+ * Lets a command finish when Ctrl-C or SIGTERM ends the process: the process waits until the command has printed all
+ * that it has to say. One thread, but for the one that the signal starts.
  */
 final class GracefulExit implements AutoCloseable {
     private static final Duration LAST_WORDS = Duration.ofSeconds(3);
@@ -15,11 +15,11 @@ final class GracefulExit implements AutoCloseable {
     private Thread hook;
 
     /**
-     * Says what a signal does.
+     * Sets the reaction to a signal.
      *
      * @param stop makes the command come to its end
      * @param patience how long that may take
-     * @param giveUp makes the command end without what it still waits for
+     * @param giveUp makes the command end without waiting any longer
      */
     void onSignal(Runnable stop, Duration patience, Runnable giveUp) {
         hook = new Thread(

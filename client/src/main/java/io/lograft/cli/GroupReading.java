@@ -23,9 +23,9 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Reads topics as a member of a group, and commits how far it printed, also where there was nothing to print: once a
- * second, and when partitions or the whole command go. While the coordinator takes no commits, reading goes on. The end of
- * the process by a signal is a way to leave: nobody has to wait for the session timeout. One thread, but for the one that
- * the signal starts.
+ * second, and when partitions or the whole command go. While the coordinator takes no commits, reading goes on. The end
+ * of the process by a signal is a way to leave: the group need not wait for the session timeout. One thread, but for
+ * the one that the signal starts.
  */
 final class GroupReading {
     private static final Duration POLL = Duration.ofMillis(200);
@@ -37,7 +37,7 @@ final class GroupReading {
     private static final long PATIENT_MS = 60_000;
 
     /**
-     * What to read.
+     * The topics to read, and when to stop.
      *
      * @param isUntilEnd stop at the high watermarks found at the start
      * @param reset where to begin without committed offsets
@@ -57,7 +57,7 @@ final class GroupReading {
 
     private long commitDueMs;
     private boolean isTroubleTold;
-    /** What was printed last is nobody's, or is committed. */
+    /** The last printed records are committed, or reached no reader. */
     private boolean isOver;
 
     private record Commit(Map<TopicPartition, OffsetAndMetadata> offsets, CompletableFuture<Void> outcome) {}
@@ -102,7 +102,7 @@ final class GroupReading {
         return System.nanoTime() / 1_000_000;
     }
 
-    /** False when nobody reads what is printed. */
+    /** False once the output has no reader. */
     private boolean read() {
         long left = task.maxMessages();
         while (left > 0
@@ -132,7 +132,7 @@ final class GroupReading {
         return !task.isUntilEnd() || record.offset() < ends.getOrDefault(record.topicPartition(), 0L);
     }
 
-    /** What was polled and not printed is not this member's to commit; it goes no further there. */
+    /** Records polled but not printed must not be committed; the member goes no further there. */
     private void giveBack(List<ConsumerRecord> polled, Set<ConsumerRecord> printed) {
         Map<TopicPartition, Long> first = new HashMap<>();
         for (ConsumerRecord record : polled) {
@@ -226,7 +226,9 @@ final class GroupReading {
         }
     }
 
-    /** Of a member that is out of the group, or has heard of a newer epoch, the group itself tells: by what it takes away. */
+    /**
+     * An unknown member or an old generation is no lasting failure: the group resolves both by taking partitions away.
+     */
     private static boolean isLasting(ErrorCode code) {
         return !code.isRetriable() && code != ErrorCode.UNKNOWN_MEMBER && code != ErrorCode.ILLEGAL_GENERATION;
     }
@@ -247,7 +249,7 @@ final class GroupReading {
         }
     }
 
-    /** Commits how far it printed, also again for so long; answers why that was in vain, null if it was not. */
+    /** Commits the printed offsets, with retries until the timeout; returns the failure, or null. */
     private LograftException commitWithin(Map<TopicPartition, OffsetAndMetadata> offsets, long timeoutMs) {
         long deadlineMs = nowMs() + timeoutMs;
         LograftException failure = null;

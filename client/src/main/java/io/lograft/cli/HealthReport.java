@@ -53,7 +53,7 @@ public record HealthReport(
         return ClusterHealth.troubles(cluster, quorum, ages);
     }
 
-    /** What is no trouble yet but will be one, such as a certificate that expires soon. */
+    /** Warnings of coming problems, such as a certificate that expires soon. */
     static List<String> notes(Admin admin) {
         return ifAnswered(admin.access()::protection).orElse(List.of()).stream()
                 .filter(broker -> !broker.note().isEmpty())

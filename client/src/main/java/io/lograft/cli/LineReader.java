@@ -26,8 +26,8 @@ public final class LineReader {
     /**
      * Reads lines of an input that may end too early.
      *
-     * @param isCutOff asked at the end of the input: whether there would be more, so that a last line without its end is
-     *     no line
+     * @param isCutOff asked at the end of the input: whether there would be more, so that a last line without its end
+     *     is no line
      */
     LineReader(InputStream in, BooleanSupplier isCutOff) {
         this.in = in;

@@ -140,14 +140,14 @@ public final class Main implements Callable<Integer> {
         try {
             out.deliver();
         } catch (CliFailure e) {
-            // What made the command fail has been said; this may be what did.
+            // A command that failed has reported its own cause, which may be this one.
             status = status == DONE ? onFailure(e) : status;
         }
         err.flush();
         return status;
     }
 
-    /** What understands this command line, and maybe no other one. */
+    /** A parser for this command line, which may lack the other commands. */
     private CommandLine commandLine(String[] args) {
         CommandLine commandLine = new CommandLine(this);
         Map<String, Supplier<Object>> nouns = nouns();
@@ -221,7 +221,7 @@ public final class Main implements Callable<Integer> {
         line.getErr().println("error: USAGE: " + oneLine(WrongUsage.text(e)));
         if (e.getClass().equals(ParameterException.class)
                 && !line.getSubcommands().isEmpty()) {
-            // Nothing is wrong, only missing: here is what may follow.
+            // The command is only incomplete, so its usage is printed.
             line.usage(line.getErr());
         } else {
             line.getErr().println("Try '" + line.getCommandSpec().qualifiedName() + " --help'.");
@@ -256,7 +256,7 @@ public final class Main implements Callable<Integer> {
         return "INTERNAL: " + oneLine(e.toString());
     }
 
-    /** What the Raft port and the HTTP port say to a client. */
+    /** Recognises the errors that a client gets from the Raft port and the HTTP port. */
     private static boolean isOtherPort(String message) {
         return message.contains("Method not found: lograft.") || message.contains("frame was not SETTINGS");
     }

@@ -15,8 +15,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds out that the reader of this process's output has gone, as {@code head} goes after its lines. A write would tell it,
- * but a command that waits for records has none to write. Watches pipes only, and only on Linux.
+ * Finds out that the reader of this process's output has gone, as {@code head} goes after its lines. A write would tell
+ * it, but a command that waits for records has none to write. Watches pipes only, and only on Linux.
  */
 final class OutputWatch implements AutoCloseable {
     private static final int STANDARD_OUTPUT = 1;
@@ -39,7 +39,7 @@ final class OutputWatch implements AutoCloseable {
         }
     }
 
-    /** True once nobody can read what is written any more. */
+    /** True once the output has no reader. */
     boolean isReaderGone() {
         return gone.getCount() == 0;
     }

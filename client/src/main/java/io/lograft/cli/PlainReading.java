@@ -17,7 +17,7 @@ final class PlainReading {
     private static final Duration POLL = Duration.ofMillis(200);
 
     /**
-     * What to read.
+     * The topics to read, where to start and when to stop.
      *
      * @param partition null for all
      * @param isUntilEnd stop at the high watermarks found at the start
@@ -34,7 +34,7 @@ final class PlainReading {
         this.left = task.maxMessages();
     }
 
-    /** Reads until the limit, the end, or nobody reads the output any more. */
+    /** Reads until the limit, the end, or until the output has no reader. */
     void run(Lograft cluster) {
         if (!task.isUntilEnd()) {
             try (Consumer consumer = cluster.consumer()) {
@@ -56,7 +56,7 @@ final class PlainReading {
             now.removeAll(later);
             readToEnd(consumer, now);
         }
-        // What can be read has been printed. These may have a leader by now; else that is the error.
+        // All partitions with a leader have been printed. The others may have a leader by now; else that is the error.
         if (!later.isEmpty() && left > 0 && printer.isRead()) {
             try (Consumer consumer = cluster.consumer()) {
                 readToEnd(consumer, List.copyOf(later));

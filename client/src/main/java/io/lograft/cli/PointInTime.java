@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * epoch, told apart by their size, or a date and time with a zone. Pure.
  */
 public final class PointInTime {
-    /** What {@link #parse} takes, for descriptions of options. */
+    /** The forms that {@link #parse} takes, for descriptions of options. */
     public static final String FORMS = "seconds or milliseconds since the epoch, or like 2026-01-31T12:00:00Z";
 
     /** Below this a number is so early in 1970 that it is taken for the milliseconds of a test. */
@@ -37,7 +37,7 @@ public final class PointInTime {
 
     private PointInTime() {}
 
-    /** The time that is meant; throws IllegalArgumentException with what is wrong. A time without a zone is refused. */
+    /** The time that is meant; throws IllegalArgumentException with the reason. A time without a zone is refused. */
     public static Instant parse(String text) {
         return parse(text, null);
     }

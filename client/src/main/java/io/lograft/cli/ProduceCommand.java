@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code produce}: a record a line from standard input. Stops reading at the first record that is not acknowledged and at a
- * signal, and waits for all that it has read in any case. What it prints at the end tells where to go on.
+ * {@code produce}: a record a line from standard input. Stops reading at the first record that is not acknowledged and
+ * at a signal, and waits for all that it has read in any case. Its final message tells where to resume.
  */
 @Command(
         name = "produce",

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Founds a metadata quorum anew. The broker's module provides it, as only that one knows a voter's files. */
+/** Founds a new metadata quorum. The broker's module provides it, as only that one knows a voter's files. */
 public interface QuorumFounder {
     /**
-     * What is asked for.
+     * The arguments of the command.
      *
-     * @param backup empty: of what the broker's own metadata directory has
+     * @param backup empty: start from the broker's own metadata directory
      * @param sets {@code KEY=VALUE}, as the broker is started with
      */
     record Request(Optional<Path> backup, Optional<Path> configFile, List<String> sets, boolean isDryRun) {}

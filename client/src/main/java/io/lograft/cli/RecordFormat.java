@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How a record is printed: a text with {@code %t} topic, {@code %p} partition, {@code %o} offset, {@code %k} key, {@code
- * %v} value, {@code %T} timestamp in milliseconds, {@code %d} timestamp like 2026-01-31T12:00:00.000Z, {@code %h} headers, {@code %%} a percent sign, and the escapes
- * {@code \n}, {@code \t} and {@code \\}. Keys and values are printed byte for byte. Ends each record with a line feed,
- * unless the text does so itself.
+ * How a record is printed: a text with {@code %t} topic, {@code %p} partition, {@code %o} offset, {@code %k} key,
+ * {@code %v} value, {@code %T} timestamp in milliseconds, {@code %d} timestamp like 2026-01-31T12:00:00.000Z, {@code
+ * %h} headers, {@code %%} a percent sign, and the escapes {@code \n}, {@code \t} and {@code \\}. Keys and values are
+ * printed byte for byte. Ends each record with a line feed, unless the text does so itself.
  */
 final class RecordFormat {
     /** Always with three digits below the second, so that lines are aligned. */

@@ -12,7 +12,7 @@ import java.util.List;
 
 /** Makes a record of each line that {@code produce} reads. For one thread. */
 final class RecordLines {
-    /** What a line holds. */
+    /** The format of a line. */
     enum Form {
         /** A value, behind a key where there is a separator. */
         TEXT,
@@ -49,7 +49,7 @@ final class RecordLines {
         return withoutKey;
     }
 
-    /** Carriage returns within the first line; with no other line they are what the lines were meant to end with. */
+    /** Carriage returns within the first line; with no other line they were meant as line ends. */
     int returnsInFirst() {
         return Math.max(0, returnsInFirst);
     }
@@ -110,7 +110,9 @@ final class RecordLines {
         }
     }
 
-    /** What a record and a header have in JSON; what else stands there (topic, partition, offset) belongs to its origin. */
+    /**
+     * The JSON fields of a record and a header; other fields (topic, partition, offset) belong to the record's origin.
+     */
     private static final class Fields {
         private byte[] key;
         private byte[] value;

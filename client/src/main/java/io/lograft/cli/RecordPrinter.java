@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
-/** Prints records, and knows whether anybody reads them. */
+/** Prints records, and knows whether the output has a reader. */
 final class RecordPrinter implements AutoCloseable {
     /** Long enough for a reader that has seen enough to end, once it has got its lines. */
     private static final long LAST_LOOK_MS = 50;
@@ -22,7 +22,7 @@ final class RecordPrinter implements AutoCloseable {
     private boolean isRead = true;
 
     /**
-     * Has printed nothing yet.
+     * Creates a printer.
      *
      * @param silenceMax how long the next record is waited for; null: for ever
      */
@@ -39,7 +39,7 @@ final class RecordPrinter implements AutoCloseable {
         return silenceMax == null || nowNs - lastRecordNs < silenceMax.toNanos();
     }
 
-    /** False when nobody reads them any more. Throws {@link CliFailure} where they cannot be written. */
+    /** False once the output has no reader. Throws {@link CliFailure} where they cannot be written. */
     boolean print(List<ConsumerRecord> records) {
         for (ConsumerRecord record : records) {
             if (context.isJson()) {
@@ -51,7 +51,7 @@ final class RecordPrinter implements AutoCloseable {
         }
         context.out().write(lines.toByteArray(), 0, lines.size());
         lines.reset();
-        isRead = false; // also where this throws: what could not be written must not be committed
+        isRead = false; // also if this throws: unwritten records must not be committed
         isRead = context.out().deliver();
         if (!records.isEmpty()) {
             // Silence counts from here: the reader of the output may have taken long.
@@ -60,7 +60,7 @@ final class RecordPrinter implements AutoCloseable {
         return isRead;
     }
 
-    /** False when nobody reads any more what was printed last. */
+    /** False if the last printed records reached no reader. */
     boolean isRead() {
         return isRead && !watch.isReaderGone();
     }

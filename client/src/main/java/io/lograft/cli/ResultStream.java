@@ -12,8 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Where a command prints its results, in UTF-8. A PrintStream says that a write has failed, but not why; this one tells a
- * full disk, which is an error, from the reader of a pipe that has seen enough.
+ * Where a command prints its results, in UTF-8. A PrintStream says that a write has failed, but not why; this one tells
+ * a full disk, which is an error, from the reader of a pipe that has seen enough.
  */
 public final class ResultStream extends PrintStream {
     private static final Path STDOUT = Path.of("/proc/self/fd/1");
@@ -46,8 +46,8 @@ public final class ResultStream extends PrintStream {
     }
 
     /**
-     * Writes out what is waiting. False once the reader of a pipe has gone: the command ends quietly then. Throws
-     * CliFailure where the output cannot be written.
+     * Flushes the output. False once the reader of a pipe has gone: the command ends quietly then. Throws CliFailure
+     * where the output cannot be written.
      */
     public boolean deliver() {
         flush();

@@ -13,11 +13,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Text as programs save it: drops the byte order mark of UTF-8, and turns UTF-16 and UTF-32 that begin with their mark into
- * UTF-8. Everything else passes as it is, whatever its bytes mean. For one thread.
+ * Text as programs save it: drops the byte order mark of UTF-8, and turns UTF-16 and UTF-32 that begin with their mark
+ * into UTF-8. Everything else passes as it is, whatever its bytes mean. For one thread.
  */
 public final class SavedText extends InputStream {
-    /** What a text may say of itself; a longer mark comes before the one that it begins with. */
+    /** The charsets with a byte order mark; a longer mark comes before the one that it begins with. */
     private static final List<Charset> MARKED = List.of(
             StandardCharsets.UTF_8,
             Charset.forName("UTF-32LE"),
@@ -58,7 +58,7 @@ public final class SavedText extends InputStream {
         return readPlain(bytes, offset, length);
     }
 
-    /** Reads no further than a mark may reach, since at a terminal the next byte comes when somebody types it. */
+    /** Reads no further than a mark may reach, since at a terminal the next byte comes when the user types it. */
     private void readMark() throws IOException {
         while (MARKED.stream().anyMatch(each -> mark(each).length > headEnd && mayBe(each))) {
             int next = in.read();

@@ -13,11 +13,11 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Says what a producer waits for once nothing was acknowledged for a while, so that nobody looks at a silent command for as
- * long as records are sent again. Each reason is said once. Works on a thread of its own.
+ * Says what a producer waits for once nothing was acknowledged for a while, so that the command is not silent while it
+ * retries. Each reason is printed once. Works on a thread of its own.
  */
 final class StallNotices implements AutoCloseable {
-    /** Nothing is said of what a new leader cures. */
+    /** Long enough that a change of leader passes without a notice. */
     static final Duration QUIET = Duration.ofSeconds(1);
 
     private static final int QUIET_LOOKS = 3;

@@ -15,13 +15,15 @@ import java.util.Map;
 sealed interface StartOffset {
     /** At the oldest record. */
     StartOffset BEGINNING = new Beginning();
-    /** With what is written next. */
+    /** At the next record to be written. */
     StartOffset END = new End();
 
     /** Puts the consumer there. */
     void seek(Consumer consumer, Collection<TopicPartition> partitions);
 
-    /** Reads {@code N}, {@code -N} for so many before the end, or one of the words that people use for the two ends. */
+    /**
+     * Reads {@code N}, {@code -N} for N records before the end, or one of the words that people use for the two ends.
+     */
     static StartOffset parse(String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "earliest", "beginning", "start" -> BEGINNING;
@@ -75,7 +77,7 @@ sealed interface StartOffset {
         }
     }
 
-    /** So many records before the end of each partition, or at its start if it has fewer. */
+    /** A number of records before the end of each partition, or at its start if it has fewer. */
     record Last(long count) implements StartOffset {
         @Override
         public void seek(Consumer consumer, Collection<TopicPartition> partitions) {
@@ -84,7 +86,7 @@ sealed interface StartOffset {
         }
     }
 
-    /** At the first record of this time or a later one, or with what is written next. */
+    /** At the first record of this time or a later one, or else at the end. */
     record Since(Instant time) implements StartOffset {
         @Override
         public void seek(Consumer consumer, Collection<TopicPartition> partitions) {

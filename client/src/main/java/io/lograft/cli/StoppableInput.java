@@ -27,7 +27,7 @@ final class StoppableInput extends InputStream {
         this.in = in;
     }
 
-    /** Ends the input behind what has been taken from it. */
+    /** Ends the input behind the bytes already taken from it. */
     synchronized void stop() {
         isStopped = true;
         stoppedNs = System.nanoTime();

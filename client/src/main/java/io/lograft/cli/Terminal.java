@@ -27,7 +27,7 @@ public final class Terminal {
         return isTerminal(STDIN);
     }
 
-    /** True if somebody can be asked: both stdin and stdout are terminals. */
+    /** True if the user can be asked: both stdin and stdout are terminals. */
     public static boolean isInteractive() {
         return isTerminal(STDIN) && isTerminal(STDOUT);
     }

@@ -90,7 +90,7 @@ final class TopicCommand extends NounCommand {
             return Main.DONE;
         }
 
-        /** To the cluster a zero means its default, which nobody asks for who writes it. */
+        /** To the cluster a zero means its default, which a user who types 0 does not want. */
         private NewTopic newTopic() {
             if (partitions != null && partitions == 0) {
                 throw new LograftException(ErrorCode.INVALID_PARTITION_COUNT, "a topic cannot have 0 partitions");

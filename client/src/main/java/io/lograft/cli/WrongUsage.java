@@ -17,7 +17,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Says in the words of a person what is wrong with a command line, and what may have been meant. */
+/** Explains a mistake in a command line, and suggests a correction. */
 final class WrongUsage {
     private static final Pattern CHOICE =
             Pattern.compile("expected one of \\[([^]]*)] \\(case-insensitive\\) but was ('.*')", Pattern.DOTALL);
@@ -41,7 +41,7 @@ final class WrongUsage {
             Map.entry("up", List.of("start")),
             Map.entry("down", List.of("stop")));
 
-    /** Options of Kafka's commands for what is done in another way here; some belong to one command. */
+    /** Options of Kafka's commands that work differently here; some belong to one command. */
     private static final Map<String, String> OTHERWISE = Map.of(
             "--zookeeper", "there is no ZooKeeper: name a broker with --bootstrap HOST:PORT",
             "--add-config", "a setting is given by -c KEY=VALUE",

@@ -52,7 +52,9 @@ public final class ExplainGroupCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** The coordinator that let the offsets expire says so behind the name of the group. Otherwise the cause is open. */
+    /**
+     * The coordinator that let the offsets expire says so behind the name of the group. Otherwise the cause is open.
+     */
     private GroupDescription describe(Admin admin) {
         try {
             return admin.groups().describe(group);

@@ -17,7 +17,7 @@ record Finding(String what, String next) {
         return new Finding(what, "");
     }
 
-    /** Prints what was found about something, or that nothing was. */
+    /** Prints the findings about a subject, or that there are none. */
     static void print(CliContext context, String subject, List<Finding> findings) {
         if (context.isJson()) {
             context.printJson(Json.object(

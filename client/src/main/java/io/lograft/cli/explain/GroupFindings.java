@@ -23,7 +23,7 @@ final class GroupFindings {
     }
 
     /**
-     * What is wrong, the worst first.
+     * The group's problems, the worst first.
      *
      * @param before the group a while ago
      * @param passed since then

@@ -30,7 +30,7 @@ final class PartitionFindings {
     }
 
     /**
-     * What is wrong, the worst first.
+     * The partition's problems, the worst first.
      *
      * @param partition with the states of its replicas
      * @param fencing which brokers take part, and why others do not
@@ -114,7 +114,7 @@ final class PartitionFindings {
         return broker.reason().isEmpty() ? "" : ": " + broker.reason();
     }
 
-    /** Of a broker that is live. */
+    /** Explains why the replica of a live broker is behind. */
     private Finding behind(int id, String replica) {
         Optional<ClusterDescription.Broker> broker = broker(id);
         if (broker.filter(own -> own.fullDirectories() > 0).isPresent()) {

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
 
-/** What would be missing if a broker stopped now. Pure. */
+/** Works out the consequences of stopping a broker now. Pure. */
 final class StopSafety {
     private StopSafety() {}
 

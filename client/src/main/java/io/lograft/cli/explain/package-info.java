@@ -1,2 +1,2 @@
-/** Commands that say why: what holds a partition or a group up, whether a broker can be stopped, and what to do. */
+/** Commands that explain why a partition or a group is stuck, whether a broker can be stopped, and what to do. */
 package io.lograft.cli.explain;

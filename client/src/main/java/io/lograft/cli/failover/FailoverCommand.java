@@ -153,7 +153,7 @@ public final class FailoverCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** What is written, and how fast. */
+    /** The options of the load. */
     static final class LoadOptions {
         @Option(names = "--rate", defaultValue = "1000", description = "Records per second. Default: 1000.")
         private int rate;

@@ -2,7 +2,7 @@ package io.lograft.cli.failover;
 
 import java.util.Locale;
 
-/** What is done to the cluster. */
+/** The kinds of fault that are applied to the cluster. */
 enum FailoverEvent {
     /** SIGKILL to a broker that leads partitions and is not the controller. */
     KILL_LEADER,

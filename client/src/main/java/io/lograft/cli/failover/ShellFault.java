@@ -32,7 +32,7 @@ record ShellFault(String strikeCommand, String healCommand) implements Fault {
         run(healCommand);
     }
 
-    /** Runs a command; one that fails is a failure with what it printed. */
+    /** Runs a command; its output becomes the message if it fails. */
     static void run(String command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder("/bin/sh", "-c", command)
                 .redirectErrorStream(true)

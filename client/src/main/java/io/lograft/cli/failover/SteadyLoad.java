@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Sends records at a fixed rate to all partitions in turn, on a thread of its own, until it is closed. The times at which
- * records are due are fixed beforehand, so a producer that blocks shows as latency and not as a lower rate.
+ * Sends records at a fixed rate to all partitions in turn, on a thread of its own, until it is closed. The times at
+ * which records are due are fixed beforehand, so a producer that blocks shows as latency and not as a lower rate.
  */
 final class SteadyLoad implements AutoCloseable {
     private static final long DECIDED_MS_MAX = 60_000;
@@ -66,7 +66,7 @@ final class SteadyLoad implements AutoCloseable {
         });
     }
 
-    /** Begins a window; what is due from now on belongs to it. The one before is closed. */
+    /** Begins a window; records due from now on belong to it. The one before is closed. */
     Window begin() {
         Window before = window;
         long nowNs = System.nanoTime();

@@ -10,7 +10,7 @@ import java.util.Map;
 
 /**
  * One event under a load: waits for a calm cluster, strikes, waits until all partitions take records again, heals, and
- * waits until every replica is in sync and leads what it should. For one thread.
+ * waits until every replica is in sync and the preferred leaders are back. For one thread.
  */
 final class Trial {
     private static final Duration SETTLED_MAX = Duration.ofSeconds(60);
@@ -34,9 +34,9 @@ final class Trial {
     }
 
     /**
-     * What happened.
+     * The result of a trial.
      *
-     * @param at when, for those who look into the brokers' logs
+     * @param at the time, for a search in the brokers' logs
      * @param strike from the event to a second after all partitions took records again; for an event that is a whole
      *     procedure, to a second after its end
      * @param strikeMs how long the event itself took

@@ -7,14 +7,14 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * A span of the load: what became of the records that were due in it, and for how long each partition acknowledged
+ * A span of the load: the outcomes of the records that were due in it, and for how long each partition acknowledged
  * nothing. All times are arguments, of one monotonic clock. Safe for use by several threads.
  */
 final class Window {
     private static final int SIGNIFICANT_DIGITS = 3;
     private static final double MICROS_PER_MS = 1000;
     private static final double NANOS_PER_MS = 1e6;
-    /** A partition that acknowledged nothing for so long counts as stalled. */
+    /** A partition that acknowledged nothing for this long counts as stalled. */
     private static final long STALL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final int STALLS_MAX = 100;
@@ -96,7 +96,7 @@ final class Window {
         return Arrays.stream(newestDueNs).allMatch(dueNs -> dueNs >= sinceNs);
     }
 
-    /** True once it is known of every record of the window what became of it. */
+    /** True once every record of the window has an outcome. */
     synchronized boolean isDecided() {
         return acknowledged + failed == sent;
     }
@@ -121,13 +121,13 @@ final class Window {
     }
 
     /**
-     * What a window shows.
+     * The measurements of a window.
      *
      * @param failed records that were refused for good
-     * @param undecided records of which nothing was heard in time
+     * @param undecided records without an answer in time
      * @param firstFailure null where none failed
-     * @param longestGapMs the longest time in which some partition acknowledged nothing: after so long clients could write
-     *     everywhere again
+     * @param longestGapMs the longest time in which some partition acknowledged nothing: after this time clients could
+     *     write everywhere again
      * @param stalls each time that a partition acknowledged nothing for 100 ms or more, the first hundred
      */
     record Figures(

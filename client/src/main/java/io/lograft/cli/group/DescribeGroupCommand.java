@@ -78,7 +78,7 @@ final class DescribeGroupCommand extends GroupCommand.Verb {
         context.out().println("lag of all: " + number(lag(group)));
     }
 
-    /** Of all partitions together; empty where one of them is not known. */
+    /** The lag of all partitions together; empty where one of them is not known. */
     private static OptionalLong lag(GroupDescription group) {
         List<GroupDescription.Partition> read = group.partitions().stream()
                 .filter(partition -> partition.committed().isPresent())
@@ -90,7 +90,7 @@ final class DescribeGroupCommand extends GroupCommand.Verb {
                 : OptionalLong.empty();
     }
 
-    /** What people call a member: its client's name, where no other one has it. */
+    /** The display name of a member: its client's name, where no other one has it. */
     private static Map<String, String> names(List<GroupDescription.Member> members) {
         Map<String, Long> counts = members.stream()
                 .collect(Collectors.groupingBy(GroupDescription.Member::clientId, Collectors.counting()));

@@ -50,7 +50,7 @@ public final class GroupCommand implements Callable<Integer> {
             return 0;
         }
 
-        /** Does it. What it throws becomes the line of an error and exit status 1. */
+        /** Runs the command. An exception becomes the line of an error and exit status 1. */
         abstract void run(CliContext context, Lograft cluster);
 
         /** The end of a command line that makes no sense. */

@@ -35,8 +35,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code group reset-offsets}. Acts at once in a script. On a terminal it shows the plan and asks, since Kafka's command
- * of this name only plans unless it is told to execute.
+ * {@code group reset-offsets}. Acts at once in a script. On a terminal it shows the plan and asks, since Kafka's
+ * command of this name only plans unless it is told to execute.
  */
 @Command(
         name = "reset-offsets",
@@ -120,7 +120,7 @@ final class ResetOffsetsCommand extends GroupCommand.Verb {
         private Long shift;
     }
 
-    /** What is to change, and partitions that stay as they are since there is nothing to go by. */
+    /** The planned changes, and partitions that stay as they are since there is nothing to go by. */
     private record Plan(List<OffsetMove> moves, SortedSet<TopicPartition> leftAlone, Optional<Instant> time) {}
 
     @Override
@@ -153,12 +153,12 @@ final class ResetOffsetsCommand extends GroupCommand.Verb {
         if (!isToChange) {
             context.out().println("nothing was changed");
         }
-        // Scripts read the table; what people want to know beside it goes to the other stream.
+        // Scripts read the table; notes for people go to the other stream.
         plan.time().ifPresent(time -> context.err().println("the time is taken as " + time));
         undo.ifPresent(command -> context.err().println("to undo this: " + command));
     }
 
-    // ---- what to do
+    // ---- planning
 
     private Plan plan(Lograft cluster, String id) {
         if (target.offsets != null) {
@@ -281,7 +281,7 @@ final class ResetOffsetsCommand extends GroupCommand.Verb {
                 .toList();
     }
 
-    /** Says so before anybody is asked, or told that the group is unknown. */
+    /** Refuses a group with members before the user is asked to confirm, or told that the group is unknown. */
     private static void checkUnused(Lograft cluster, String id) {
         cluster.admin().groups().list().stream()
                 .filter(listed -> listed.groupId().equals(id) && listed.memberCount() > 0)
@@ -294,7 +294,7 @@ final class ResetOffsetsCommand extends GroupCommand.Verb {
                 });
     }
 
-    // ---- what to say
+    // ---- output
 
     private static Table table(Plan plan) {
         Table table = new Table("TOPIC", "PARTITION", "OLD", "NEW", "NOTE");

@@ -1,5 +1,5 @@
 /**
- * {@code group …}: consumer groups, how far they are behind, and what an operator does about it. {@link
+ * {@code group …}: consumer groups, how far they are behind, and changes of their offsets. {@link
  * io.lograft.cli.group.GroupCommand} is the entry. Runs on the main thread; uses the public SDK only.
  */
 package io.lograft.cli.group;

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Prints a record as Kafka's console consumer does, by the properties that its users give: {@code print.key=true}, {@code
- * key.separator=:}, … Pure.
+ * Prints a record as Kafka's console consumer does, by the properties that its users give: {@code print.key=true},
+ * {@code key.separator=:}, … Pure.
  */
 final class ConsoleFormat {
     private static final Set<String> KNOWN = Set.of(
@@ -40,7 +40,7 @@ final class ConsoleFormat {
     private final Reading value;
     private final Reading header;
 
-    /** What the bytes of a key or a value are. */
+    /** How the bytes of a key or a value are decoded. */
     private enum Reading {
         STRING,
         BYTES,

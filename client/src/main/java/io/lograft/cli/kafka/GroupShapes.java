@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Prints what our commands say of groups as {@code kafka-consumer-groups.sh} does. Pure. */
+/** Prints the results of our group commands as {@code kafka-consumer-groups.sh} does. Pure. */
 final class GroupShapes {
     private static final int WIDTH_MIN = 15;
 
@@ -59,7 +59,7 @@ final class GroupShapes {
         return rows.isEmpty() ? "" : "\n" + table(rows, heads, WIDTH_MIN, WIDTH_MIN, 10, 15, 15, 15, 15, 15, 0);
     }
 
-    /** What Kafka says on the standard error, so that scripts do not take it for a row. */
+    /** The notice that Kafka prints on the standard error, so that scripts do not take it for a row. */
     static String idle(String json) {
         JsonObject group = Documents.objects(json).get(0);
         return group.getAsJsonArray("members").isEmpty()
@@ -141,7 +141,10 @@ final class GroupShapes {
                 .collect(Collectors.joining());
     }
 
-    /** Columns at least so wide, and as wide as their longest cell; the last one ends with its text where its width is 0. */
+    /**
+     * Columns at least so wide, and as wide as their longest cell; the last one ends with its text where its width is
+     * 0.
+     */
     private static String table(List<String[]> rows, String[] heads, int... widths) {
         StringBuilder out = new StringBuilder();
         List<String[]> all = new ArrayList<>(List.<String[]>of(heads));

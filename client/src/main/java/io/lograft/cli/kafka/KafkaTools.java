@@ -23,8 +23,8 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 
 /**
- * Runs a command line of one of Kafka's tools by our own commands. Exit status 0 or 1, as Kafka has it; a failure is one line on
- * standard error.
+ * Runs a command line of one of Kafka's tools by our own commands. Exit status 0 or 1, as Kafka has it; a failure is
+ * one line on standard error.
  */
 public final class KafkaTools {
     private static final int DONE = 0;
@@ -83,7 +83,7 @@ public final class KafkaTools {
         return TOOLS.keySet();
     }
 
-    /** What a command line is here; throws {@link WrongToolUsageException}. */
+    /** Translates a command line; throws {@link WrongToolUsageException}. */
     static Translation translate(String tool, List<String> arguments, ToolLookups surroundings) {
         if (tool.equals("kafka-run-class") && !arguments.isEmpty()) {
             String className = arguments.get(0);
@@ -158,7 +158,7 @@ public final class KafkaTools {
         return isShown && step.areFailuresShown() ? DONE : status;
     }
 
-    /** The files beside it are used in its place, so whatever else it said would be passed over. */
+    /** The files beside it are used in its place, so any edit of it would be passed over. */
     private static void checkUnchanged(Path settings) {
         try {
             if (!Files.readString(settings)
@@ -181,7 +181,7 @@ public final class KafkaTools {
         return ofCommand == DONE ? DONE : FAILED;
     }
 
-    /** The command that asked has said why. */
+    /** The look-up failed, and its command has printed the reason. */
     private static final class FailedLookupException extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }

@@ -6,7 +6,7 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
-/** Prints what our load tools measure in the lines of Kafka's. Pure. */
+/** Prints the figures of our load tools in the lines of Kafka's. Pure. */
 final class PerformanceShapes {
     private static final double MEBIBYTE = 1 << 20;
     private static final DateTimeFormatter TIME =

@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** Where {@code consume} writes its records, a line of JSON each, to be printed in the format of Kafka's console consumer. */
+/**
+ * Where {@code consume} writes its records, a line of JSON each, to be printed in the format of Kafka's console
+ * consumer.
+ */
 final class RecordLinesOut extends OutputStream {
     private final ResultStream out;
     private final ConsoleFormat format;

@@ -94,7 +94,7 @@ final class RecordTools {
         return new Translation(List.of(step(command, Shape.AS_IT_IS)), notes);
     }
 
-    /** Returns the notes with what has no option here. */
+    /** Returns the notes with one added for the settings that have no option here. */
     private static List<String> addProducerOptions(
             ToolLine.Command command, Map<String, String> settings, List<String> notes) {
         List<String> others = new ArrayList<>();

@@ -12,15 +12,15 @@ import java.util.stream.Stream;
  *
  * @param tool its name
  * @param options with the values of each, in order; none for one that was given without
- * @param plain what belongs to no option
- * @param notes for the person who typed it
+ * @param plain the words that belong to no option
+ * @param notes for the user
  */
 record ToolLine(String tool, Map<String, List<String>> options, List<String> plain, List<String> notes) {
     boolean has(String name) {
         return options.containsKey(name);
     }
 
-    /** Those given for any of these names, which mean the same. */
+    /** The values given for any of these names, which mean the same. */
     List<String> all(String... names) {
         return Stream.of(names)
                 .flatMap(name -> options.getOrDefault(name, List.of()).stream())

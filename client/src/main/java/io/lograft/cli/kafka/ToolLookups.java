@@ -2,7 +2,9 @@ package io.lograft.cli.kafka;
 
 import java.util.List;
 
-/** What a translation may have to look up, as Kafka's tools take patterns of names and files of partitions. */
+/**
+ * The facts that a translation may have to look up, as Kafka's tools take patterns of names and files of partitions.
+ */
 interface ToolLookups {
     /** Names of all topics there are. */
     List<String> topics(ToolLine line);

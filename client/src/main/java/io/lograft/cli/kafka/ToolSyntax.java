@@ -10,21 +10,22 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The options of one tool, and how its users may write them: {@code --name value}, {@code --name=value}, and any beginning of a
- * name that no other one has. Pure; made once, and not changed afterwards.
+ * The options of one tool, and how its users may write them: {@code --name value}, {@code --name=value}, and any
+ * beginning of a name that no other one has. Pure; made once, and not changed afterwards.
  */
 final class ToolSyntax {
     private enum Kind {
         FLAG,
         VALUE,
-        /** What follows is its value unless it is an option itself. */
+        /** The next word is its value unless it is an option itself. */
         OPTIONAL_VALUE
     }
 
     /**
      * One option.
      *
-     * @param why what to do instead, for one that is refused; why nothing is to be done, for one that is passed over; else null
+     * @param why what to do instead, for one that is refused; why nothing is to be done, for one that is passed over;
+     *     else null
      */
     private record Option(Kind kind, boolean isRefused, String why) {}
 
@@ -51,12 +52,12 @@ final class ToolSyntax {
         return add(new Option(Kind.OPTIONAL_VALUE, false, null), names);
     }
 
-    /** These have no meaning here, and nothing is lost without them. */
+    /** Adds options that have no meaning here, and nothing is lost without them. */
     ToolSyntax passedOver(String why, String... names) {
         return add(new Option(Kind.OPTIONAL_VALUE, false, why), names);
     }
 
-    /** These have none, and their users have to know it. */
+    /** Adds options that have no equivalent here, and must not be ignored. */
     ToolSyntax refused(String instead, String... names) {
         return add(new Option(Kind.OPTIONAL_VALUE, true, instead), names);
     }
@@ -72,7 +73,9 @@ final class ToolSyntax {
         return this;
     }
 
-    /** Reads a command line; throws {@link WrongToolUsageException}, with one line for a person, for what it does not know. */
+    /**
+     * Reads a command line; throws {@link WrongToolUsageException}, with one line for a person, for an unknown option.
+     */
     ToolLine parse(List<String> arguments) {
         Map<String, List<String>> values = new LinkedHashMap<>();
         List<String> plain = new ArrayList<>();

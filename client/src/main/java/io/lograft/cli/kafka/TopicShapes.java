@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Prints what our commands say of topics as Kafka's tools do, which scripts read by awk. Pure. */
+/** Prints the results of our topic commands as Kafka's tools do, which scripts read by awk. Pure. */
 final class TopicShapes {
     /** Which topics and partitions {@code --describe} is asked for. */
     record Choice(

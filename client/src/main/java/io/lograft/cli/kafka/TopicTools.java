@@ -16,9 +16,12 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
-/** The tools for topics: {@code kafka-topics.sh}, {@code kafka-configs.sh}, {@code kafka-get-offsets.sh} and others. Pure. */
+/**
+ * The tools for topics: {@code kafka-topics.sh}, {@code kafka-configs.sh}, {@code kafka-get-offsets.sh} and others.
+ * Pure.
+ */
 final class TopicTools {
-    /** What a name of a topic consists of; anything else in one makes it a pattern. */
+    /** The characters of a topic's name; anything else in one makes it a pattern. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]+");
 
     private static final ToolSyntax TOPICS = new ToolSyntax("kafka-topics.sh")

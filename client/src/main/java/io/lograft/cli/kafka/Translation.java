@@ -4,18 +4,18 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * What a command line of one of Kafka's tools is here.
+ * The Lograft commands that stand for a command line of one of Kafka's tools.
  *
  * @param steps run one after the other, until one fails
- * @param notes for the person who typed it
+ * @param notes for the user
  */
 record Translation(List<Step> steps, List<String> notes) {
     /**
      * One command of ours.
      *
-     * @param command what follows {@code lograft}
-     * @param shape makes of its output what Kafka's tool would print
-     * @param areFailuresShown true where that tells what went wrong, and Kafka's tool does not call it a failure
+     * @param command the words after {@code lograft}
+     * @param shape turns its output into that of Kafka's tool
+     * @param areFailuresShown true where the output reports the problem, and Kafka's tool does not call it a failure
      */
     record Step(List<String> command, Shape shape, boolean areFailuresShown) {
         Step withFailuresShown() {

@@ -1,6 +1,8 @@
 package io.lograft.cli.kafka;
 
-/** A command line that makes no sense, or asks for what there is not here; the message is one line for a person. */
+/**
+ * A command line that makes no sense, or asks for a missing feature; the message is one line for a person.
+ */
 final class WrongToolUsageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -15,7 +17,7 @@ final class WrongToolUsageException extends RuntimeException {
         this.isHelp = isHelp;
     }
 
-    /** Not wrong, but nothing to run either: somebody asks what there is. */
+    /** Not wrong, but nothing to run either: the user asks for help. */
     static WrongToolUsageException help(String usage) {
         return new WrongToolUsageException(usage, true);
     }

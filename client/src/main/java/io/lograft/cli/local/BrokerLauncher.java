@@ -33,7 +33,7 @@ public final class BrokerLauncher {
     /**
      * Starts {@code broker start} with these arguments.
      *
-     * @param arguments what follows {@code broker start}
+     * @param arguments the words after {@code broker start}
      * @param output file that the broker's output is appended to
      * @param shadowed configuration keys that the environment must not override
      */

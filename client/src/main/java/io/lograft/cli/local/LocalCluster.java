@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * An N-broker cluster on this machine, a process for each broker. What was started is found again by later commands
- * through the files in its directory. Not for use by several threads.
+ * An N-broker cluster on this machine, a process for each broker. Later commands find the processes through the files
+ * in its directory. Not for use by several threads.
  */
 public final class LocalCluster {
     private static final String STATE_FILE = "cluster.properties";
@@ -31,7 +31,7 @@ public final class LocalCluster {
 
     private static final String CAUSE = "Caused by: ";
 
-    /** What a broker of the cluster does. */
+    /** The state of a broker's process. */
     public enum BrokerState {
         READY,
         STARTING,
@@ -54,7 +54,8 @@ public final class LocalCluster {
     }
 
     /**
-     * The cluster in a directory, as it was created; where there is none, a new one, which is on disk once it was started.
+     * The cluster in a directory, as it was created; where there is none, a new one, which is on disk once it was
+     * started.
      *
      * @param brokerCount number of brokers, 0 for the present number or, where there is no cluster yet, 3
      * @param port gRPC port of broker 1, 0 for the present one or 7400
@@ -150,7 +151,9 @@ public final class LocalCluster {
         return layout.address(brokerId);
     }
 
-    /** Where clients that speak Kafka's protocol reach the brokers, for {@code bootstrap.servers}; empty for nowhere. */
+    /**
+     * Where clients that speak Kafka's protocol reach the brokers, for {@code bootstrap.servers}; empty for nowhere.
+     */
     public Optional<String> kafkaBootstrap() throws IOException {
         List<String> addresses = new ArrayList<>();
         for (int id : layout.brokerIds()) {
@@ -162,7 +165,7 @@ public final class LocalCluster {
         return addresses.isEmpty() ? Optional.empty() : Optional.of(String.join(",", addresses));
     }
 
-    /** Starts what does not run, and returns once all brokers are ready; says which of them it started. */
+    /** Starts the brokers that do not run, and returns once all brokers are ready; says which of them it started. */
     public List<Integer> start(Duration timeout) throws IOException, InterruptedException {
         List<Integer> started = new ArrayList<>();
         for (int id : layout.brokerIds()) {
@@ -221,7 +224,7 @@ public final class LocalCluster {
         awaitReady(List.of(brokerId), timeout);
     }
 
-    /** What each broker does now. */
+    /** The current state of each broker. */
     public List<BrokerStatus> status() throws IOException {
         List<BrokerStatus> all = new ArrayList<>();
         for (int id : layout.brokerIds()) {
@@ -296,7 +299,7 @@ public final class LocalCluster {
     private void launch(int brokerId) throws IOException {
         checkPorts(brokerId);
         Files.createDirectories(layout.home(brokerId));
-        // A port that nobody asked for keeps no broker from starting.
+        // A default port that is taken does not keep a broker from starting.
         OptionalInt kafkaPort = layout.ports().kafka(brokerId);
         boolean speaksKafka = kafkaPort.isPresent()
                 && (layout.ports().kafkaBase() != PortLayout.USUAL || !ReadyProbe.isTaken(kafkaPort.getAsInt()));
@@ -353,7 +356,9 @@ public final class LocalCluster {
         return reason.startsWith("error:") ? reason : reason + " (more in " + layout.outputFile(brokerId) + ")";
     }
 
-    /** The line of a broker's output that says why it ended: its last words, or the innermost cause of a stack trace. */
+    /**
+     * The line of a broker's output that says why it ended: its last words, or the innermost cause of a stack trace.
+     */
     static String reason(List<String> output) {
         Optional<String> error = last(LAST_WORDS, output).stream()
                 .filter(line -> line.startsWith("error:"))

@@ -7,7 +7,8 @@ import java.util.OptionalInt;
  * Raft and HTTP.
  *
  * @param base the gRPC port of broker 1
- * @param kafkaBase the port of broker 1 for Kafka's protocol, the others take those after it; 0 for none, {@link #USUAL}
+ * @param kafkaBase the port of broker 1 for Kafka's protocol, the others take those after it; 0 for none, {@link
+ *     #USUAL}
  */
 record PortLayout(int base, int kafkaBase) {
     /** Kafka's own port where the gRPC port is the usual one, too; else the one after the HTTP port of each broker. */
@@ -50,7 +51,7 @@ record PortLayout(int base, int kafkaBase) {
         return OptionalInt.of((kafkaBase == USUAL ? KAFKA_USUAL : kafkaBase) + brokerId - 1);
     }
 
-    /** True where every port of so many brokers exists. */
+    /** True where every port of this many brokers exists. */
     boolean holds(int brokerCount) {
         return Math.max(http(brokerCount), kafka(brokerCount).orElse(0)) <= PORT_MAX;
     }

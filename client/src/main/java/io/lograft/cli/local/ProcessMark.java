@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * What tells a process from every other, past and present: its number and when it started. The number alone may have
- * passed to another process since. The time of day at which it started changes when the clock is set, so where the system
- * says it, the start is also kept as the boot and the clock ticks since then.
+ * Tells a process from every other, past and present: its number and when it started. The number alone may have passed
+ * to another process since. The time of day at which it started changes when the clock is set, so where the system says
+ * it, the start is also kept as the boot and the clock ticks since then.
  *
  * @param pid number of the process
  * @param startedAtMs when it started, -1 where the system does not say
@@ -78,8 +78,8 @@ public record ProcessMark(long pid, long startedAtMs, String startedInBoot) {
     }
 
     /**
-     * Asks a process to end, as SIGTERM does. Throws CliFailure where it belongs to another user, so that waiting for its
-     * end would be in vain.
+     * Asks a process to end, as SIGTERM does. Throws CliFailure where it belongs to another user, so that waiting for
+     * its end would be in vain.
      */
     public static void end(ProcessHandle process) {
         check(process.destroy(), process);

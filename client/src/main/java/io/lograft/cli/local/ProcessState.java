@@ -7,8 +7,8 @@ import java.nio.file.Path;
 
 /**
  * How far a process is from its end. After SIGKILL the kernel takes down its memory, which takes a second or more for a
- * large one; until then its ports and files are not free. After that it may stay in the list of processes until its parent
- * asks for it, in a container without an init forever. Both count as alive for the JVM. Source: proc(5).
+ * large one; until then its ports and files are not free. After that it may stay in the list of processes until its
+ * parent asks for it, in a container without an init forever. Both count as alive for the JVM. Source: proc(5).
  */
 public enum ProcessState {
     RUNNING,
@@ -41,7 +41,7 @@ public enum ProcessState {
         return fields.length <= START_TICKS ? -1 : Long.parseLong(fields[START_TICKS]);
     }
 
-    /** What follows the name. */
+    /** The fields after the process name. */
     private static String[] fields(String line) {
         return line.substring(line.lastIndexOf(')') + 1).strip().split(" ", -1);
     }

@@ -11,9 +11,9 @@ import java.nio.charset.StandardCharsets;
 /**
  * Asks a broker on this machine, by HTTP, whether it is ready. A plain socket, because it loads few classes.
  *
- * <p>While nobody listens yet at a port of the range from which the system takes ports for connections, a connection to it can
- * get that very port at its own end, and so connect to itself. Such a one counts as refused, and it must not keep the port
- * from the broker afterwards.
+ * <p>While no process listens yet at a port of the range from which the system takes ports for connections, a
+ * connection to it can get that very port at its own end, and so connect to itself. Such a one counts as refused, and
+ * it must not keep the port from the broker afterwards.
  */
 public final class ReadyProbe {
     private static final int TIMEOUT_MS = 1000;
@@ -82,7 +82,7 @@ public final class ReadyProbe {
     private static Socket connect(InetSocketAddress address) throws IOException {
         Socket socket = new Socket();
         try {
-            // Whoever listens there later with the same option is not kept away by what is left of this connection.
+            // The remains of this connection must not block a later listener with the same option.
             socket.setReuseAddress(true);
             socket.connect(address, TIMEOUT_MS);
             if (isSelfConnected(socket)) {

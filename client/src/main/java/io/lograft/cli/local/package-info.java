@@ -3,8 +3,8 @@
  *
  * <p>{@link io.lograft.cli.local.LocalLayout} decides (ports, directories, configuration text) and touches nothing;
  * {@link io.lograft.cli.local.LocalCluster} does: it starts a process for each broker, asks whether they are ready,
- * stops and kills them. What it must remember lies in the cluster's directory, so every command finds the processes
- * that an earlier one started.
+ * stops and kills them. Its state lies in the cluster's directory, so every command finds the processes that an earlier
+ * one started.
  *
  * <p>Codes of failures are those of {@link io.lograft.cli.CliFailure}.
  *

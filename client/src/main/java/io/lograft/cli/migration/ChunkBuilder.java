@@ -7,9 +7,9 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * Collects the batches of a Kafka's partition as this cluster takes them. Records, offsets, times and codecs stay. Here the
- * offsets of a log have no gap: where Kafka's has one, or something that no consumer sees, a batch without records stands for
- * them. Producers and transactions stay behind, as their ids name others here.
+ * Collects the batches of a Kafka's partition as this cluster takes them. Records, offsets, times and codecs stay. Here
+ * the offsets of a log have no gap: where Kafka's has one, or something that no consumer sees, a batch without records
+ * stands for them. Producers and transactions stay behind, as their ids name others here.
  */
 final class ChunkBuilder {
     /** A request with more takes no less time for each byte. */
@@ -72,7 +72,7 @@ final class ChunkBuilder {
         return batchCount == 0;
     }
 
-    /** What was collected; the next chunk goes on behind it. */
+    /** The collected batches; the next chunk goes on behind them. */
     ByteBuffer take() {
         ByteBuffer chunk = ByteBuffer.wrap(bytes.toByteArray());
         bytes.reset();

@@ -9,12 +9,14 @@ import io.lograft.model.TopicPartition;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Commits what the groups of a Kafka had committed. Whatever a group has committed here already stays as it is. */
+/**
+ * Commits the offsets that the groups of a Kafka had committed. Offsets that a group has already committed here stay.
+ */
 final class GroupImport {
     private final Lograft cluster;
 
     /**
-     * What became of a group.
+     * The outcome for a group.
      *
      * @param committed how many offsets were committed now
      * @param present how many the group had here already

@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
         footer = {"", "Example:", "  lograft kafka import /var/lib/kafka"})
 final class ImportCommand implements Callable<Integer> {
     private static final int THREADS = 4;
-    /** Of the metadata, which they have once each broker takes batches of other logs. */
+    /** The metadata version from which every broker takes batches of other logs. */
     private static final int VERSION_MIN = 2;
 
     private static final long VERSION_WAIT_NS = TimeUnit.SECONDS.toNanos(3);

@@ -11,7 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/** Collects what became of an import, and prints it. For the thread of the command. */
+/** Collects the results of an import, and prints them. For the thread of the command. */
 final class ImportReport {
     private final CliContext context;
     private final List<PartitionImport.Result> partitions = new ArrayList<>();
@@ -68,7 +68,7 @@ final class ImportReport {
         return gaps.isEmpty();
     }
 
-    /** What an import would take. */
+    /** Prints the topics and groups that an import would take. */
     void plan(List<TopicImport> topics, Map<String, Map<TopicPartition, GroupOffsetsLog.Commit>> committed) {
         for (TopicImport topic : topics) {
             topic.source()

@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What the log directories of a Kafka hold together, of one broker or of several. No Kafka starts on them until this is
- * closed.
+ * The topics and groups that the log directories of a Kafka hold together, of one broker or of several. No Kafka starts
+ * on them until this is closed.
  */
 final class KafkaSource implements AutoCloseable {
     private static final String METADATA = "__cluster_metadata";
@@ -44,7 +44,7 @@ final class KafkaSource implements AutoCloseable {
     /**
      * Something that is missing.
      *
-     * @param topic of which it is; empty for what groups have committed
+     * @param topic the topic with the gap; empty for the groups' offsets
      */
     record Gap(String topic, String text) {}
 
@@ -190,7 +190,7 @@ final class KafkaSource implements AutoCloseable {
         return topics;
     }
 
-    /** What groups have committed. */
+    /** The committed offsets, by group. */
     Map<String, Map<TopicPartition, GroupOffsetsLog.Commit>> groups() {
         return groups.groups();
     }
@@ -200,12 +200,12 @@ final class KafkaSource implements AutoCloseable {
         return described != null;
     }
 
-    /** What somebody who imports should know. */
+    /** Warnings for the user. */
     List<String> notes() {
         return notes;
     }
 
-    /** What is missing of this Kafka, as far as headers tell. */
+    /** The missing parts of this Kafka, as far as headers tell. */
     List<Gap> gaps() {
         return gaps;
     }

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Writes what is missing of one partition. For one thread. */
+/** Writes the missing records of one partition. For one thread. */
 final class PartitionImport {
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(60);
     private static final long RETRY_MS = 300;
@@ -27,7 +27,7 @@ final class PartitionImport {
     private long written;
 
     /**
-     * What became of it.
+     * The outcome for the partition.
      *
      * @param written how many records
      * @param damages that were found on the way
@@ -88,7 +88,9 @@ final class PartitionImport {
         }
     }
 
-    /** Sends until all is committed. After a failure the end of the log tells what of it is there already. */
+    /**
+     * Sends until all is committed. After a failure the end of the log tells how much of the chunk is there already.
+     */
     private void send(ByteBuffer chunk) throws InterruptedException {
         long deadlineNs = System.nanoTime() + PATIENCE_NS;
         for (ByteBuffer left = chunk; left.hasRemaining(); left = rest(left)) {
@@ -96,7 +98,7 @@ final class PartitionImport {
                 admin.appendAtOffset(partition, left.slice());
                 return;
             } catch (LograftException e) {
-                // The log may end behind what is committed, for a while.
+                // The log end may be above the high watermark for a while.
                 boolean mayPass = e.code().isRetriable() || e.code() == ErrorCode.OFFSET_OUT_OF_RANGE;
                 if (!mayPass || System.nanoTime() > deadlineNs) {
                     throw e;

@@ -55,7 +55,7 @@ record PartitionSource(LogSummary best, List<LogCopy> others) {
     /**
      * Reads on from an offset, in another copy where one is damaged.
      *
-     * @param skipsDamage what no copy has is passed over, up to the next segment
+     * @param skipsDamage a batch that is damaged in every copy is passed over, up to the next segment
      */
     Reader read(long fromOffset, boolean skipsDamage) {
         return new Reader(fromOffset, skipsDamage);
@@ -110,7 +110,7 @@ record PartitionSource(LogSummary best, List<LogCopy> others) {
             batches = LogCopyReader.of(isSkipping ? best.copy() : left.remove(0), nextOffset);
         }
 
-        /** What was wrong with copies so far. */
+        /** The damage found in copies so far. */
         Set<String> damages() {
             return damages;
         }

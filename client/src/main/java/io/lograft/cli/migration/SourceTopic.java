@@ -7,7 +7,8 @@ import java.util.SortedMap;
  * A topic of a Kafka.
  *
  * @param partitions those that have files, by number
- * @param settings that differ from the defaults of Kafka's brokers; none from a Kafka with ZooKeeper, which kept them there
+ * @param settings that differ from the defaults of Kafka's brokers; none from a Kafka with ZooKeeper, which kept them
+ *     there
  */
 record SourceTopic(
         String name,

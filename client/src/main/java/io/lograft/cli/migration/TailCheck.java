@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells whether the records of a partition came from this Kafka: the last one below its end has to be the same, with its
- * offset, and nothing may follow it. For one thread.
+ * Tells whether the records of a partition came from this Kafka: the last one below its end has to be the same, with
+ * its offset, and nothing may follow it. For one thread.
  */
 final class TailCheck {
     private static final Duration POLL = Duration.ofMillis(200);
@@ -28,7 +28,9 @@ final class TailCheck {
         this.consumer = consumer;
     }
 
-    /** True where the log from {@code logStart} to {@code end}, or up to the source's end, is an import of the source. */
+    /**
+     * True where the log from {@code logStart} to {@code end}, or up to the source's end, is an import of the source.
+     */
     boolean isSame(TopicPartition partition, PartitionSource source, long logStart, long end) throws IOException {
         long limit = Math.min(end, source.endOffset());
         DecodedRecord expected = lastBelow(limit, source);

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * One topic on its way from a Kafka. While it is imported nothing of it is deleted or compacted, whatever its settings say;
- * these come once all its records are there. So an import that was interrupted finds all that it wrote.
+ * One topic on its way from a Kafka. While it is imported nothing of it is deleted or compacted, whatever its settings
+ * say; these come once all its records are there. So an import that was interrupted finds all that it wrote.
  */
 final class TopicImport {
     /** The settings of a topic that is being imported. */
@@ -95,7 +95,7 @@ final class TopicImport {
     }
 
     /**
-     * Gives the topic its settings, unless somebody has done so.
+     * Gives the topic its settings, unless they were changed already.
      *
      * @param own settings that count more than Kafka's
      */

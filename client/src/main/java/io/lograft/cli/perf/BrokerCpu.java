@@ -23,12 +23,12 @@ final class BrokerCpu {
         this.secondsOf = secondsOf;
     }
 
-    /** Of processes on this machine, by their ids. */
+    /** Measures processes on this machine, by their ids. */
     static BrokerCpu ofProcesses(List<Long> pids) {
         return new BrokerCpu(pids.stream().map(String::valueOf).toList(), pid -> ofProcess(Long.parseLong(pid)));
     }
 
-    /** Of brokers whose HTTP ports are given, {@code host:port} each. */
+    /** Measures brokers whose HTTP ports are given, {@code host:port} each. */
     static BrokerCpu ofMetrics(List<String> addresses) {
         return new BrokerCpu(addresses, BrokerCpu::ofMetricsPage);
     }
@@ -44,7 +44,7 @@ final class BrokerCpu {
         return places.isEmpty() || Double.isNaN(sum) ? OptionalDouble.empty() : OptionalDouble.of(sum);
     }
 
-    /** What was used between two readings; empty where either is. */
+    /** The CPU time used between two readings; empty where either is. */
     static OptionalDouble difference(OptionalDouble before, OptionalDouble after) {
         return before.isPresent() && after.isPresent()
                 ? OptionalDouble.of(after.getAsDouble() - before.getAsDouble())

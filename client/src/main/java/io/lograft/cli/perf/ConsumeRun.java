@@ -107,7 +107,7 @@ final class ConsumeRun {
         return payloads;
     }
 
-    /** True if nothing is wrong with what was read, and, where the whole topic was read, nothing is missing from it. */
+    /** True if all records read are sound, and, where the whole topic was read, nothing is missing from it. */
     boolean isClean() {
         boolean hasGoodOffsets = offsets.leftOut() == 0 && offsets.repeated() == 0;
         boolean hasGoodValues = payloads == null || (payloads.isClean() && (!isWhole || payloads.missing() == 0));

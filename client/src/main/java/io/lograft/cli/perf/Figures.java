@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.OptionalDouble;
 
 /**
- * What every run measures.
+ * The figures that every run measures.
  *
  * @param bytes of keys and values
  * @param seconds from the first record to the last

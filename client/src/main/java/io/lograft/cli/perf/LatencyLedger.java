@@ -6,9 +6,8 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * What became of the records of a {@code perf latency} run, and how long after they were due. A record is settled once it
- * failed, or was acknowledged and arrived at the reader, or was acknowledged and did not arrive in time: then it is
- * missing.
+ * Tracks the outcome and latency of each record of a {@code perf latency} run. A record is settled once it failed, or
+ * was acknowledged and arrived at the reader, or was acknowledged and did not arrive in time: then it is missing.
  *
  * <p>Memory does not grow with the run. Due times follow from sequence numbers, latencies go into histograms, and the
  * states of records are in a ring of a fixed size: nothing more can be sent while the record that has the next place in
@@ -17,8 +16,8 @@ import org.HdrHistogram.Histogram;
  */
 final class LatencyLedger {
     /**
-     * How many records may be unsettled, 9 bytes each. It is above what waits in a producer's buffer, unless records are
-     * tiny, so that a cluster that stalls is not spared load by its ledger.
+     * How many records may be unsettled, 9 bytes each. More than fit into a producer's buffer, unless records are tiny,
+     * so that a cluster that stalls is not spared load by its ledger.
      */
     static final int UNSETTLED_MAX = 1 << 20;
 
@@ -40,12 +39,12 @@ final class LatencyLedger {
     private long foreign;
 
     /**
-     * What the run is.
+     * The parameters of a run.
      *
      * @param runId tells its values from those of others
      * @param startNs when its first record is due
-     * @param warmUpRecords the first so many records are not among those whose latency counts
-     * @param arrivalNsMax an acknowledged record that has not arrived after so long is missing
+     * @param warmUpRecords how many records at the start do not count for the latency
+     * @param arrivalNsMax an acknowledged record that has not arrived after this time is missing
      */
     record Schedule(int runId, long startNs, double recordsPerSecond, long warmUpRecords, long arrivalNsMax) {}
 
@@ -73,7 +72,7 @@ final class LatencyLedger {
     }
 
     /**
-     * What became of some of the records.
+     * The outcomes of some of the records.
      *
      * @param failed those that were not acknowledged, and never will be
      * @param firstFailure null where none failed
@@ -93,7 +92,7 @@ final class LatencyLedger {
     }
 
     /**
-     * What the reader got.
+     * Counts of the records at the reader.
      *
      * @param inTime records that arrived before they were given up; each counts once
      * @param missing acknowledged records that had not arrived when their time was over
@@ -148,7 +147,7 @@ final class LatencyLedger {
         tally.firstFailure = tally.firstFailure == null ? failure : tally.firstFailure;
     }
 
-    /** The reader got this value, null for a tombstone. What is not of this run is counted, and nothing else. */
+    /** The reader got this value, null for a tombstone. A value of another run is only counted. */
     void read(ByteBuffer value, long nowNs) {
         boolean isOwn = value != null && payload.isIntact(value) && PerfPayload.runId(value) == schedule.runId();
         arrived(isOwn ? PerfPayload.sequence(value) : -1, nowNs);
@@ -176,7 +175,7 @@ final class LatencyLedger {
         states[slot] |= ARRIVED;
     }
 
-    /** True once it is known of every record sent what became of it; true in any case some time after all outcomes. */
+    /** True once every record sent is settled; true in any case some time after all outcomes. */
     synchronized boolean isSettled(long nowNs) {
         settle(nowNs);
         return oldestUnsettled == next;
@@ -225,7 +224,7 @@ final class LatencyLedger {
         return warmUp.acknowledgementUs.getTotalCount() + counted.acknowledgementUs.getTotalCount();
     }
 
-    /** What became of the records after the warm-up so far; final once all are settled. */
+    /** The outcomes of the records after the warm-up so far; final once all are settled. */
     synchronized Outcome outcome() {
         return counted.outcome();
     }
@@ -236,8 +235,8 @@ final class LatencyLedger {
     }
 
     /**
-     * Seconds from when the first record after the warm-up was due to the last acknowledgement of such a record; 0 if there
-     * was none.
+     * Seconds from when the first record after the warm-up was due to the last acknowledgement of such a record; 0 if
+     * there was none.
      */
     synchronized double seconds() {
         return counted.acknowledgementUs.getTotalCount() == 0

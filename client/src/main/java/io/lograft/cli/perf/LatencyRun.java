@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Sends records at a fixed rate to all partitions in turn, on the caller's thread, and reads them at the topic's end, on a
- * thread of its own. Used once.
+ * Sends records at a fixed rate to all partitions in turn, on the caller's thread, and reads them at the topic's end,
+ * on a thread of its own. Used once.
  */
 final class LatencyRun {
     private static final Duration POLL = Duration.ofMillis(100);
@@ -29,11 +29,11 @@ final class LatencyRun {
     private volatile RuntimeException readFailure;
 
     /**
-     * What is sent.
+     * The records to send, and their rate.
      *
      * @param warmUpRecords records sent first, which do not count
      * @param records records sent after these
-     * @param arrivalMax an acknowledged record that has not arrived after so long is missing
+     * @param arrivalMax an acknowledged record that has not arrived after this time is missing
      */
     record Load(
             String topic,
@@ -58,8 +58,8 @@ final class LatencyRun {
     }
 
     /**
-     * Sends all records, and waits until each one failed, or was acknowledged and arrived or is missing. Throws what
-     * reading threw, where it could not go on.
+     * Sends all records, and waits until each one failed, or was acknowledged and arrived or is missing. Rethrows a
+     * failure that stopped the reader.
      */
     void run(PerfProgress progress) throws InterruptedException {
         int runId = ThreadLocalRandom.current().nextInt();
@@ -142,7 +142,7 @@ final class LatencyRun {
         }
     }
 
-    /** What became of the records, after the run. */
+    /** The outcomes of the records, after the run. */
     LatencyLedger ledger() {
         return ledger;
     }

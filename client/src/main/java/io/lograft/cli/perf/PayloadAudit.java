@@ -82,7 +82,7 @@ final class PayloadAudit {
         return runs.size();
     }
 
-    /** True if nothing is wrong with what was read; {@link #missing} is another question. */
+    /** True if all records read are sound; {@link #missing} is another question. */
     boolean isClean() {
         return corrupt == 0 && duplicates == 0 && outOfOrder == 0;
     }

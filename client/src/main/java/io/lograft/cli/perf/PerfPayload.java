@@ -5,8 +5,8 @@ import java.util.zip.CRC32C;
 
 /**
  * Values that prove themselves: the id of the run (4 bytes), the record's sequence number in the run (8), bytes that no
- * codec can make smaller, derived from both, and a CRC-32C over all that (4). Big-endian. Not thread-safe: it reuses its
- * checksum.
+ * codec can make smaller, derived from both, and a CRC-32C over all that (4). Big-endian. Not thread-safe: it reuses
+ * its checksum.
  */
 final class PerfPayload {
     /** Smallest value with room for all of it. */

@@ -10,8 +10,8 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /**
- * Counts what became of the records of a run. {@link #acknowledged} and {@link #failed} are called on the SDK's callback
- * thread only; the counts may be read by any thread, latencies after the last callback.
+ * Counts the outcomes of the records of a run. {@link #acknowledged} and {@link #failed} are called on the SDK's
+ * callback thread only; the counts may be read by any thread, latencies after the last callback.
  */
 final class ProduceTally {
     private static final int SIGNIFICANT_DIGITS = 3;
@@ -20,7 +20,7 @@ final class ProduceTally {
     private final Recorder latenciesUs = new Recorder(SIGNIFICANT_DIGITS);
     private long acknowledgedOnCallbacks;
     private long failedOnCallbacks;
-    private volatile long acknowledged; // These are copies for other threads.
+    private volatile long acknowledged; // Copies for other threads.
     private volatile long failed;
     private volatile LograftException firstFailure;
     private int leastHolding = Integer.MAX_VALUE;

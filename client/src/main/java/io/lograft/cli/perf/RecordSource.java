@@ -10,7 +10,7 @@ import java.nio.file.Path;
 /** Where the values of a run come from. For one thread. */
 sealed interface RecordSource extends AutoCloseable {
 
-    /** The next value, or null after the last. It holds until the next call. */
+    /** The next value, or null after the last. The array is valid until the next call. */
     byte[] next() throws IOException;
 
     @Override

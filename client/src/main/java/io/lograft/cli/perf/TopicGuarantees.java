@@ -6,7 +6,7 @@ import io.lograft.model.Amount;
 import java.util.Map;
 
 /**
- * What a topic promises, without which no figure means anything.
+ * The durability settings of a topic, without which no figure means anything.
  *
  * @param minInsyncReplicas as the topic has it; {@code unknown} where the cluster does not say
  * @param flushMode commit or os, as the topic has it; {@code unknown} where the cluster does not say

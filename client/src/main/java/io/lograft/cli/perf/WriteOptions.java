@@ -49,7 +49,7 @@ final class WriteOptions {
             description = "Setting of a topic to be created.")
     private Map<String, String> configs = Map.of();
 
-    /** Makes the topic where that was asked for, and looks what it promises. */
+    /** Makes the topic where that was asked for, and reads its guarantees. */
     TopicGuarantees prepare(Admin admin, String topic) {
         if (isCreating) {
             admin.createTopic(new NewTopic(topic, partitions, replicas, configs));

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Compares what was read back with the lines of a file: each exactly once, unchanged, and those of a key in the order in
- * which they were written; what a killed member had read may come a second time. Not thread-safe.
+ * Compares the records read back with the lines of a file: each exactly once, unchanged, and those of a key in the
+ * order in which they were written; lines that a killed member had read may come a second time. Not thread-safe.
  */
 final class LineAudit {
     private static final int EXAMPLES_MAX = 5;
@@ -36,7 +36,7 @@ final class LineAudit {
      * @param number line number that the record carries, from 0
      * @param key its key
      * @param line its value
-     * @param isOfTheOther read by the member that is killed: what it had not committed is read again
+     * @param isOfTheOther read by the member that is killed, whose uncommitted lines are read again
      */
     void read(int number, Optional<String> key, String line, boolean isOfTheOther) {
         if (number < 0 || number >= lines.size()) {
@@ -85,7 +85,7 @@ final class LineAudit {
         return lastOfKey.size();
     }
 
-    /** What is wrong, some examples of it; empty if nothing is. To be asked once everything was read. */
+    /** Examples of the faults; empty if there are none. To be asked once everything was read. */
     List<String> verdict() {
         int missing = 0;
         int first = -1;

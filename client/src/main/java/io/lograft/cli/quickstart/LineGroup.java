@@ -20,8 +20,8 @@ import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 
 /**
- * A group of two that reads the lines while they are written: one member on a thread here, the other one a process of its
- * own, {@code lograft consume --group}, which is killed on the way. The methods are for one thread.
+ * A group of two that reads the lines while they are written: one member on a thread here, the other one a process of
+ * its own, {@code lograft consume --group}, which is killed on the way. The methods are for one thread.
  */
 final class LineGroup implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(100);
@@ -104,7 +104,7 @@ final class LineGroup implements AutoCloseable {
         return -1;
     }
 
-    /** Takes what the process prints, whole lines only: the last one may be cut short when it is killed. */
+    /** Reads the output of the process, whole lines only: the last one may be cut short when it is killed. */
     private Void listen() throws IOException {
         try (InputStream printed = new BufferedInputStream(other.getInputStream())) {
             ByteArrayOutputStream line = new ByteArrayOutputStream();
@@ -144,7 +144,7 @@ final class LineGroup implements AutoCloseable {
         // A short file may be in partitions of one member alone.
         await(() -> hasOtherMemberRead() || missing() == 0, "the member that is to be killed has read something");
         long startNs = System.nanoTime();
-        // By its handle: the process itself would close its output, with what it printed and nobody has read yet.
+        // By its handle: the process itself would close its output, and lose the lines not read yet.
         other.toHandle().destroyForcibly();
         other.waitFor();
         listening.get();

@@ -32,7 +32,7 @@ final class LineWriter {
     }
 
     /**
-     * Writes all lines, and returns once all are acknowledged; throws what the first line that failed did.
+     * Writes all lines, and returns once all are acknowledged; throws the first failure.
      *
      * @param atHalf run by this thread when half of the lines have been sent
      */

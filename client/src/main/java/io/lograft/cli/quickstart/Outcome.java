@@ -8,15 +8,15 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * What happened, for the table at the end.
+ * The results, for the table at the end.
  *
  * @param topic the topic that was written
- * @param lines what became of the lines
+ * @param lines the results for the lines
  * @param writeMs from the first line to the last acknowledgement
  * @param latency times from sending a line to its acknowledgement
- * @param broker what became of the broker that was killed
- * @param reading what became of the group
- * @param faults what is wrong; empty if every line came back exactly once and in order
+ * @param broker the results for the broker that was killed
+ * @param reading the results for the group
+ * @param faults the problems found; empty if every line came back exactly once and in order
  */
 record Outcome(
         String topic, Lines lines, long writeMs, Latency latency, Broker broker, Reading reading, List<String> faults) {
@@ -53,7 +53,7 @@ record Outcome(
         return faults.isEmpty() && lines.lag() == 0;
     }
 
-    /** What is wrong, in one line. */
+    /** The faults, in one line. */
     String verdict() {
         return faults.isEmpty() ? "the group lags by " + Amount.of(lines.lag(), "line") : String.join("; ", faults);
     }

@@ -28,7 +28,7 @@ final class Progress implements AutoCloseable {
         this.bar = bar;
     }
 
-    /** Starts a piece of work of so many steps; what is shown goes to {@code err}. */
+    /** Starts a piece of work of this many steps; the display goes to {@code err}. */
     static Progress of(String task, long total, PrintStream err) {
         if (!isTerminal()) {
             return new Progress(task, total, err, null);

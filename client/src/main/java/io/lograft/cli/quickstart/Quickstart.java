@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 final class Quickstart {
     private static final int PARTITIONS = 6;
     private static final int REPLICAS = 3;
-    /** For the two members and for who kills the broker. */
+    /** For the two members and for the task that kills the broker. */
     private static final int THREADS = 3;
 
     private static final int RUNS_MAX = 10_000;
@@ -73,7 +73,7 @@ final class Quickstart {
         }
     }
 
-    /** What came of the writing; {@code leaderlessMs}: the longest time that a partition had no leader. */
+    /** The result of the writing; {@code leaderlessMs}: the longest time that a partition had no leader. */
     private record Written(LineWriter writer, long leaderlessMs) {}
 
     private Written write(Lograft client, String topic, int victim, ExecutorService threads) throws Exception {

@@ -19,11 +19,11 @@ import java.util.function.UnaryOperator;
 /**
  * Replicas and preferred leaders that even out bytes, traffic and the number of replicas over brokers, with few moves.
  *
- * <p>Each measure counts as a share of the cluster's whole. A move is taken where it lowers the sum of the squared shares
- * of brokers, the heaviest partitions first, so the search ends. Racks come before all of that. Pure.
+ * <p>Each measure counts as a share of the cluster's whole. A move is taken where it lowers the sum of the squared
+ * shares of brokers, the heaviest partitions first, so the search ends. Racks come before all of that. Pure.
  */
 final class BalancePlan {
-    /** Of a broker's fair share. Rates wander, and a second run must not move for that. */
+    /** A fraction of a broker's fair share. Rates wander, and a second run must not move for that. */
     private static final double TOLERANCE = 0.05;
     /** Clusters with less than these are not evened out by that measure as strongly. */
     private static final double BYTES_MIN = 10e6;
@@ -92,7 +92,10 @@ final class BalancePlan {
         return plan.planned;
     }
 
-    /** Improves one partition after the other until none gets better; {@code carriers} are the replicas that bear the weight. */
+    /**
+     * Improves one partition after the other until none gets better; {@code carriers} are the replicas that bear the
+     * weight.
+     */
     private void evenOut(
             Function<Operations.Load, Share> weigh,
             UnaryOperator<List<Integer>> carriers,

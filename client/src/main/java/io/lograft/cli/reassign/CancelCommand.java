@@ -102,11 +102,11 @@ final class CancelCommand extends ReassignVerb {
                 partition -> which.isAll
                         || (named.isEmpty() ? partition.topic().equals(which.topic) : named.contains(partition)));
         moves.forEach(move -> former.put(move.partition(), move.reassignment().formerReplicas()));
-        // Of those that somebody named one by one the cluster itself says that there is nothing to cancel.
+        // For partitions named one by one, the cluster itself reports that there is nothing to cancel.
         return numbers.isEmpty() ? former.keySet() : named;
     }
 
-    /** What came to its end just before is no failure, unless it was named by itself. */
+    /** A reassignment that has just finished is no failure, unless it was named by itself. */
     private void failOnRefusal(List<ReassignmentOutcome> outcomes) {
         outcomes.stream()
                 .flatMap(outcome -> outcome.refusal().stream())

@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"", "Example:", "  lograft broker decommission 4 --throttle 50000000"})
 public final class DecommissionCommand extends ReassignVerb {
-    /** Of plans: one is enough where nobody makes topics meanwhile, and no other broker fails. */
+    /** The most plans that are made; one is enough unless topics are created meanwhile or another broker fails. */
     private static final int ROUNDS_MAX = 20;
 
     @Parameters(paramLabel = "ID", description = "Id of the broker.")
@@ -70,7 +70,7 @@ public final class DecommissionCommand extends ReassignVerb {
         moveAway(context, admin, options);
         if (!leaving(admin.describeCluster()).isFenced()) {
             admin.drainBroker(brokerId);
-            moveAway(context, admin, options); // What was made on it before it drained.
+            moveAway(context, admin, options); // Replicas may have been made on the broker before it drained.
         }
         printResult(context, admin.describeCluster());
         return DONE;
@@ -136,7 +136,7 @@ public final class DecommissionCommand extends ReassignVerb {
         return new CliFailure("UNSAFE_CHANGE", before + why);
     }
 
-    /** Partitions of the broker that nobody leads, as it is stopped and has the only copy, say. */
+    /** Partitions of the broker that have no leader, as it is stopped and has the only copy, say. */
     private List<TopicPartition> leaderless(List<TopicDescription> topics) {
         List<TopicPartition> found = new ArrayList<>();
         for (TopicDescription topic : topics) {
@@ -147,7 +147,9 @@ public final class DecommissionCommand extends ReassignVerb {
         return found;
     }
 
-    /** Refusals end the command only before it has changed anything; the next rounds plan with what there is then. */
+    /**
+     * Refusals end the command only before it has changed anything; the next rounds plan from the state at their time.
+     */
     private void begin(Admin admin, DecommissionPlan plan, ReassignmentOptions options) {
         if (rounds == ROUNDS_MAX) {
             throw new CliFailure(

@@ -14,12 +14,12 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * Who takes the replicas of a broker that leaves: at each place the broker that has the fewest replicas, of those that are not
- * in the partition and share a rack with the fewest of its other replicas.
- * What is on its way already to brokers that can take it stays so. Pure.
+ * Places the replicas of a broker that leaves: at each place the broker that has the fewest replicas, of those that are
+ * not in the partition and share a rack with the fewest of its other replicas. Running moves to suitable brokers are
+ * kept. Pure.
  *
- * @param targets replicas in assignment order of the partitions that somebody else is found for
- * @param unplaced partitions that nobody can take
+ * @param targets replicas in assignment order of the partitions that another broker is found for
+ * @param unplaced partitions that no broker can take
  */
 record DecommissionPlan(SortedMap<TopicPartition, List<Integer>> targets, List<TopicPartition> unplaced) {
 

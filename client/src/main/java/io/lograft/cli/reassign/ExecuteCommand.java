@@ -78,7 +78,7 @@ final class ExecuteCommand extends ReassignVerb {
         return DONE;
     }
 
-    /** What partitions have once nothing is under way any more; throws where one of them does not exist. */
+    /** The replicas that partitions have once their moves are done; throws where one of them does not exist. */
     static Map<TopicPartition, List<Integer>> settled(Lograft cluster, Collection<TopicPartition> partitions) {
         Map<String, List<TopicDescription.Partition>> known = new LinkedHashMap<>();
         TreeSet<String> names = new TreeSet<>();

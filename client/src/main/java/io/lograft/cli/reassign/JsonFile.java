@@ -17,8 +17,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A JSON document that a person or a program wrote, read step by step. What is wrong with it becomes INVALID_REQUEST with
- * the file's name and the place in it. For one thread.
+ * A JSON document that a person or a program wrote, read step by step. A mistake in it becomes INVALID_REQUEST with the
+ * file's name and the place in it. For one thread.
  */
 final class JsonFile {
     /** More than any reassignment needs: some hundred thousand partitions. */
@@ -39,12 +39,12 @@ final class JsonFile {
         this.reader = new JsonReader(new StringReader(text));
     }
 
-    /** What is to be read of a document. */
+    /** Reads a whole document. */
     interface Content {
         void read(JsonFile json) throws IOException;
     }
 
-    /** What is to be done with the value of a field; leaves it unread, and returns false, where it is of no interest. */
+    /** Reads the value of a field; leaves it unread, and returns false, where it is of no interest. */
     interface Field {
         boolean read(String field) throws IOException;
     }
@@ -95,7 +95,7 @@ final class JsonFile {
         }
     }
 
-    /** What failures say from now on of where they are; empty for nothing. */
+    /** Sets the place that failures name from now on; empty for none. */
     void at(String where) {
         place = where;
     }
@@ -125,7 +125,7 @@ final class JsonFile {
         reader.endArray();
     }
 
-    /** What is to be done with an element of a list. */
+    /** Reads an element of a list. */
     interface Element {
         void read(int index) throws IOException;
     }

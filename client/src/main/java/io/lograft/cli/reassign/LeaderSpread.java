@@ -16,12 +16,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Spreads preferred leaders over the brokers, by the order of replicas alone, so that no byte moves for it: first of each
- * topic, then of all topics together without undoing the first. Both end with a difference of at most one where the
- * replicas are as even as that. Pure; for one use.
+ * Spreads preferred leaders over the brokers, by the order of replicas alone, so that no byte moves for it: first of
+ * each topic, then of all topics together without undoing the first. Both end with a difference of at most one where
+ * the replicas are as even as that. Pure; for one use.
  *
- * <p>Leadership goes from a broker with too much to one with too little along the shortest way over others, each of which
- * passes on as much as it gets: augmenting paths, as for a flow in a network.
+ * <p>Leadership goes from a broker with too much to one with too little along the shortest way over others, each of
+ * which passes on as much as it gets: augmenting paths, as for a flow in a network.
  */
 final class LeaderSpread {
     private final SortedMap<TopicPartition, List<Integer>> plan;
@@ -118,7 +118,7 @@ final class LeaderSpread {
         }
     }
 
-    /** To the other replicas of what is led. */
+    /** The possible hand-overs of the partitions led here to their other replicas. */
     private List<Step> handOvers(Place place) {
         List<Step> steps = new ArrayList<>();
         for (TopicPartition partition : led.getOrDefault(place, new TreeSet<>())) {

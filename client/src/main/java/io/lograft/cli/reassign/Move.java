@@ -69,7 +69,7 @@ public record Move(TopicPartition partition, TopicDescription.Partition state, L
         return state.reassignment().orElseThrow();
     }
 
-    /** What all its joining replicas lack, as far as it is known. */
+    /** The bytes that all its joining replicas lack, as far as it is known. */
     long bytesLeft() {
         return joining.stream()
                 .mapToLong(Joining::bytesLeft)

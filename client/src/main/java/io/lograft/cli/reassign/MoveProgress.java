@@ -30,7 +30,7 @@ final class MoveProgress implements AutoCloseable {
         this.err = err;
     }
 
-    /** Shows what is left, and waits a moment before the next look, longer from time to time. */
+    /** Shows the remaining moves, and waits a moment before the next look, longer from time to time. */
     void show(List<Move> left, ClusterDescription cluster) throws InterruptedException {
         long bytesLeft = left.stream().mapToLong(Move::bytesLeft).sum();
         partitions = Math.max(partitions, left.size());

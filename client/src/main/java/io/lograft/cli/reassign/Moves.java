@@ -19,7 +19,7 @@ final class Moves {
         return admin.describeTopics(List.of());
     }
 
-    /** What is under way of these partitions. */
+    /** The running moves of these partitions. */
     static List<Move> underWay(Admin admin, Predicate<TopicPartition> isAsked) {
         List<TopicDescription> all = topics(admin);
         List<String> names = all.stream()

@@ -22,7 +22,7 @@ abstract class ReassignVerb implements Callable<Integer> {
         }
     }
 
-    /** Does it; returns the exit status. What it throws becomes the line of an error and exit status 1. */
+    /** Runs the command; returns the exit status. An exception becomes the line of an error and exit status 1. */
     abstract int run(CliContext context, Lograft cluster) throws InterruptedException;
 
     /** The end of a command line that makes no sense. */
@@ -30,7 +30,7 @@ abstract class ReassignVerb implements Callable<Integer> {
         return new ParameterException(spec.commandLine(), message);
     }
 
-    /** A throttle that somebody gave, 0 for none. */
+    /** A throttle that the user gave, 0 for none. */
     final long throttle(Long bytesPerSecond) {
         if (bytesPerSecond != null && bytesPerSecond < 1) {
             throw wrongUsage(

@@ -19,7 +19,9 @@ final class ReassignmentFile {
 
     private ReassignmentFile() {}
 
-    /** {@code {"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1,2,3]}]}}, in the order of the file. */
+    /**
+     * {@code {"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1,2,3]}]}}, in the order of the file.
+     */
     static Map<TopicPartition, List<Integer>> assignment(String file) {
         Map<TopicPartition, List<Integer>> assignment = new LinkedHashMap<>();
         JsonFile.read(file, json -> {

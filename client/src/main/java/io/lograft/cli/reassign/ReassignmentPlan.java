@@ -21,8 +21,8 @@ record ReassignmentPlan(
         SortedMap<TopicPartition, List<Integer>> current, SortedMap<TopicPartition, List<Integer>> proposed) {
 
     /**
-     * Plans. Throws LograftException with INVALID_REPLICATION_FACTOR where a partition would have more replicas than there
-     * are brokers.
+     * Plans. Throws LograftException with INVALID_REPLICATION_FACTOR where a partition would have more replicas than
+     * there are brokers.
      *
      * @param replication replicas of each partition; null for as many as each has
      */

@@ -45,7 +45,7 @@ public final class RebalanceCommand extends ReassignVerb {
                     "What each leader sends in all to new replicas. Default: 50 MB more than clients write to them.")
     private Long throttle;
 
-    /** What a broker holds. */
+    /** The replicas, leaderships and load of a broker. */
     private record Holding(int replicas, int leaders, Operations.Load load) {
         static Holding of(int broker, List<BalancePlan.Part> parts, Map<TopicPartition, List<Integer>> targets) {
             Holding sum = new Holding(0, 0, Operations.Load.NONE);

@@ -13,11 +13,13 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * Spreads replicas over brokers: of each topic, and of all together, no broker has more than one replica more than another.
- * What need not move for that stays where it is, also in the order of its partition. Pure; for one use.
+ * Spreads replicas over brokers: of each topic, and of all together, no broker has more than one replica more than
+ * another. A replica that need not move for that stays where it is, also in the order of its partition. Pure; for one
+ * use.
  *
- * <p>Why the loops end where they should: a broker with two replicas of a topic more than another has one in a partition
- * that the other is not in; and where topics are even, a broker with two more in all has one more in some topic.
+ * <p>Why the loops end where they should: a broker with two replicas of a topic more than another has one in a
+ * partition that the other is not in; and where topics are even, a broker with two more in all has one more in some
+ * topic.
  */
 final class ReplicaSpread {
     private static final int NO_BROKER = -1;

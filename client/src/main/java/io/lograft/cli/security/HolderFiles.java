@@ -18,20 +18,20 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * Writes the directory of one broker or user. Each file appears whole, as brokers and clients read them while they run, and
- * only its owner may read it unless it is a certificate.
+ * Writes the directory of one broker or user. Each file appears whole, as brokers and clients read them while they run,
+ * and only its owner may read it unless it is a certificate.
  *
  * @param own the name of the certificate and the key, without .crt and .key
  */
 public record HolderFiles(Path directory, String own) {
-    /** What Kafka's Java clients take as it is. */
+    /** The file that Kafka's Java clients take as it is. */
     public static final String KAFKA_SETTINGS = "client.properties";
 
     public HolderFiles(Path directory) {
         this(directory, TlsFiles.OWN);
     }
 
-    /** Of a directory that has its files already. */
+    /** Opens a directory that has its files already. */
     public static HolderFiles in(Path directory) {
         return new HolderFiles(directory, TlsFiles.ownName(directory));
     }
@@ -58,7 +58,7 @@ public record HolderFiles(Path directory, String own) {
         write(directory.resolve(SecretFile.PASSWORD), password + "\n");
     }
 
-    /** Says what the other files say in the forms of Kafka's Java clients, of librdkafka and of grpcurl. */
+    /** Writes the same credentials in the forms of Kafka's Java clients, of librdkafka and of grpcurl. */
     public void writeClientSettings() throws IOException {
         Path authorities = directory.resolve(TlsFiles.AUTHORITIES).toAbsolutePath();
         String kcat = protocol() + "ssl.ca.location=" + authorities + "\n";
@@ -109,7 +109,7 @@ public record HolderFiles(Path directory, String own) {
         return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
     }
 
-    /** Kafka reads its files as ISO 8859-1, so what is not ASCII is escaped. */
+    /** Kafka reads its files as ISO 8859-1, so characters outside ASCII are escaped. */
     private static String property(String name, String value) {
         StringBuilder line = new StringBuilder(name).append('=');
         value.strip()

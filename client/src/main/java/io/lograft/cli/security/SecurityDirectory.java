@@ -19,11 +19,11 @@ import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /**
- * The operator's directory: the authority, the administrator's files beside it, and a directory for each broker and user.
- * {@code ca.crt} has the authority that signs first, and behind it the one that comes or goes.
+ * The operator's directory: the authority, the administrator's files beside it, and a directory for each broker and
+ * user. {@code ca.crt} has the authority that signs first, and behind it the one that comes or goes.
  */
 public record SecurityDirectory(Path root) {
-    /** Of the certificates of brokers and of the administrator. */
+    /** The validity of the certificates of brokers and of the administrator. */
     public static final Duration LIFE = Duration.ofDays(365);
     /** Shorter, as these travel further. */
     static final Duration USER_LIFE = Duration.ofDays(90);
@@ -87,7 +87,7 @@ public record SecurityDirectory(Path root) {
         files.trust(trusted());
     }
 
-    /** Issues every certificate anew, for the same names, and a user's for as long as before; returns their files. */
+    /** Reissues every certificate, for the same names, and a user's for as long as before; returns their files. */
     List<Path> renew(Optional<Duration> life, boolean keepsKeys) throws IOException {
         Issuer issuer = issuer();
         List<Path> renewed = new ArrayList<>();
@@ -136,7 +136,7 @@ public record SecurityDirectory(Path root) {
         return renewed;
     }
 
-    /** Last step: nobody trusts the former one. */
+    /** Last step: ends the trust in the former authority. */
     List<Path> dropAuthority() throws IOException {
         demand(!isNextWaiting(), "the new authority has signed nothing yet; --ca switch comes first");
         return spread(List.of(issuer().authority().certificate()));

@@ -61,7 +61,7 @@ abstract class SecurityVerb implements Callable<Integer> {
         tell("added", entries);
     }
 
-    /** Fails for an entry that is not there: whoever mistypes a name must not believe that a right is gone. */
+    /** Fails for an entry that is not there: an operator who mistypes a name must not believe that a right is gone. */
     final void remove(List<? extends AccessEntry> entries, String listedBy) {
         Set<String> present = access().entries().stream().map(AccessEntry::key).collect(Collectors.toSet());
         for (AccessEntry entry : entries) {
@@ -75,7 +75,7 @@ abstract class SecurityVerb implements Callable<Integer> {
         tell("removed", entries);
     }
 
-    /** Prints what was done with each, and for people what to do next. */
+    /** Prints the action for each item, and for people the next steps. */
     final void tell(String done, List<?> things, String... next) {
         CliContext context = CliContext.of(spec);
         if (context.isJson()) {

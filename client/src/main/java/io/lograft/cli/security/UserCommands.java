@@ -174,7 +174,7 @@ final class UserCommands extends NounCommand {
             tell("removed", theirs);
         }
 
-        /** These stay, or a removed user with a certificate could do more than before. */
+        /** Restrictions stay, or a removed user with a certificate could do more than before. */
         private static boolean isRestriction(AccessEntry entry) {
             return entry instanceof BlockedUser || (entry instanceof AccessRule rule && rule.isDeny());
         }

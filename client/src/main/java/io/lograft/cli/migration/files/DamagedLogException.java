@@ -7,7 +7,7 @@ import java.nio.file.Path;
 public final class DamagedLogException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    /** Says where, and what is wrong there. */
+    /** Names the place and the kind of the damage. */
     DamagedLogException(Path file, long position, long offset, String what) {
         super(file + " is damaged at position " + position + ", offset " + offset + ": " + what);
     }

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Reads {@code __consumer_offsets}: what each group has committed last. */
+/** Reads {@code __consumer_offsets}: the last committed offsets of each group. */
 public final class GroupOffsetsLog {
     /** Keys with these versions name a committed offset; others are about members. */
     private static final int OFFSET_KEY_VERSION_MAX = 1;

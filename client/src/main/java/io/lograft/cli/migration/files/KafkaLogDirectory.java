@@ -132,7 +132,9 @@ public final class KafkaLogDirectory implements AutoCloseable {
                 lastEpoch(directory));
     }
 
-    /** The log starts that lie above the first segment's; lines of topic, partition and offset below two of the header. */
+    /**
+     * The log starts that lie above the first segment's; lines of topic, partition and offset below two of the header.
+     */
     private Map<TopicPartition, Long> logStarts() throws IOException {
         Map<TopicPartition, Long> starts = new HashMap<>();
         for (String line : lines(path.resolve("log-start-offset-checkpoint"))) {
@@ -144,7 +146,10 @@ public final class KafkaLogDirectory implements AutoCloseable {
         return starts;
     }
 
-    /** Of the leader that this copy followed last; lines of epoch and offset below two of the header. */
+    /**
+     * The epoch of the leader that this copy followed last; the file has two header lines, then lines of epoch and
+     * offset.
+     */
     private static int lastEpoch(Path directory) throws IOException {
         int epoch = -1;
         for (String line : lines(directory.resolve("leader-epoch-checkpoint"))) {

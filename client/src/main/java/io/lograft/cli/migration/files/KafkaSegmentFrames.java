@@ -8,8 +8,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
 /**
- * Walks the frames of one segment: batches of format version 2, or messages of the older ones, which have their offset, size
- * and version at the same places. Reads no more of the file than is asked for and the window takes.
+ * Walks the frames of one segment: batches of format version 2, or messages of the older ones, which have their offset,
+ * size and version at the same places. Reads no more of the file than is asked for and the window takes.
  */
 final class KafkaSegmentFrames implements AutoCloseable {
     private static final int SIZE_BYTES_MIN = BatchHeader.MAGIC_POSITION + 1;
@@ -90,7 +90,7 @@ final class KafkaSegmentFrames implements AutoCloseable {
         return isOldFormat() ? read(SIZE_BYTES_MIN).getLong(BatchHeader.BASE_OFFSET_POSITION) : header().lastOffset();
     }
 
-    /** Of a batch of format version 2. */
+    /** The header of a batch of format version 2. */
     BatchHeader header() throws IOException {
         return BatchHeader.read(read(BatchHeader.SIZE_BYTES), 0);
     }

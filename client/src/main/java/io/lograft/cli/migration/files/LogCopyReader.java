@@ -12,8 +12,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Reads the batches of a copy in the order of their offsets, with their checksums checked. Messages of formats 0 and 1 become
- * batches on the way.
+ * Reads the batches of a copy in the order of their offsets, with their checksums checked. Messages of formats 0 and 1
+ * become batches on the way.
  */
 public final class LogCopyReader implements AutoCloseable {
     private static final int WINDOW_BYTES = 1 << 20;
@@ -27,7 +27,7 @@ public final class LogCopyReader implements AutoCloseable {
     private KafkaSegmentFrames frames;
     /** True where {@link #frames} is at one that has not been used yet. */
     private boolean isAtFrame;
-    /** What comes after the converted batches; null for nothing special. */
+    /** The damage that follows the converted batches; null for none. */
     private DamagedLogException fault;
 
     private LogCopyReader(List<Path> segments, long fromOffset, boolean isSnapshot) {

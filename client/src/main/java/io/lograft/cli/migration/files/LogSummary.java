@@ -9,11 +9,12 @@ import java.nio.file.Path;
 import java.util.Set;
 
 /**
- * What the headers of a copy's batches tell.
+ * A summary of a copy, from its batch headers.
  *
  * @param endOffset the next offset that Kafka would have given
  * @param recordCount without those that mean nothing; compressed sets of formats 0 and 1 count as one
- * @param damage the first of it, null where the copy is whole as far as headers tell; the next segment was looked at again
+ * @param damage the first of it, null where the copy is whole as far as headers tell; the next segment was looked at
+ *     again
  */
 public record LogSummary(
         LogCopy copy, long endOffset, long recordCount, TransactionOutcomes transactions, DamagedLogException damage) {

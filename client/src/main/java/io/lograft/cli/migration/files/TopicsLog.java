@@ -11,7 +11,9 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Reads {@code __cluster_metadata}, the log of a Kafka without ZooKeeper: which topics there are, and their settings. */
+/**
+ * Reads {@code __cluster_metadata}, the log of a Kafka without ZooKeeper: which topics there are, and their settings.
+ */
 public final class TopicsLog {
     private static final Pattern SNAPSHOT = Pattern.compile("\\d{20}-\\d{10}\\.checkpoint");
     private static final int TOPIC = 2;
@@ -57,7 +59,7 @@ public final class TopicsLog {
         MessageInput value = new MessageInput(record.valueBuffer());
         value.unsignedVarint(); // The version of this frame.
         int type = value.unsignedVarint();
-        value.unsignedVarint(); // The message's version: what is read here is the same in all.
+        value.unsignedVarint(); // The message's version: the fields read here are the same in all.
         switch (type) {
             case TOPIC -> {
                 String name = value.compactString();
@@ -73,7 +75,7 @@ public final class TopicsLog {
                 }
             }
             case REMOVED_TOPIC -> settings.remove(namesById.remove(value.uuid()));
-            default -> {} // Of brokers, users and the like.
+            default -> {} // Records about brokers, users and the like.
         }
     }
 

@@ -8,8 +8,8 @@ import java.util.Set;
 
 /**
  * Which batches of transactions count. Kafka writes them as they come, and a marker behind them says whether they were
- * committed or aborted, so all markers have to be seen before the first batch is judged. What no marker ends is aborted, as a
- * Kafka that starts again would do after a time.
+ * committed or aborted, so all markers have to be seen before the first batch is judged. A transaction without a marker
+ * is aborted, as a Kafka that starts again would do after a time.
  */
 public final class TransactionOutcomes {
     private final Map<Long, Open> open = new HashMap<>();
@@ -37,7 +37,10 @@ public final class TransactionOutcomes {
         }
     }
 
-    /** There are no more; {@code committing} are producers whose transaction was to be committed, but lacks some markers. */
+    /**
+     * There are no more; {@code committing} are producers whose transaction was to be committed, but lacks some
+     * markers.
+     */
     void finish(Set<Long> committing) {
         open.forEach((producerId, left) -> {
             if (!committing.contains(producerId)) {

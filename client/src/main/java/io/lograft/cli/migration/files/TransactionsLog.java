@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Reads {@code __transaction_state}, which says of each transactional id how far its last transaction is. One that was to
- * be committed when Kafka stopped is committed, although some of its partitions may lack the marker.
+ * Reads {@code __transaction_state}, which says of each transactional id how far its last transaction is. One that was
+ * to be committed when Kafka stopped is committed, although some of its partitions may lack the marker.
  */
 public final class TransactionsLog {
     /** Kafka's number of the state in which the decision to commit is written, and the markers are not. */

@@ -1,6 +1,6 @@
 /**
- * Reads the files of a stopped Kafka: {@link io.lograft.cli.migration.files.KafkaLogDirectory} finds the partitions, {@link
- * io.lograft.cli.migration.files.LogCopyReader} their batches. What Kafka's own topics say is read by {@link
+ * Reads the files of a stopped Kafka: {@link io.lograft.cli.migration.files.KafkaLogDirectory} finds the partitions,
+ * {@link io.lograft.cli.migration.files.LogCopyReader} their batches. Kafka's internal topics are read by {@link
  * io.lograft.cli.migration.files.TopicsLog}, {@link io.lograft.cli.migration.files.GroupOffsetsLog} and {@link
  * io.lograft.cli.migration.files.TransactionsLog}. Changes no file, and knows nothing of a cluster.
  *
