@@ -31,7 +31,7 @@ public final class Access {
     /**
      * Why a user may do something, or not.
      *
-     * @param isEnforced false where the broker lets in what the rules deny
+     * @param isEnforced false where the broker lets in requests that the rules deny
      * @param nearMisses rules that would allow it but for one difference
      */
     public record Explanation(boolean isAllowed, boolean isEnforced, String reason, List<String> nearMisses) {}
@@ -40,7 +40,7 @@ public final class Access {
      * How a broker is secured.
      *
      * @param mode open, optional or required
-     * @param note what an operator should see to; empty for nothing
+     * @param note a warning for the operator; empty for none
      * @param anonymousHosts clients that were served without an identity in the last ten seconds, in the mode optional
      */
     public record Protection(
@@ -109,7 +109,7 @@ public final class Access {
                 answer.getAllowed(), answer.getEnforced(), answer.getReason(), List.copyOf(answer.getNearMissesList()));
     }
 
-    /** Of each live broker that answers. */
+    /** The security state of each live broker that answers. */
     public List<Protection> protection() {
         return calls
                 .ask(SecurityServiceGrpc.getDescribeSecurityMethod(), DescribeSecurityRequest.getDefaultInstance())

@@ -8,7 +8,9 @@ package io.lograft.client;
  * }</pre>
  */
 public enum Acks {
-    /** Committed: on every in-sync replica, at least the minimum of them, and, with flush.mode=commit, on their disks. */
+    /**
+     * Committed: on every in-sync replica, at least the minimum of them, and, with flush.mode=commit, on their disks.
+     */
     ALL,
     /** Appended to the leader's log. Promises nothing after a failure. */
     LEADER,

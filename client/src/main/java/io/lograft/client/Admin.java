@@ -29,8 +29,8 @@ import java.util.concurrent.CompletableFuture;
  * }</pre>
  *
  * <p>May be used by many threads at once; has no state and is not closed. The blocking methods throw {@link
- * LograftException}; the futures of the others fail with it. A creation or deletion whose answer was lost is tried again
- * and may then report TOPIC_ALREADY_EXISTS or UNKNOWN_TOPIC; so is a change of the voters, which may then report
+ * LograftException}; the futures of the others fail with it. A creation or deletion whose answer was lost is tried
+ * again and may then report TOPIC_ALREADY_EXISTS or UNKNOWN_TOPIC; so is a change of the voters, which may then report
  * ALREADY_A_VOTER or UNKNOWN_VOTER.
  */
 public final class Admin {
@@ -59,7 +59,7 @@ public final class Admin {
         this.offsets = new OffsetQuestions(session, timeoutMs);
     }
 
-    /** What is done with consumer groups. */
+    /** The operations on consumer groups. */
     public Groups groups() {
         return groups;
     }
@@ -74,7 +74,7 @@ public final class Admin {
         return new Access(calls);
     }
 
-    /** Creates a topic; returns what it got. */
+    /** Creates a topic; returns its id and its numbers of partitions and replicas. */
     public TopicListing createTopic(NewTopic topic) {
         return join(createTopicAsync(topic));
     }
@@ -95,8 +95,8 @@ public final class Admin {
     }
 
     /**
-     * Raises the number of partitions of a topic; returns what it has then. Records with a key go to other partitions from
-     * then on than before. Nothing changes where it has as many already.
+     * Raises the number of partitions of a topic; returns the changed topic. Records with a key go to other partitions
+     * from then on than before. Nothing changes where it has as many already.
      */
     public TopicListing addPartitions(String name, int partitionCount) {
         return topics.addPartitions(name, partitionCount);
@@ -118,8 +118,9 @@ public final class Admin {
      * Deletes all records below an offset, of each of these partitions; returns where they start then. Done once every
      * replica that is in sync has recorded that; tried again until then, which makes no difference.
      *
-     * <p>Throws {@link LograftException} with the failure of the first partition that has one, others may have lost their
-     * records then: OFFSET_OUT_OF_RANGE above the high watermark, POLICY_VIOLATION where cleanup.policy is compact alone.
+     * <p>Throws {@link LograftException} with the failure of the first partition that has one, others may have lost
+     * their records then: OFFSET_OUT_OF_RANGE above the high watermark, POLICY_VIOLATION where cleanup.policy is
+     * compact alone.
      *
      * @param beforeOffsets the first offset that is kept, or {@link #UP_TO_HIGH_WATERMARK}
      */
@@ -211,8 +212,8 @@ public final class Admin {
     }
 
     /**
-     * Moves leadership away from a running broker, and keeps it out of in-sync sets until it is started anew. Refused
-     * with UNSAFE_CHANGE where some partition could not commit without it. May be called again, to see what is left.
+     * Moves leadership away from a running broker, and keeps it out of in-sync sets until it restarts. Refused with
+     * UNSAFE_CHANGE where some partition could not commit without it. May be called again, to see the progress.
      */
     public BrokerDrain drainBroker(int brokerId) {
         return join(drainBrokerAsync(brokerId));
@@ -237,10 +238,10 @@ public final class Admin {
     }
 
     /**
-     * Begins to give partitions other replicas, or replaces the target of what is under way, and returns; {@link
-     * #describeReplicas} tells how far it is. More or fewer replicas than before may be named. Each partition is answered
-     * by itself, so look at the outcomes: UNKNOWN_TOPIC, UNKNOWN_PARTITION, UNKNOWN_BROKER, INELIGIBLE_REPLICA,
-     * INVALID_REQUEST or UNSAFE_CHANGE where it was refused.
+     * Begins to give partitions other replicas, or replaces the target of a running reassignment, and returns; {@link
+     * #describeReplicas} tells how far it is. More or fewer replicas than before may be named. Each partition is
+     * answered by itself, so look at the outcomes: UNKNOWN_TOPIC, UNKNOWN_PARTITION, UNKNOWN_BROKER,
+     * INELIGIBLE_REPLICA, INVALID_REQUEST or UNSAFE_CHANGE where it was refused.
      *
      * @param targets brokers in assignment order, the preferred leader first; at least one for each partition
      */
@@ -270,9 +271,9 @@ public final class Admin {
     }
 
     /**
-     * Begins to move a replica to another log directory of its broker, and returns; {@link #describeLogDirectories} tells
-     * how far it is. Throws {@link LograftException} with UNKNOWN_TOPIC, UNKNOWN_PARTITION, UNKNOWN_BROKER, DISK_FULL,
-     * BUSY or INVALID_REQUEST.
+     * Begins to move a replica to another log directory of its broker, and returns; {@link #describeLogDirectories}
+     * tells how far it is. Throws {@link LograftException} with UNKNOWN_TOPIC, UNKNOWN_PARTITION, UNKNOWN_BROKER,
+     * DISK_FULL, BUSY or INVALID_REQUEST.
      *
      * @param directory path or id
      */
@@ -306,8 +307,8 @@ public final class Admin {
     }
 
     /**
-     * Makes a live broker a voter of the metadata quorum; everything goes on meanwhile, and the broker needs no restart.
-     * One at a time. Throws {@link LograftException} with ALREADY_A_VOTER, UNKNOWN_BROKER, BROKER_FENCED,
+     * Makes a live broker a voter of the metadata quorum; everything goes on meanwhile, and the broker needs no
+     * restart. One at a time. Throws {@link LograftException} with ALREADY_A_VOTER, UNKNOWN_BROKER, BROKER_FENCED,
      * MAJORITY_WOULD_BE_LOST, VOTER_NOT_CAUGHT_UP, VOTER_CHANGE_IN_PROGRESS or OUTCOME_UNKNOWN.
      *
      * @param timeout how long it may take, at most five minutes
@@ -369,11 +370,13 @@ public final class Admin {
     }
 
     /**
-     * Appends batches of another log, such as a Kafka's, at the offsets that they have there, and returns the offset after
-     * them once all are committed. They are whole record batches of format version 2 that follow each other, without
-     * producers and transactions. Tries once: after a failure some of the batches may be in the log, whose end tells.
+     * Appends batches of another log, such as a Kafka's, at the offsets that they have there, and returns the offset
+     * after them once all are committed. They are whole record batches of format version 2 that follow each other,
+     * without producers and transactions. Tries once: after a failure some of the batches may be in the log, whose end
+     * tells.
      *
-     * <p>Throws {@link LograftException} with OFFSET_OUT_OF_RANGE where the log does not end at the first batch's offset.
+     * <p>Throws {@link LograftException} with OFFSET_OUT_OF_RANGE where the log does not end at the first batch's
+     * offset.
      */
     public long appendAtOffset(TopicPartition partition, ByteBuffer batches) {
         Calls.Reply<Long> reply =

@@ -8,7 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
-/** Sends an administrator's request to any broker, and turns a refusal into a {@link LograftException}. For all threads. */
+/**
+ * Sends an administrator's request to any broker, and turns a refusal into a {@link LograftException}. For all threads.
+ */
 final class AdminCalls {
 
     private final Session session;

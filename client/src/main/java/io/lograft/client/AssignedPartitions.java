@@ -53,7 +53,7 @@ final class AssignedPartitions {
         return found;
     }
 
-    /** True where only what is written from now on is wanted. */
+    /** True if the application wants only records written from now on. */
     boolean isFromNowOn() {
         return reset == LogEdge.LATEST;
     }
@@ -61,7 +61,7 @@ final class AssignedPartitions {
     /**
      * Reads on in a partition at an offset; where that is null, as the options say.
      *
-     * @param fromNowOn where to begin if only what is written from now on is wanted
+     * @param fromNowOn where to begin if only records written from now on are wanted
      * @param begins is then told where that is, or {@link ConsumerPartition#UNKNOWN} where the application seeks before
      */
     void begin(TopicPartition partition, CommitPoint committed, LogPlace fromNowOn, LongConsumer begins) {

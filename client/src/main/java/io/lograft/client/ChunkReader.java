@@ -10,7 +10,9 @@ import io.lograft.record.RecordCursor;
 import java.util.List;
 import java.util.Optional;
 
-/** Decodes a chunk of batches, as far as there is room for records, and later goes on. Owned by: the consumer's thread. */
+/**
+ * Decodes a chunk of batches, as far as there is room for records, and later goes on. Owned by: the consumer's thread.
+ */
 final class ChunkReader {
     private final FetchedChunk chunk;
     private final boolean verifiesChecksums;
@@ -35,8 +37,8 @@ final class ChunkReader {
     }
 
     /**
-     * Adds records until {@code out} has {@code max}; answers true once the chunk has no more. At damage answers false,
-     * each time anew, and {@link #failure} says what it is.
+     * Adds records until {@code out} has {@code max}; answers true once the chunk has no more. At damage every call
+     * answers false, and {@link #failure} describes it.
      */
     boolean read(ConsumerPartition partition, List<ConsumerRecord> out, int max) {
         while (failure == null) {

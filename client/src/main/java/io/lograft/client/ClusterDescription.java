@@ -18,8 +18,8 @@ import java.util.List;
  * @param voters ids of the brokers that vote in the metadata quorum
  * @param underReplicatedPartitions partitions whose in-sync set is smaller than their replica set
  * @param offlinePartitions partitions without a leader
- * @param belowMinimumPartitions partitions that have a leader, but refuse records with {@link Acks#ALL}, as fewer replicas are
- *     in sync than {@code min.insync.replicas}
+ * @param belowMinimumPartitions partitions that have a leader, but refuse records with {@link Acks#ALL}, as fewer
+ *     replicas are in sync than {@code min.insync.replicas}
  * @param examples names of some of these partitions
  */
 public record ClusterDescription(
@@ -37,7 +37,7 @@ public record ClusterDescription(
         int belowMinimumPartitions,
         Examples examples) {
 
-    /** Without what was added later. */
+    /** For callers written before the last components were added. */
     public ClusterDescription(
             String clusterId,
             int answeredBy,

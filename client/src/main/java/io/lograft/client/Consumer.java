@@ -34,14 +34,14 @@ import java.util.regex.Pattern;
  * }
  * }</pre>
  *
- * <p>In a group each record is handed out at least once: what was handed out since the last commit comes again when
+ * <p>In a group each record is handed out at least once: records handed out since the last commit come again when
  * partitions move after a failure. By default the positions are committed by themselves (see {@link
  * ConsumerOptions#autoCommit}); with {@link #commit()} the application says itself how far it got. A slow application
  * stays a member until it has not polled for {@link ConsumerOptions#maxPollInterval}.
  *
- * <p>For one thread at a time: a second one gets ConcurrentModificationException. Only {@link #wakeup} may be called from
- * any thread. {@link #close} commits, leaves the group and ends the sessions; closing the {@link Lograft} that made the
- * consumer does so, too.
+ * <p>For one thread at a time: a second one gets ConcurrentModificationException. Only {@link #wakeup} may be called
+ * from any thread. {@link #close} commits, leaves the group and ends the sessions; closing the {@link Lograft} that
+ * made the consumer does so, too.
  */
 public final class Consumer implements AutoCloseable {
     private static final long CLOSE_WAIT_NS = 1_000_000_000;
@@ -62,12 +62,15 @@ public final class Consumer implements AutoCloseable {
 
     private final ThreadGuard guard = new ThreadGuard();
 
-    /** Who is closing it; others may not come in any more. */
+    /** The thread that is closing the consumer; others may not enter any more. */
     private volatile Thread closer;
 
     private volatile boolean isClosed;
 
-    /** Of all partitions after the last poll, for the thread that reads metrics; kept only while there are observers. */
+    /**
+     * The lag of all partitions after the last poll, for the thread that reads metrics; kept only while there are
+     * observers.
+     */
     private volatile long observedLag;
 
     Consumer(Session session, String groupId, ConsumerOptions options, Duration requestTimeout) {
@@ -108,8 +111,9 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Joins the group for all topics, also later ones, whose whole name matches. The brokers read the expression, by RE2's
-     * syntax, which is that of Java without what needs backtracking; flags of the pattern are not sent.
+     * Joins the group for all topics, also later ones, whose whole name matches. The brokers read the expression, by
+     * RE2's syntax, which is that of Java without the features that need backtracking; flags of the pattern are not
+     * sent.
      */
     public Consumer subscribe(Pattern pattern) {
         return subscribe(pattern, null);
@@ -121,8 +125,8 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Joins the group for these topics and for all, also later ones, whose whole name matches the expression, which is in
-     * RE2's syntax as it stands; members with {@link GroupProtocol#CLASSIC} read it themselves, by Java's.
+     * Joins the group for these topics and for all, also later ones, whose whole name matches the expression, which is
+     * in RE2's syntax as it stands; members with {@link GroupProtocol#CLASSIC} read it themselves, by Java's.
      */
     public Consumer subscribe(Collection<String> topics, String expression, RebalanceListener listener) {
         return subscribe(new TopicSelection(List.copyOf(topics), expression), listener);
@@ -141,7 +145,9 @@ public final class Consumer implements AutoCloseable {
         }
     }
 
-    /** Leaves the group, after a commit and {@link RebalanceListener#onRevoked}; without a group: reads nothing more. */
+    /**
+     * Leaves the group, after a commit and {@link RebalanceListener#onRevoked}; without a group: reads nothing more.
+     */
     public void unsubscribe() {
         enter();
         try {
@@ -161,9 +167,9 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Reads these partitions and no others from now on. Those read before keep their positions; new ones start at the
-     * offset that the group has committed, without a group or such an offset as {@link ConsumerOptions#offsetReset} says,
-     * unless the application seeks. Throws {@link LograftException} for an unknown topic or partition, and
+     * Reads these partitions and no others from now on. Partitions read before keep their positions; new ones start at
+     * the offset that the group has committed, without a group or such an offset as {@link ConsumerOptions#offsetReset}
+     * says, unless the application seeks. Throws {@link LograftException} for an unknown topic or partition, and
      * IllegalStateException for a member of a group.
      */
     public void assign(Collection<TopicPartition> partitions) {
@@ -180,8 +186,8 @@ public final class Consumer implements AutoCloseable {
 
     /**
      * Reads all partitions of these topics, besides those assigned already, without a group that shares them. As {@link
-     * #assign(Collection)}, which ends it; but partitions that are added to the topics later come by themselves, and are
-     * read from their start.
+     * #assign(Collection)}, which ends it; but partitions that are added to the topics later come by themselves, and
+     * are read from their start.
      */
     public void assignTopics(Collection<String> topics) {
         Set<TopicPartition> all = new LinkedHashSet<>(assigned.byName().keySet());
@@ -196,7 +202,7 @@ public final class Consumer implements AutoCloseable {
         assign(List.of(partitions));
     }
 
-    /** What is read now. */
+    /** The partitions that are read now. */
     public Set<TopicPartition> assignment() {
         return assigned.names();
     }
@@ -276,12 +282,12 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * The next records, in offset order per partition; waits up to {@code timeout} for the first one. Empty when the time
-     * is over or {@link #wakeup} was called. Throws {@link LograftException} where the application has to decide:
+     * The next records, in offset order per partition; waits up to {@code timeout} for the first one. Empty when the
+     * time is over or {@link #wakeup} was called. Throws {@link LograftException} where the application has to decide:
      * OFFSET_OUT_OF_RANGE with {@link OffsetReset#ERROR}, LOG_TRUNCATED, CORRUPT_BATCH, UNKNOWN_TOPIC. The partition's
-     * position stays, and other partitions can still be polled. After UNKNOWN_TOPIC, each poll that would return nothing
-     * throws again, until the partition is assigned anew, or a seek tells where to begin in the topic that has its name
-     * now.
+     * position stays, and other partitions can still be polled. After UNKNOWN_TOPIC, each poll that would return
+     * nothing throws again, until the partition is assigned again, or a seek tells where to begin in the topic that has
+     * its name now.
      */
     public List<ConsumerRecord> poll(Duration timeout) {
         return poll(timeout, Integer.MAX_VALUE);
@@ -329,15 +335,16 @@ public final class Consumer implements AutoCloseable {
 
     /**
      * The records one by one, by polls as they are needed; waits for more until the consumer is closed or its thread
-     * interrupted. A {@link #commit()} in between counts all that was polled; commit what was handled instead.
+     * interrupted. A {@link #commit()} in between counts all that was polled; commit the offsets of the handled records
+     * instead.
      */
     public Iterable<ConsumerRecord> records() {
         return () -> new RecordIterator(this);
     }
 
     /**
-     * Hands the records to one subscriber, as many as it asks for, on a daemon thread of its own, which is the consumer's
-     * thread from the subscription on. Cancelling closes the consumer; closing it completes the subscriber.
+     * Hands the records to one subscriber, as many as it asks for, on a daemon thread of its own, which is the
+     * consumer's thread from the subscription on. Cancelling closes the consumer; closing it completes the subscriber.
      */
     public Flow.Publisher<ConsumerRecord> publisher() {
         return new RecordPublisher(this);
@@ -390,8 +397,8 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Like {@link #commit(Map)} without waiting. The future fails with {@link LograftException}; what depends on it runs on
-     * the client's network thread, and must not block.
+     * Like {@link #commit(Map)} without waiting. The future fails with {@link LograftException}; dependent stages run
+     * on the client's network thread, and must not block.
      */
     public CompletableFuture<Void> commitAsync(Map<TopicPartition, OffsetAndMetadata> offsets) {
         enter();
@@ -406,7 +413,7 @@ public final class Consumer implements AutoCloseable {
         }
     }
 
-    /** What the group has committed; nothing for partitions in which it has not. Asks the coordinator. */
+    /** The group's committed offsets; partitions without one are left out. Asks the coordinator. */
     public Map<TopicPartition, OffsetAndMetadata> committed(Set<TopicPartition> partitions) {
         enter();
         try {
@@ -418,8 +425,8 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Records between the position and the newest high watermark that came with data, but for those that are deleted; empty
-     * while either is unknown.
+     * Records between the position and the newest high watermark that came with data, but for those that are deleted;
+     * empty while either is unknown.
      */
     public OptionalLong lag(TopicPartition partition) {
         enter();
@@ -431,8 +438,8 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * How far {@link #poll} got in the partitions that are read: for each the offset of the next record. Does not wait, and
-     * leaves out those whose position is not known yet.
+     * How far {@link #poll} got in the partitions that are read: for each the offset of the next record. Does not wait,
+     * and leaves out those whose position is not known yet.
      */
     public Map<TopicPartition, OffsetAndMetadata> positions() {
         return assigned.positions();
@@ -475,8 +482,9 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Commits (see {@link ConsumerOptions#autoCommit}), leaves the group, and ends the sessions. Called while another thread
-     * is in {@link #poll}, wakes that up first; where it does not come back within a second, nothing is committed.
+     * Commits (see {@link ConsumerOptions#autoCommit}), leaves the group, and ends the sessions. Called while another
+     * thread is in {@link #poll}, wakes that up first; where it does not come back within a second, nothing is
+     * committed.
      */
     @Override
     public void close() {

@@ -24,15 +24,15 @@ import java.util.Objects;
  * @param partitionBytesMax greatest size of one partition's data in one answer; 1 MiB
  * @param pollRecordsMax most records that one poll returns; 2,000
  * @param verifiesChecksums checks the CRC of every batch; true
- * @param autoCommit of a group: how often what poll returned is committed in a later poll, and before partitions are
- *     given up; 5 s. Zero: never, the application commits
- * @param maxPollInterval of a group: a consumer that does not poll for so long leaves; 5 min
- * @param sessionTimeout of a group: a consumer of which the coordinator hears nothing for so long is taken for dead;
- *     zero, the default: as the broker has it
+ * @param autoCommit of a group: how often polled records are committed in a later poll, and before partitions are given
+ *     up; 5 s. Zero: never, the application commits
+ * @param maxPollInterval of a group: a consumer that does not poll for this long leaves; 5 min
+ * @param sessionTimeout of a group: a consumer that sends no heartbeat for this long is taken for dead; zero, the
+ *     default: as the broker has it
  * @param rebalanceTimeout of a group: how long giving up partitions may take; zero, the default: as the broker has it
  * @param groupInstanceId makes the consumer a static member: after a restart within the session timeout it gets the
  *     partitions that it had before. Empty, the default: a dynamic one
- * @param groupProtocol who assigns; CONSUMER, which is the coordinator
+ * @param groupProtocol whether the coordinator or a member assigns; CONSUMER, the coordinator
  * @param assignors of the classic protocol, the preferred first; range, then cooperative-sticky. With cooperative ones
  *     only, partitions that stay are read on while the group rebalances
  * @param assignor "uniform" or "range", how the coordinator assigns; empty, the default: as the broker has it

@@ -31,7 +31,7 @@ final class ConsumerPartition {
 
     private long generation;
     private boolean isPaused;
-    /** Why it cannot be read until the application seeks or assigns anew; null while it can. */
+    /** Why the partition cannot be read until the application seeks or assigns again; null while it can. */
     private Failure failure;
 
     /** {@code firstGeneration} is above all that another one for the same partition had before. */
@@ -99,7 +99,7 @@ final class ConsumerPartition {
         found.accept(offset);
     }
 
-    /** Goes on where a record of this leader epoch was the last one read, by whomever; -1 where that is not known. */
+    /** Resumes at an offset; the epoch is that of the last record that any member read, -1 if unknown. */
     void resumeAt(long offset, int leaderEpoch) {
         position = offset;
         pendingPlace = null;
@@ -129,7 +129,7 @@ final class ConsumerPartition {
         former.accept(UNKNOWN);
     }
 
-    /** What lies before this offset, of this leader epoch, was handed out or passed over. */
+    /** The records before this offset, of this leader epoch, were handed out or passed over. */
     void advanceTo(long offset, int leaderEpoch) {
         position = offset;
         pendingPlace = null;
@@ -137,7 +137,7 @@ final class ConsumerPartition {
         lastReadEpoch = leaderEpoch;
     }
 
-    /** A look-up ended here. What lies before was not read, so nothing is known of its epoch. */
+    /** A look-up ended here. The record before was not read, so nothing is known of its epoch. */
     void foundAt(long offset) {
         advanceTo(offset, -1);
     }

@@ -16,8 +16,8 @@ import java.util.List;
  * }
  * }</pre>
  *
- * <p>Immutable; may be passed between threads. It points into the batch that it came in and keeps that in memory; {@link
- * #key} and {@link #value} copy their bytes at each call, the buffers do not.
+ * <p>Immutable; may be passed between threads. The record points into the batch that it came in and keeps that in
+ * memory; {@link #key} and {@link #value} copy their bytes at each call, the buffers do not.
  */
 public final class ConsumerRecord {
     private final TopicPartition topicPartition;

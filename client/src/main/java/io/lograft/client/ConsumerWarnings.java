@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns of what keeps a consumer from reading for longer, and {@code poll} does not throw, as it may pass: it would just be
- * silent. Owned by: the consumer's thread.
+ * Warns of lasting problems that keep a consumer from reading. {@code poll} does not throw for them, as they may pass,
+ * so it would just be silent. Owned by: the consumer's thread.
  */
 final class ConsumerWarnings {
     /** How often to look, at least while a poll waits. */

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Whom a client trusts, and who it is.
+ * The authorities that a client trusts, and its own identity.
  *
  * <pre>{@code
  * Credentials alice = Credentials.of(Path.of("security/users/alice")).withClientId("billing");
@@ -42,7 +42,7 @@ public final class Credentials {
         return new Credentials(Optional.empty(), Map.of());
     }
 
-    /** Those in the directory that {@link #VARIABLE} names, or none. */
+    /** The credentials in the directory that {@link #VARIABLE} names, or none. */
     public static Credentials fromEnvironment() {
         String named = System.getenv().getOrDefault(VARIABLE, "");
         return named.isBlank() ? none() : of(Path.of(named));
@@ -50,8 +50,8 @@ public final class Credentials {
 
     /**
      * TLS with the files of a directory, as {@code lograft security} writes them: {@code ca.crt}, and to sign in either
-     * {@code tls.crt} and {@code tls.key}, or {@code user} and {@code password}, or {@code token}. Files that are renewed
-     * count without a restart.
+     * {@code tls.crt} and {@code tls.key}, or {@code user} and {@code password}, or {@code token}. Files that are
+     * renewed count without a restart.
      *
      * @throws LograftException with INVALID_CONFIG where they cannot be used
      */

@@ -46,9 +46,11 @@ final class GroupParticipant {
 
     private final Map<PartitionId, TopicPartition> names = new HashMap<>();
     private final Map<TopicPartition, PartitionId> ids = new HashMap<>();
-    /** Of which the listener is being told that they go; it may close the consumer, which then does not tell it again. */
+    /**
+     * Partitions whose revocation or loss the listener is handling; if it closes the consumer, it is not told again.
+     */
     private final Set<PartitionId> going = new HashSet<>();
-    /** What was committed last by itself, to be left out while it stays so. */
+    /** The offsets of the last automatic commit, so that unchanged ones are not sent again. */
     private final Map<TopicPartition, Long> autoCommitted = new HashMap<>();
 
     private CompletableFuture<Failure> autoCommit = CompletableFuture.completedFuture(null);
@@ -83,12 +85,12 @@ final class GroupParticipant {
         return subscription != null;
     }
 
-    /** What it is subscribed to; null for nothing. */
+    /** Null while the consumer is not subscribed. */
     TopicSelection subscription() {
         return subscription;
     }
 
-    /** What is wrong with the coordinator. */
+    /** The current failure of calls to the coordinator, if any. */
     Optional<Failure> trouble() {
         return isSubscribed() ? runtime.trouble() : Optional.empty();
     }
@@ -100,7 +102,7 @@ final class GroupParticipant {
         runtime.subscribe(wanted);
     }
 
-    /** Commits, gives all up and leaves; waits for the coordinator for so long. */
+    /** Commits, gives all up and leaves; waits for the coordinator up to the timeout. */
     void unsubscribe(long timeoutMs) {
         if (!isSubscribed()) {
             return;
@@ -146,7 +148,7 @@ final class GroupParticipant {
         }
     }
 
-    /** Does what is due between polls. */
+    /** Takes the steps of a rebalance, and commits if that is due. */
     void serve() {
         runtime.pollStarted();
         if (isSubscribed()) {
@@ -370,7 +372,7 @@ final class GroupParticipant {
                 : null;
     }
 
-    /** What the group has committed of these partitions, which exist; waits for the coordinator. */
+    /** The group's committed offsets in these partitions, which exist; waits for the coordinator. */
     Map<TopicPartition, OffsetAndMetadata> committed(Set<TopicPartition> partitions) {
         Map<TopicPartition, OffsetAndMetadata> found = new HashMap<>();
         Map<PartitionId, CommitPoint> points = progress().points();

@@ -3,7 +3,7 @@ package io.lograft.client;
 import java.util.Optional;
 
 /**
- * What became of the election of one partition's leader.
+ * The outcome of the election of one partition's leader.
  *
  * <pre>{@code
  * for (LeaderElection election : admin.electLeaders("orders", List.of(), LeaderElection.Type.PREFERRED)) {
@@ -13,13 +13,13 @@ import java.util.Optional;
  *
  * <p>Immutable.
  *
- * @param leader id of the broker that leads now, -1 for nobody
+ * @param leader id of the broker that leads now, -1 for none
  * @param refusal why the election was not held; empty where it was
  */
 public record LeaderElection(int partition, int leader, int leaderEpoch, Optional<LograftException> refusal) {
 
     /**
-     * What an election is to bring about.
+     * The kinds of election.
      *
      * <pre>{@code
      * admin.electLeaders("orders", List.of(3), LeaderElection.Type.UNCLEAN);
@@ -29,8 +29,8 @@ public record LeaderElection(int partition, int leader, int leaderEpoch, Optiona
         /** The first replica in assignment leads, where it is live and in sync. Nothing is lost. */
         PREFERRED,
         /**
-         * A partition without a leader gets one from whatever replicas live. Committed records may be lost for ever: only
-         * for the case that the replicas that have them do not come back.
+         * A partition without a leader gets one from whatever replicas live. Committed records may be lost for ever:
+         * only for the case that the replicas that have them do not come back.
          */
         UNCLEAN
     }

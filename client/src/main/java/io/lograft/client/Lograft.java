@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /**
- * A connection to a Lograft cluster: makes producers, consumers and the admin client, which all share its network thread
- * and its connections, one per broker.
+ * A connection to a Lograft cluster: makes producers, consumers and the admin client, which all share its network
+ * thread and its connections, one per broker.
  *
  * <pre>{@code
  * try (Lograft cluster = Lograft.connect("localhost:7400")) {
@@ -28,8 +28,8 @@ import java.util.stream.Stream;
  * }
  * }</pre>
  *
- * <p>May be used by many threads at once; one per application is enough. Connects on first use, so an address at which
- * nobody listens is reported by the first call. {@link #close} closes the producers, which sends what they hold, then
+ * <p>May be used by many threads at once; one per application is enough. Connects on first use, so an address without a
+ * broker is reported by the first call. {@link #close} closes the producers, which sends their waiting records, then
  * the consumers, then the connections.
  */
 public final class Lograft implements AutoCloseable {
@@ -89,7 +89,10 @@ public final class Lograft implements AutoCloseable {
         return new TypedProducer<>(producer(producerOptions), keys, values);
     }
 
-    /** A producer whose records are written once by its name and their sequences, whoever sends them again. */
+    /**
+     * A producer whose records are written once by its name and their sequences, even if another process sends them
+     * again.
+     */
     public NamedProducer namedProducer(String name, ProducerOptions producerOptions) {
         checkOpen();
         NamedProducer producer = new NamedProducer(session, name, producerOptions);
@@ -99,10 +102,10 @@ public final class Lograft implements AutoCloseable {
     }
 
     /**
-     * How far {@link #namedProducer producers of a name} have come: the last sequence that each partition of a topic has of
-     * it, 0 where none is remembered. All records up to there are written in that partition; in another one some of them may
-     * be missing. So it tells where to go on for a topic of one partition, or an application that knows the partition of each
-     * record; others keep the sequence up to which all records were acknowledged.
+     * How far {@link #namedProducer producers of a name} have come: the last sequence that each partition of a topic
+     * has of it, 0 where none is remembered. All records up to there are written in that partition; in another one some
+     * of them may be missing. So it tells where to go on for a topic of one partition, or an application that knows the
+     * partition of each record; others keep the sequence up to which all records were acknowledged.
      */
     public Map<TopicPartition, Long> lastSequences(String name, String topic) {
         checkOpen();
@@ -150,7 +153,7 @@ public final class Lograft implements AutoCloseable {
         return admin;
     }
 
-    /** Sends what producers hold, and ends all connections. */
+    /** Sends the producers' waiting records, and ends all connections. */
     @Override
     public void close() {
         if (isClosed.compareAndSet(false, true)) {

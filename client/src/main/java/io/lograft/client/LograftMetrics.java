@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
  * new LograftMetrics(cluster).bindTo(registry);
  * }</pre>
  *
- * <p>Counts from the moment that it is bound, which any thread may do, once for each registry. There is nothing to close.
+ * <p>Counts from the moment that it is bound, which any thread may do, once for each registry. There is nothing to
+ * close.
  */
 public final class LograftMetrics implements MeterBinder {
     private static final Logger LOG = LoggerFactory.getLogger(LograftMetrics.class);
@@ -28,7 +29,9 @@ public final class LograftMetrics implements MeterBinder {
         this(cluster, Tags.empty());
     }
 
-    /** With tags on all meters. Connections that share a registry need different ones, or gauges show only the first. */
+    /**
+     * With tags on all meters. Connections that share a registry need different ones, or gauges show only the first.
+     */
     public LograftMetrics(Lograft cluster, Iterable<Tag> tags) {
         this.cluster = Objects.requireNonNull(cluster, "cluster");
         this.tags = Tags.of(tags);

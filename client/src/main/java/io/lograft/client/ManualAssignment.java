@@ -51,7 +51,7 @@ final class ManualAssignment {
         added.forEach(partition -> begin(partition, progress));
     }
 
-    /** Has {@link #beginAdded} start the partitions that these topics gain, until the next {@link #assign}. */
+    /** Makes {@link #beginAdded} start the partitions that these topics gain, until the next {@link #assign}. */
     void follow(Collection<String> topics) {
         Map<String, TopicId> ids = new LinkedHashMap<>();
         topics.forEach(topic -> ids.put(topic, questions.awaitTopic(topic).id()));

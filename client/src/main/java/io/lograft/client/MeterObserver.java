@@ -12,8 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Turns what a connection does into the meters that docs/clients.md lists. Those of batches and polls are kept at hand; the
- * rare ones are looked up in the registry. Safe for use by several threads.
+ * Turns a connection's activity into the meters that docs/clients.md lists. The meters of batches and polls are kept at
+ * hand; the rare ones are looked up in the registry. Safe for use by several threads.
  */
 final class MeterObserver implements ClientObserver {
     private record FlowMeters(Counter records, Counter bytes, Timer time) {

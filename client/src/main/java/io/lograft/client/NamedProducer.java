@@ -10,9 +10,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Writes records under a name and with sequences that the application chooses, so that a record which was written before
- * is not written again, even by another process: an application that remembers its name and how far it got sends
- * everything from there on once more, and the cluster drops what it has.
+ * Writes records under a name and with sequences that the application chooses, so that a record which was written
+ * before is not written again, even by another process: an application that remembers its name and how far it got sends
+ * everything from there on once more, and the cluster drops the duplicates.
  *
  * <pre>{@code
  * try (NamedProducer producer = cluster.namedProducer("import-7", ProducerOptions.defaults())) {
@@ -23,26 +23,26 @@ import java.util.concurrent.CompletableFuture;
  * }
  * }</pre>
  *
- * <p>Sequences rise from record to record, starting at 1 or later; gaps are allowed. A record that is sent again needs the
- * same topic, partition and key, and the order of the first time; so a topic should get more partitions, which moves keys,
- * only while nothing is to be sent again. One batch per partition is under way at a time, and a gap ends a batch: where
- * speed matters, count records and not bytes.
+ * <p>Sequences rise from record to record, starting at 1 or later; gaps are allowed. A record that is sent again needs
+ * the same topic, partition and key, and the order of the first time; so a topic should get more partitions, which
+ * moves keys, only while nothing is to be sent again. One batch per partition is under way at a time, and a gap ends a
+ * batch: where speed matters, count records and not bytes.
  *
- * <p>Where a record fails, everything behind it in its partition fails, too, or in its topic if that was not found: close the
- * producer, and send again with another, all from the lowest sequence that failed. Only a failure of the record itself lets
- * the next ones go on: {@code RECORD_TOO_LARGE}, {@code INVALID_REQUEST}, {@code INVALID_TIMESTAMP} where the application set
- * the time, and {@code OUT_OF_ORDER_SEQUENCE} for a sequence that was skipped before. Its sequence is used up then: to write the record after all,
- * give it one above all others.
+ * <p>Where a record fails, everything behind it in its partition fails, too, or in its topic if that was not found:
+ * close the producer, and send again with another, all from the lowest sequence that failed. Only a failure of the
+ * record itself lets the next ones go on: {@code RECORD_TOO_LARGE}, {@code INVALID_REQUEST}, {@code INVALID_TIMESTAMP}
+ * where the application set the time, and {@code OUT_OF_ORDER_SEQUENCE} for a sequence that was skipped before. Its
+ * sequence is used up then: to write the record after all, give it one above all others.
  *
- * <p>After a restart, go on behind the sequence up to which all records were acknowledged; {@link Lograft#lastSequences} tells
- * it for a topic of one partition.
+ * <p>After a restart, go on behind the sequence up to which all records were acknowledged; {@link
+ * Lograft#lastSequences} tells it for a topic of one partition.
  *
- * <p>Each partition remembers a name for {@code producer.id.expiration.ms} (a day) after the last record that it got there. A
- * partition that got none for so long writes again what is sent again.
+ * <p>Each partition remembers a name for {@code producer.id.expiration.ms} (a day) after the last record that it got
+ * there. After that time the partition no longer recognises duplicates.
  *
- * <p>Two producers must not use a name for different records at the same time. {@link #send} is for one thread at a time
- * (the order of calls is the order of sequences) and may wait as {@link Producer#send} does; callbacks run on the client's
- * network thread. {@link #close} sends what is waiting.
+ * <p>Two producers must not use a name for different records at the same time. {@link #send} is for one thread at a
+ * time (the order of calls is the order of sequences) and may wait as {@link Producer#send} does; callbacks run on the
+ * client's network thread. {@link #close} sends the waiting records.
  */
 public final class NamedProducer implements AutoCloseable {
     private final Producer producer;
@@ -63,14 +63,14 @@ public final class NamedProducer implements AutoCloseable {
         this.producer = new Producer(session, options, NamedProducerId.of(name));
     }
 
-    /** Sends a record; the future tells what became of it, a failure as {@link LograftException}. */
+    /** Sends a record; the future has its outcome, a failure as {@link LograftException}. */
     public CompletableFuture<RecordMetadata> send(ProducerRecord record, long sequence) {
         SendOutcome.Future outcome = new SendOutcome.Future();
         append(record, sequence, outcome);
         return outcome;
     }
 
-    /** Sends a record; the callback tells what became of it. */
+    /** Sends a record; the callback gets its outcome. */
     public void send(ProducerRecord record, long sequence, SendCallback callback) {
         append(record, sequence, new SendOutcome.Callback(callback));
     }
@@ -102,13 +102,13 @@ public final class NamedProducer implements AutoCloseable {
         producer.flush();
     }
 
-    /** Refuses new records, sends what is waiting, and returns once all of it is acknowledged or failed. */
+    /** Refuses new records, sends the waiting ones, and returns once all are acknowledged or failed. */
     @Override
     public void close() {
         producer.close();
     }
 
-    /** The same; what is not acknowledged within the time fails. */
+    /** The same; a record that is not acknowledged within the time fails. */
     public void close(Duration timeout) {
         producer.close(timeout);
     }

@@ -14,7 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What a consumer asks about topics and their offsets, and waits for. For all threads. */
+/** Blocking look-ups of topics and their offsets. For all threads. */
 final class OffsetQuestions {
     private static final long TOPIC_WAIT_MS = 5_000;
 

@@ -12,8 +12,8 @@ public enum OffsetReset {
     /** At the oldest record: nothing that exists is left out. */
     EARLIEST,
     /**
-     * At the end: what was written before is left out, also where the position was deleted. In a partition that is added
-     * while its topic is read: at its start.
+     * At the end: earlier records are left out, also where the position was deleted. In a partition that is added while
+     * its topic is read: at its start.
      */
     LATEST,
     /** Nowhere: {@link Consumer#poll} throws until the application seeks. */

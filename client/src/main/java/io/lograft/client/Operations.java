@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What an operator asks of a running cluster: what happened, what it carries, and how it is set up.
+ * The events, load and settings of a running cluster, for operators.
  *
  * <pre>{@code
  * Operations operations = cluster.admin().operations();
@@ -28,7 +28,8 @@ import java.util.Map;
  * operations.alterBrokers(Map.of("log.retention.ms", "3d"), List.of());
  * }</pre>
  *
- * <p>May be used by many threads at once; has no state and is not closed. All methods block, and throw {@link LograftException}.
+ * <p>May be used by many threads at once; has no state and is not closed. All methods block, and throw {@link
+ * LograftException}.
  */
 public final class Operations {
     /**
@@ -42,7 +43,7 @@ public final class Operations {
 
     /** Size of the leader's log, and rates per second over about the last 15 seconds. */
     public record Load(long sizeBytes, double producedRecordsRate, double producedBytesRate, double fetchedBytesRate) {
-        /** Of an empty partition that nobody uses. */
+        /** The load of an empty, unused partition. */
         public static final Load NONE = new Load(0, 0, 0, 0);
 
         public Load plus(Load other) {
@@ -75,7 +76,10 @@ public final class Operations {
         this.calls = calls;
     }
 
-    /** What one broker has seen since its start, the last 2,000 events at most, from this metadata index on; the oldest first. */
+    /**
+     * The events that one broker has seen since its start, the last 2,000 at most, from this metadata index on; the
+     * oldest first.
+     */
     public List<Event> events(long fromIndex) {
         ListEventsRequest request =
                 ListEventsRequest.newBuilder().setFromIndex(fromIndex).build();
@@ -116,7 +120,7 @@ public final class Operations {
         return new ClusterLoad(partitions, List.copyOf(reply.getSilentBrokersList()));
     }
 
-    /** All settings of a topic, by name. What comes from a file is as the broker that answers has it. */
+    /** All settings of a topic, by name. Values from a file are those of the broker that answers. */
     public List<Setting> topicSettings(String topic) {
         return settings(DescribeSettingsRequest.newBuilder().setTopic(topic));
     }

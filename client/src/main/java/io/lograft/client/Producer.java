@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes records: gathers them into batches per partition, sends those to the partitions' leaders, and sends them again
  * through failures until they are acknowledged or {@link ProducerOptions#deliveryTimeout} is over. By default a record
- * that was acknowledged is committed, records of one partition keep the order in which they were sent, and retries leave
- * no duplicates.
+ * that was acknowledged is committed, records of one partition keep the order in which they were sent, and retries
+ * leave no duplicates.
  *
  * <pre>{@code
  * Producer producer = cluster.producer();
@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>May be used by many threads at once. {@link #send} may wait: for memory, where {@link ProducerOptions#bufferBytes}
  * are waiting to be acknowledged, and for metadata of a topic it has not met before. Callbacks, and stages that depend
- * on a future of {@code send}, run on the client's network thread and must not block. {@link #close} sends what is
- * waiting; closing the {@link Lograft} that made the producer does so, too.
+ * on a future of {@code send}, run on the client's network thread and must not block. {@link #close} sends the waiting
+ * records; closing the {@link Lograft} that made the producer does so, too.
  */
 public final class Producer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Producer.class);
@@ -105,14 +105,14 @@ public final class Producer implements AutoCloseable {
                 REQUEST_TIMEOUT_MS);
     }
 
-    /** Sends a record; the future tells what became of it, a failure as {@link LograftException}. */
+    /** Sends a record; the future has its outcome, a failure as {@link LograftException}. */
     public CompletableFuture<RecordMetadata> send(ProducerRecord record) {
         SendOutcome.Future outcome = new SendOutcome.Future();
         append(record, outcome);
         return outcome;
     }
 
-    /** Sends a record; the callback tells what became of it. */
+    /** Sends a record; the callback gets its outcome. */
     public void send(ProducerRecord record, SendCallback callback) {
         append(record, new SendOutcome.Callback(callback));
     }
@@ -126,13 +126,13 @@ public final class Producer implements AutoCloseable {
         runtime.flush().join();
     }
 
-    /** Refuses new records, sends what is waiting, and returns once all of it is acknowledged or failed. */
+    /** Refuses new records, sends the waiting ones, and returns once all are acknowledged or failed. */
     @Override
     public void close() {
         close(options.deliveryTimeout().plus(CLOSE_GRACE));
     }
 
-    /** The same; what is not acknowledged within the time fails. */
+    /** The same; a record that is not acknowledged within the time fails. */
     public void close(Duration timeout) {
         checkMayBlock();
         if (!isClosed) {
@@ -144,18 +144,18 @@ public final class Producer implements AutoCloseable {
         }
     }
 
-    /** How many records were sent so far, and what became of them. */
+    /** How many records were sent so far, and their outcomes. */
     public Stats stats() {
-        // Outcomes before what was sent, so that no more outcomes are told than records.
+        // The outcomes are read first, so that they never exceed the count of sent records.
         long acknowledged = counts.acknowledged();
         long failed = counts.failed();
         return new Stats(counts.sent(), acknowledged, failed);
     }
 
     /**
-     * Why records are not acknowledged yet: per partition that has waiting ones, what its brokers refused them with last. They
-     * are sent again until {@link ProducerOptions#deliveryTimeout}. Empty while all goes well. Throws
-     * IllegalStateException on the thread that runs callbacks.
+     * Why records are not acknowledged yet: per partition that has waiting ones, a broker's last refusal. They are sent
+     * again until {@link ProducerOptions#deliveryTimeout}. Empty while all goes well. Throws IllegalStateException on
+     * the thread that runs callbacks.
      */
     public Map<TopicPartition, LograftException> holdUps() {
         checkMayBlock();
@@ -168,7 +168,7 @@ public final class Producer implements AutoCloseable {
     }
 
     /**
-     * Records since the producer was made. Those that are neither acknowledged nor failed are waiting.
+     * Records since the producer was made. Records that are neither acknowledged nor failed are waiting.
      *
      * @param sent handed to {@link #send}
      * @param acknowledged written, as {@link ProducerOptions#acks} asks
@@ -262,8 +262,8 @@ public final class Producer implements AutoCloseable {
     }
 
     /**
-     * A record of a producer with a name did not get through the application's own code, such as an interceptor: it may be
-     * wanted after all, so nothing of its topic is written behind it.
+     * A record of a producer with a name did not get through the application's own code, such as an interceptor: it may
+     * be wanted after all, so nothing of its topic is written behind it.
      */
     void stop(String topic, long sequence) {
         stops.stop(
@@ -306,7 +306,7 @@ public final class Producer implements AutoCloseable {
         }
     }
 
-    /** Waits until the topic is known; answers what to say if it still is not. */
+    /** Waits until the topic is known; answers the failure if it still is not. */
     private Failure awaitTopic(String topic) {
         long silentMs = session.isInLoop()
                 ? 0

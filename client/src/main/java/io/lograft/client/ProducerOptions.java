@@ -18,11 +18,11 @@ import java.util.Objects;
  * <p>Immutable.
  *
  * @param acks when a record counts as acknowledged; ALL
- * @param isIdempotent retries leave no duplicates; true. Without it one batch per partition is in flight. With acks NONE
- *     nothing is retried, so it has no effect
+ * @param isIdempotent retries leave no duplicates; true. Without it one batch per partition is in flight. With acks
+ *     NONE nothing is retried, so it has no effect
  * @param compression codec of the batches; NONE. Topics may have another one on disk ({@code compression.type})
- * @param compressionLevel how hard the codec tries, as Kafka's {@code compression.gzip.level} and so on: gzip 1 to 9 or -1,
- *     lz4 1 to 17, zstd -131072 to 22; {@link Compression#levelDefault}, which is -1, 9 and 3
+ * @param compressionLevel how hard the codec tries, as Kafka's {@code compression.gzip.level} and so on: gzip 1 to 9 or
+ *     -1, lz4 1 to 17, zstd -131072 to 22; {@link Compression#levelDefault}, which is -1, 9 and 3
  * @param batchBytes size that a batch does not pass before compression, unless by its first record; 128 KiB
  * @param linger how long a batch that is not full waits while others of its partition are in flight; 5 ms. With none in
  *     flight it is sent at once
@@ -69,8 +69,8 @@ public record ProducerOptions(
     }
 
     /**
-     * Chooses the partition of a record that names none. Called by the threads that send, perhaps by several at once; must
-     * not block. What it throws comes out of {@code send}, and the record is not sent.
+     * Chooses the partition of a record that names none. Called by the threads that send, perhaps by several at once;
+     * must not block. Its exception comes out of {@code send}, and the record is not sent.
      *
      * <pre>{@code
      * Partitioner byRegion = (record, count) -> region(record.key()) % count;
@@ -86,9 +86,9 @@ public record ProducerOptions(
     }
 
     /**
-     * Sees every record before it is sent and may send another in its place, with headers for tracing, say. Called by the
-     * threads that send, perhaps by several at once; must not block. What it throws comes out of {@code send}, and the
-     * record is not sent.
+     * Sees every record before it is sent and may send another in its place, with headers for tracing, say. Called by
+     * the threads that send, perhaps by several at once; must not block. Its exception comes out of {@code send}, and
+     * the record is not sent.
      *
      * <pre>{@code
      * Interceptor tracing = record -> record.withHeader("traceparent", currentSpan());

@@ -26,7 +26,7 @@ public record QuorumDescription(
         List<Clock> wrongClocks) {
     private static final long SILENT_MS_MAX = 2_000;
 
-    /** Without what was added later. */
+    /** For callers written before the last component was added. */
     public QuorumDescription(
             int leaderId, long term, long commitIndex, long appliedIndex, long snapshotIndex, List<Voter> voters) {
         this(leaderId, term, commitIndex, appliedIndex, snapshotIndex, voters, List.of());

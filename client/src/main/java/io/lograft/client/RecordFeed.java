@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns what the runtime fetched into records, for partitions that are still read where they were when it was asked for.
- * Owned by: the consumer's thread, but for {@link #wakeUp} and {@link #signalStep}.
+ * Decodes fetched chunks into records, unless their partition has had a seek or has been unassigned since. Owned by:
+ * the consumer's thread, but for {@link #wakeUp} and {@link #signalStep}.
  */
 final class RecordFeed {
     private static final Logger LOG = LoggerFactory.getLogger(Consumer.class);

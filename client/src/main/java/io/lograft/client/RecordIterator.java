@@ -5,7 +5,9 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 
-/** Polls whenever it has no more records; ends when the consumer is closed or its thread interrupted. For one thread. */
+/**
+ * Polls whenever it has no more records; ends when the consumer is closed or its thread interrupted. For one thread.
+ */
 final class RecordIterator implements Iterator<ConsumerRecord> {
     private static final Duration POLL = Duration.ofSeconds(1);
 

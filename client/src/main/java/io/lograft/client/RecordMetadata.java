@@ -3,7 +3,7 @@ package io.lograft.client;
 import io.lograft.client.core.produce.BatchAck;
 
 /**
- * What the cluster said of a record that it acknowledged.
+ * The cluster's acknowledgement of a record.
  *
  * <pre>{@code
  * RecordMetadata written = producer.send(record).get();

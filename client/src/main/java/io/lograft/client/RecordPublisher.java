@@ -8,9 +8,9 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Hands a consumer's records to one subscriber, on a thread of its own, no more than it asks for: only so many are polled,
- * so that what is committed was handed over. The group is served all the while. Any thread may subscribe, request and
- * cancel.
+ * Hands a consumer's records to one subscriber, on a thread of its own, no more than it asks for: no more are polled,
+ * so that every committed record was handed over. The group is served all the while. Any thread may subscribe, request
+ * and cancel.
  */
 final class RecordPublisher implements Flow.Publisher<ConsumerRecord> {
     private static final Duration POLL = Duration.ofMillis(200);
@@ -38,7 +38,7 @@ final class RecordPublisher implements Flow.Publisher<ConsumerRecord> {
         thread.start();
     }
 
-    /** What the subscriber asked for. */
+    /** The subscriber's demand. */
     private final class Subscription implements Flow.Subscription {
         private final Flow.Subscriber<? super ConsumerRecord> subscriber;
         private final ReentrantLock lock = new ReentrantLock();
@@ -108,7 +108,10 @@ final class RecordPublisher implements Flow.Publisher<ConsumerRecord> {
             }
         }
 
-        /** What it asks for, at most what an int holds; 0 after a short while without demand. Throws what it did wrong. */
+        /**
+         * The demand, at most Integer.MAX_VALUE; 0 after a short while without demand. Throws if the subscriber made an
+         * invalid request.
+         */
         private int awaitDemand() {
             lock.lock();
             try {

@@ -1,7 +1,7 @@
 package io.lograft.client;
 
 /**
- * Is told once what became of a record.
+ * Receives the outcome of a record, once.
  *
  * <pre>{@code
  * producer.send(record, (written, failure) -> {
@@ -16,6 +16,6 @@ package io.lograft.client;
 @FunctionalInterface
 public interface SendCallback {
 
-    /** Either what was written, or why it was not; the other is null. */
+    /** Gets either the acknowledgement or the failure; the other is null. */
     void onCompletion(RecordMetadata written, LograftException failure);
 }

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One record's outcome on its way to the application. Whoever sends says first who counts it, and when it was sent. */
+/** One record's outcome on its way to the application. The sender first sets the counters and the time of sending. */
 interface SendOutcome extends RecordOutcome {
 
     void countedBy(SendCounts counts);

@@ -23,8 +23,8 @@ public record TopicDescription(
         String name, TopicId id, List<Partition> partitions, Map<String, String> configs, boolean isInternal) {
 
     /**
-     * True where a partition has a leader, but refuses records with {@link Acks#ALL}, as fewer of its replicas are in sync than
-     * {@code min.insync.replicas}.
+     * True where a partition has a leader, but refuses records with {@link Acks#ALL}, as fewer of its replicas are in
+     * sync than {@code min.insync.replicas}.
      */
     public boolean isBelowMinimum(Partition partition) {
         int replicas = partition
@@ -65,7 +65,7 @@ public record TopicDescription(
             Optional<Reassignment> reassignment,
             List<Replica> replicaStates) {
 
-        /** True where a replica is not in sync. Those that are on their way to the partition do not count yet. */
+        /** True where a replica is not in sync. Replicas that a reassignment is adding do not count yet. */
         public boolean isUnderReplicated() {
             return isr.size()
                     < reassignment
@@ -98,19 +98,21 @@ public record TopicDescription(
     public record Log(long logStart, long highWatermark, long logEnd, long sizeBytes) {}
 
     /**
-     * A partition's replicas are on their way to others. Until all of the target are in sync it has the former ones as well.
+     * A partition's replicas are on their way to others. Until all of the target are in sync it has the former ones as
+     * well.
      *
      * <pre>{@code
      * partition.reassignment().ifPresent(moving -> System.out.println(moving.joiningReplicas() + " catch up"));
      * }</pre>
      *
      * @param formerReplicas where it goes back to when it is cancelled
-     * @param throttleBytesPerSecond what a leader sends in all to replicas that join by reassignments; 0: no limit
+     * @param throttleBytesPerSecond the most that a leader sends in all to replicas that join by reassignments; 0: no
+     *     limit
      */
     public record Reassignment(
             List<Integer> formerReplicas, List<Integer> targetReplicas, long throttleBytesPerSecond) {
 
-        /** Those that are new, in the order of the target. */
+        /** The new replicas, in the order of the target. */
         public List<Integer> joiningReplicas() {
             return targetReplicas.stream()
                     .filter(broker -> !formerReplicas.contains(broker))

@@ -12,7 +12,7 @@ import io.lograft.model.TopicId;
  * <p>Immutable.
  *
  * @param isInternal made by the cluster for its own use
- * @param warning of a topic that was just made, what an administrator should know of it, such as that it has fewer replicas than
+ * @param warning of a topic that was just made, a note for the administrator, such as that it has fewer replicas than
  *     usual; else empty
  */
 public record TopicListing(

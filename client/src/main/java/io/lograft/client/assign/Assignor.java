@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides which member of a group reads which partitions. The leader of a classic group calls it, with what all members
- * subscribed to, and sends the result to the coordinator.
+ * Decides which member of a group reads which partitions. The leader of a classic group calls it, with the
+ * subscriptions of all members, and sends the result to the coordinator.
  *
  * <pre>{@code
  * Map<String, List<TopicPartition>> assignment = new RangeAssignor()
@@ -15,7 +15,7 @@ import java.util.Map;
  *                 "member-b", MemberSubscription.of("orders")));
  * }</pre>
  *
- * <p>Has no state; may be used by many threads at once. An implementation of one's own must give the same result for the
+ * <p>Stateless; may be used by many threads at once. An implementation of one's own must give the same result for the
  * same input, as another member may be the leader the next time.
  */
 public interface Assignor {
@@ -24,17 +24,18 @@ public interface Assignor {
     String name();
 
     /**
-     * True where members go on reading through a rebalance. They tell what they own then ({@link
-     * ConsumerProtocol#subscription} of version 1 or later), a partition that moves is assigned to nobody at first, and
-     * whoever gave one up joins again, which assigns it. False where members give up everything before they join.
+     * True where members go on reading through a rebalance. They report their partitions then ({@link
+     * ConsumerProtocol#subscription} of version 1 or later), a partition that moves is assigned to no member at first,
+     * and the member that gave it up joins again, which assigns it. False where members give up everything before they
+     * join.
      */
     boolean isCooperative();
 
     /**
-     * Assigns every partition of the topics that somebody subscribed to.
+     * Assigns every partition of the subscribed topics.
      *
      * @param partitionCounts of the topics that exist; others may be in it, and are ignored
-     * @param members what each member subscribed to, by member id
+     * @param members the subscriptions, by member id
      * @return the partitions of each member, in order of topic and number; empty lists included
      */
     Map<String, List<TopicPartition>> assign(

@@ -25,8 +25,8 @@ import java.util.TreeSet;
  * assignment:   version int16, partitions [topic string, partitions [int32]], user data bytes
  * }</pre>
  *
- * <p>A reader takes what it knows and ignores what follows, so that a later version of the other side is understood.
- * Stateless.
+ * <p>A reader takes the fields that it knows and ignores the rest, so that a later version of the other side is
+ * understood. Stateless.
  */
 public final class ConsumerProtocol {
     /** The newest version of a subscription. */
@@ -86,7 +86,7 @@ public final class ConsumerProtocol {
         }
     }
 
-    /** Assignment bytes of version 0, which everybody understands. */
+    /** Assignment bytes of version 0, which every client understands. */
     public static byte[] assignment(List<TopicPartition> partitions) {
         return assignment(partitions, 0);
     }
@@ -101,7 +101,9 @@ public final class ConsumerProtocol {
         return out.bytes();
     }
 
-    /** The partitions in assignment bytes; none where there are no bytes; IllegalArgumentException where they are none. */
+    /**
+     * The partitions in assignment bytes; none where there are no bytes; IllegalArgumentException where they are none.
+     */
     public static List<TopicPartition> assignment(byte[] bytes) {
         if (bytes.length == 0) {
             return List.of();
@@ -173,7 +175,7 @@ public final class ConsumerProtocol {
         }
     }
 
-    /** Bytes as they are read; a length is never believed beyond what is there. */
+    /** Bytes as they are read; a length is never believed beyond the remaining bytes. */
     private static final class Input {
         private final ByteBuffer buffer;
         private final String what;

@@ -9,13 +9,13 @@ import java.util.Set;
 
 /**
  * As even as it can be, and as few moves as possible. Incremental: a partition that is to move is first taken from its
- * owner, which reads on all others meanwhile, and joins again once it has given the partition up; only then the new owner
- * gets it.
+ * owner, which reads on all others meanwhile, and joins again once it has given the partition up; only then the new
+ * owner gets it.
  *
- * <p>The result is that of Kafka's assignor of this name, for equal and for unequal subscriptions, but for three cases in
- * which that one fails or gives out what it must not: a member told of a partition under an earlier generation and does
- * not read that topic any more; a topic came back with fewer partitions; there is no member. Racks of members and
- * replicas are not looked at. Stateless.
+ * <p>The result is that of Kafka's assignor of this name, for equal and for unequal subscriptions, but for three cases
+ * in which that one fails or assigns wrongly: a member told of a partition under an earlier generation and does not
+ * read that topic any more; a topic came back with fewer partitions; there is no member. Racks of members and replicas
+ * are not looked at. Stateless.
  */
 public final class CooperativeStickyAssignor implements Assignor {
     @Override

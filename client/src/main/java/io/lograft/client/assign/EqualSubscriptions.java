@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The sticky assignment where all members read the same topics: everybody gets the quota, as many as do not come out
- * even one more, and keeps as much of what it owns as fits. Used for one assignment.
+ * The sticky assignment where all members read the same topics: each member gets the quota, or one more until the
+ * remainder is used up, and keeps as many of its partitions as fit. Used for one assignment.
  */
 final class EqualSubscriptions {
     private static final Comparator<TopicPartition> KEPT_FIRST =
@@ -24,7 +24,7 @@ final class EqualSubscriptions {
     private final Map<String, Integer> partitionCounts;
     private final StickyClaims claims;
     private final int quota;
-    /** So many members get one partition more than the quota. */
+    /** How many members get one partition more than the quota. */
     private final int largerShares;
 
     private final Map<String, List<TopicPartition>> assignment = new HashMap<>();
@@ -44,7 +44,7 @@ final class EqualSubscriptions {
         this.largerShares = partitions % members;
     }
 
-    /** The assignment without the partitions that somebody has to give up first. */
+    /** The assignment without the partitions that their owner has to give up first. */
     Map<String, List<TopicPartition>> assign() {
         claims.members().forEach(this::keep);
         Set<TopicPartition> moving = new HashSet<>(claims.disputed());
@@ -57,7 +57,7 @@ final class EqualSubscriptions {
         return assignment;
     }
 
-    /** What a member keeps of what it owns. */
+    /** Lets a member keep as many of its partitions as its share allows. */
     private void keep(String member) {
         List<TopicPartition> owned = claims.owned().get(member).stream()
                 .filter(partition -> partitionCounts.containsKey(partition.topic()))

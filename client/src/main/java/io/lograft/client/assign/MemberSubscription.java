@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a member tells when it joins a group.
+ * The subscription that a member sends when it joins a group.
  *
  * <pre>{@code
  * MemberSubscription subscription = MemberSubscription.of("orders", "payments")
@@ -16,7 +16,7 @@ import java.util.Set;
  * <p>Immutable.
  *
  * @param topics names; topics that do not exist count for nothing
- * @param owned what the member has from an earlier generation, and wants to keep
+ * @param owned the partitions that the member has from an earlier generation, and wants to keep
  * @param generation of which the owned partitions are; empty where the member did not tell
  * @param instanceId of a static member
  */

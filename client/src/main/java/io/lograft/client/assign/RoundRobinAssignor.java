@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Deals the partitions of all topics to the members in turn, passing over members that do not read the topic. Even where
- * all members read the same topics; a change of members moves almost everything. Stateless.
+ * Deals the partitions of all topics to the members in turn, passing over members that do not read the topic. Even
+ * where all members read the same topics; a change of members moves almost everything. Stateless.
  */
 public final class RoundRobinAssignor implements Assignor {
     @Override

@@ -10,9 +10,9 @@ import java.util.Set;
 
 /**
  * Which of the partitions that members say they own count. Where two claim one, the later generation is right; where
- * both are of one generation, which must not happen, neither is, and the partition is given out anew. Pure.
+ * both are of one generation, which must not happen, neither is, and the partition is treated as unowned. Pure.
  *
- * @param owned what each member owns, as far as the topics exist; in the order of {@link #members}
+ * @param owned the partitions that each member owns, as far as the topics exist; in the order of {@link #members}
  * @param disputed partitions claimed by two members of one generation
  * @param former the owner by the newest of the out-of-date claims on a partition
  */

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What all assignors need to know of members: their order, and who reads a topic. Pure. */
+/** The order of the members and the subscribers of each topic, for all assignors. Pure. */
 final class SubscribedMembers {
     private SubscribedMembers() {}
 

@@ -11,10 +11,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The sticky assignment where members read different topics: everybody keeps what it owns and still reads, what is left
- * goes to whoever has least, and then partitions move one by one from members that have more to members that have less,
- * until no move makes it more even. Each such move brings two members' counts closer together, so that there is an end.
- * Used for one assignment.
+ * The sticky assignment where members read different topics: each member keeps the partitions that it owns and still
+ * reads, the others go to the member with the fewest, and then partitions move one by one from members that have more
+ * to members that have less, until no move makes it more even. Each such move brings two members' counts closer
+ * together, so that there is an end. Used for one assignment.
  */
 final class UnequalSubscriptions {
     private final Map<String, Integer> partitionCounts;
@@ -83,7 +83,7 @@ final class UnequalSubscriptions {
         }
         Map<String, Set<TopicPartition>> before = copy(current);
         if (!isRevoking) {
-            // Partitions that nobody owned cost nothing to move.
+            // Unowned partitions cost nothing to move.
             balance(unassigned.stream().filter(this::canMove).toList());
         }
         boolean isChanged = balance(all.stream().filter(this::canMove).toList());
@@ -143,7 +143,7 @@ final class UnequalSubscriptions {
         return isChanged;
     }
 
-    /** Who is to have a partition instead of its owner: its former one if that has less, else who has least; or null. */
+    /** A better owner for a partition: its former one if that has fewer, else the member with the fewest; or null. */
     private String better(TopicPartition partition) {
         int present = current.get(owners.get(partition)).size();
         String returning = former.get(partition);
@@ -172,7 +172,7 @@ final class UnequalSubscriptions {
         give(partition, to);
     }
 
-    /** True where counts differ by one at most, or nobody can get a partition of somebody who has more. */
+    /** True where counts differ by one at most, or no member can get a partition from one that has more. */
     private boolean isBalanced() {
         int least = current.get(leastFirst.first()).size();
         int most = current.get(leastFirst.last()).size();

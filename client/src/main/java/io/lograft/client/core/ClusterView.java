@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the client knows of the cluster at one moment. Immutable; published to all threads by one volatile write.
+ * The client's view of the cluster at one moment. Immutable; published to all threads by one volatile write.
  *
  * @param clusterId empty before the first answer
  * @param index index of the newest metadata change in it

@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The newest state of the cluster that the client has heard of. Never goes back in time: an older state is ignored, and
+ * The newest state of the cluster that the client has received. Never goes back in time: an older state is ignored, and
  * a partition's leader is replaced only by one of a later epoch. The first cluster id counts; another one is refused.
  * Owned by: client loop; the views that it hands out may go anywhere.
  */
 public final class MetadataCache {
 
-    /** What became of an update. */
+    /** The outcome of an update. */
     public enum Outcome {
         APPLIED,
-        /** It is older than what is known; whoever sent it lags behind. */
+        /** The update is older than the cached state; its broker lags behind. */
         STALE,
-        /** It comes from another cluster. */
+        /** The update comes from another cluster. */
         OTHER_CLUSTER
     }
 
@@ -52,7 +52,7 @@ public final class MetadataCache {
     }
 
     /**
-     * Takes in what a broker said when it refused a request as not the leader.
+     * Applies the leader hint of a broker that refused a request as not the leader.
      *
      * @param broker the leader, with its address; null where the partition has none
      * @return true if it was news

@@ -1,11 +1,11 @@
 package io.lograft.client.core;
 
 /**
- * How long to wait for something that metadata may show: for so long from the first answer of a broker on, since until then
- * nothing is known of it, and for a longer time in all. Pure.
+ * How long to wait for something that metadata may show: one timeout counts from a broker's first answer, since nothing
+ * is known before, and a longer one limits the whole wait. Pure.
  */
 public final class MetadataDeadline {
-    /** Until a broker answers, it is looked for so often. */
+    /** The interval of checks until a broker answers. */
     private static final long LOOK_EVERY_MS = 500;
 
     private static final long NOT_ANSWERED = -1;

@@ -7,7 +7,7 @@ import java.util.Set;
  * One message of a metadata watch.
  *
  * @param index index of the change that it brings the client to
- * @param isFull true: it holds everything; false: what changed
+ * @param isFull true: it holds everything; false: only changes
  * @param removedBrokers ids
  * @param removedTopics names
  */

@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides which troubles to tell: those that last for a while, each once, and again rarely while it goes on. Owned by: one
- * thread.
+ * Decides which troubles to tell: those that last for a while, each once, and again rarely while it goes on. Owned by:
+ * one thread.
  */
 public final class WarningSchedule {
-    /** What is over sooner is nobody's business. */
+    /** A problem that ends sooner is not worth a warning. */
     static final long LASTING_MS = 5_000;
 
     static final long AGAIN_MS = 300_000;
 
-    /** When to tell each of them, by what it is about. */
+    /** When the next warning is due, by subject. */
     private final Map<String, Long> dueMs = new HashMap<>();
 
-    /** Takes in all that is wrong now, what it is about and in which words; answers the words to tell. */
+    /** Takes the texts of all current problems by subject, and returns those that are due. */
     public List<String> dueWarnings(Map<String, String> wrong, long nowMs) {
         dueMs.keySet().retainAll(wrong.keySet());
         List<String> due = new ArrayList<>();

@@ -62,7 +62,7 @@ public record GroupDescription(
      * @param clientId a name for people, may be empty
      * @param host where it connects from
      * @param joined empty where the coordinator does not know
-     * @param partitions what it owns, in order
+     * @param partitions those that the member owns, in order
      */
     public record Member(
             String memberId,
@@ -74,7 +74,7 @@ public record GroupDescription(
             List<TopicPartition> partitions) {}
 
     /**
-     * How far the group got in a partition. What its leader did not tell in time is empty, too.
+     * How far the group got in a partition. A value that its leader did not tell in time is empty, too.
      *
      * <pre>{@code
      * boolean isLate = partition.lagTime().map(age -> age.toSeconds() > 60).orElse(false);
@@ -83,7 +83,8 @@ public record GroupDescription(
      * @param committed offset of the next record to process; empty where nothing is committed
      * @param logEnd the high watermark
      * @param lag records between the two that were not deleted
-     * @param lagTime how long ago the next record to process was written, by the clock of the leader; zero without a lag
+     * @param lagTime how long ago the next record to process was written, by the clock of the leader; zero without a
+     *     lag
      * @param memberId the owner
      * @param ownedSince empty for members of classic groups
      */

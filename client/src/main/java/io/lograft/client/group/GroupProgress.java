@@ -26,13 +26,13 @@ record GroupProgress(Map<TopicPartition, Long> committed, Map<TopicPartition, Ow
     private static final String CONSUMERS = "consumer";
 
     /**
-     * Who owns a partition.
+     * The owner of a partition.
      *
      * @param sinceMs -1 where it is not known
      */
     record Owner(String memberId, long sinceMs) {}
 
-    /** Of a group with these offsets; owned partitions of topics that were deleted are left out. */
+    /** The progress of a group with these offsets; owned partitions of topics that were deleted are left out. */
     static GroupProgress of(GroupDescription group, Map<TopicPartition, Long> committed, ClusterView view) {
         Map<TopicPartition, Owner> owners = new TreeMap<>();
         for (MemberDescription member : group.getMembersList()) {
@@ -83,8 +83,8 @@ record GroupProgress(Map<TopicPartition, Long> committed, Map<TopicPartition, Ow
     }
 
     /**
-     * Records between these offsets and the ends, as far as they are still there; empty for a group of which, or of whose
-     * partitions, something is not known.
+     * Records between these offsets and the ends, as far as they are still there; empty for a group of which, or of
+     * whose partitions, something is not known.
      */
     static OptionalLong lag(
             Map<TopicPartition, Long> committed,

@@ -124,8 +124,8 @@ final class GroupReplies {
         GroupProgress.Owner owner = progress.owners().get(partition);
         boolean isBehind = committed != null && end != null && committed < end.offset();
         boolean isMeasured = committed != null && end != null && (!isBehind || age != null);
-        // The age is that of the next record there is: what was deleted before it is not to be read any more. An offset
-        // beyond the end is left over from records that are gone, too.
+        // The age is that of the next record there is: deleted records before it do not count. An offset beyond the end
+        // is left over from records that are gone, too.
         long lag = isMeasured && isBehind ? Math.max(0, end.offset() - age.offset()) : 0;
         Optional<Duration> lagTime = Optional.empty();
         if (isMeasured && lag == 0) {

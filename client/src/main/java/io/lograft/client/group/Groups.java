@@ -29,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * What an operator does with consumer groups. Finds their coordinators by itself; a call that fails for a passing reason
+ * An operator's calls about consumer groups. Finds their coordinators by itself; a call that fails for a passing reason
  * is tried again for the request time-out.
  *
  * <pre>{@code
@@ -46,7 +46,7 @@ public final class Groups {
     /** A partition without a leader is not waited for longer than this; its numbers are left out then. */
     private static final long OFFSETS_MS_MAX = 5_000;
 
-    /** So many coordinators are asked at once about their groups. */
+    /** How many groups are asked about at once. */
     private static final int GROUPS_AT_A_TIME = 100;
 
     /** The generation in commits that are no member's. */
@@ -82,8 +82,8 @@ public final class Groups {
     }
 
     /**
-     * How many records each of these groups has still to process, in all its partitions together; empty for a group of which
-     * something could not be found out in time.
+     * How many records each of these groups has still to process, in all its partitions together; empty for a group of
+     * which something could not be found out in time.
      */
     public Map<String, OptionalLong> lags(Collection<String> groupIds) {
         return join(lagsAsync(groupIds));
@@ -162,7 +162,7 @@ public final class Groups {
         });
     }
 
-    /** What a group has committed, in topics that exist; nothing where there is no such group. */
+    /** A group's committed offsets in topics that exist; nothing where there is no such group. */
     public Map<TopicPartition, Long> committed(String groupId) {
         return join(committedAsync(groupId));
     }
@@ -184,9 +184,9 @@ public final class Groups {
     }
 
     /**
-     * Works out what a target means in partitions, without changing anything. Targets outside a log are brought to its
-     * start or its end. A shift says nothing about partitions in which the group has committed nothing: they are left out.
-     * Throws with UNKNOWN_TOPIC or UNKNOWN_PARTITION for partitions that do not exist.
+     * Works out the offsets of a target in partitions, without changing anything. Targets outside a log are brought to
+     * its start or its end. A shift says nothing about partitions in which the group has committed nothing: they are
+     * left out. Throws with UNKNOWN_TOPIC or UNKNOWN_PARTITION for partitions that do not exist.
      */
     public List<OffsetMove> plan(String groupId, OffsetTarget target, Collection<TopicPartition> partitions) {
         return join(planAsync(groupId, target, partitions));
@@ -234,7 +234,7 @@ public final class Groups {
     }
 
     /**
-     * Sets what a group has committed, in these partitions; the group is made where it does not exist. Throws with
+     * Sets a group's committed offsets in these partitions; the group is made where it does not exist. Throws with
      * GROUP_NOT_EMPTY while the group has members.
      */
     public void alter(String groupId, Map<TopicPartition, Long> offsets) {
@@ -261,8 +261,8 @@ public final class Groups {
     }
 
     /**
-     * Deletes a group with its offsets. Throws with GROUP_NOT_EMPTY while it has members, with UNKNOWN_GROUP where there is
-     * none; after a lost answer that, too, may mean that it is deleted.
+     * Deletes a group with its offsets. Throws with GROUP_NOT_EMPTY while it has members, with UNKNOWN_GROUP where
+     * there is none; after a lost answer that, too, may mean that it is deleted.
      */
     public void delete(String groupId) {
         join(deleteAsync(groupId));

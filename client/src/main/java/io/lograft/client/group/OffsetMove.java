@@ -14,8 +14,8 @@ import java.util.OptionalLong;
  *
  * <p>Immutable.
  *
- * @param before what is committed; empty for nothing
- * @param after what is to be committed
+ * @param before the committed offset; empty for none
+ * @param after the offset to be committed
  * @param bound whether the target was outside the log
  */
 public record OffsetMove(TopicPartition topicPartition, OptionalLong before, long after, Bound bound) {

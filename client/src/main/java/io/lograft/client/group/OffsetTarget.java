@@ -17,7 +17,7 @@ import java.time.Instant;
 public record OffsetTarget(Kind kind, long value) {
 
     /**
-     * What a target is relative to.
+     * The reference point of a target.
      *
      * <pre>{@code
      * boolean needsCommitted = target.kind() == OffsetTarget.Kind.SHIFT;
@@ -32,7 +32,7 @@ public record OffsetTarget(Kind kind, long value) {
         OFFSET,
         /** The first record at or after the given time; behind the newest where there is none. */
         TIMESTAMP,
-        /** So many records forward of what is committed, or back for a negative number. */
+        /** A number of records forward of the committed offset, or back for a negative number. */
         SHIFT
     }
 
@@ -56,7 +56,7 @@ public record OffsetTarget(Kind kind, long value) {
         return new OffsetTarget(Kind.TIMESTAMP, time.toEpochMilli());
     }
 
-    /** So many records forward, or back for a negative number. */
+    /** This many records forward, or back for a negative number. */
     public static OffsetTarget shift(long records) {
         return new OffsetTarget(Kind.SHIFT, records);
     }
@@ -64,7 +64,7 @@ public record OffsetTarget(Kind kind, long value) {
     /**
      * The offset that this is in a log, before it is brought into its bounds.
      *
-     * @param committed what the group has committed; the log start where it has nothing
+     * @param committed the group's offset; the log start where it has none
      * @param found the offset at the target's time, -1 for none
      */
     long in(long logStart, long logEnd, long committed, long found) {

@@ -20,11 +20,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Asks brokers for reassignments, at most {@link #TARGETS_MAX} in a request, one request after the other. May be used by
- * many threads at once; has no state.
+ * Asks brokers for reassignments, at most {@link #TARGETS_MAX} in a request, one request after the other. May be used
+ * by many threads at once; has no state.
  */
 public final class ReassignmentCalls {
-    /** What one request may name, by the wire contract. */
+    /** The most partitions that one request may name, by the wire contract. */
     static final int TARGETS_MAX = 1_000;
 
     private final Session session;
@@ -47,7 +47,7 @@ public final class ReassignmentCalls {
         return ask(targets, options);
     }
 
-    /** Ends what is under way of these partitions. */
+    /** Ends the running reassignments of these partitions. */
     public CompletableFuture<List<ReassignmentOutcome>> cancel(Collection<TopicPartition> partitions) {
         Map<TopicPartition, List<Integer>> targets = new LinkedHashMap<>();
         partitions.forEach(partition -> targets.put(partition, List.of()));
@@ -55,10 +55,10 @@ public final class ReassignmentCalls {
     }
 
     /**
-     * Asks for all of these targets; the future fails where the first request does as a whole. Where a later one does, its
-     * partitions and those behind it are answered with that failure, as the others have begun.
+     * Asks for all of these targets; the future fails where the first request does as a whole. Where a later one does,
+     * its partitions and those behind it are answered with that failure, as the others have begun.
      *
-     * @param targets none means to cancel what is under way
+     * @param targets none means to cancel the running reassignment
      */
     private CompletableFuture<List<ReassignmentOutcome>> ask(
             Map<TopicPartition, List<Integer>> targets, ReassignmentOptions options) {

@@ -9,7 +9,8 @@ package io.lograft.client.reassign;
  *
  * <p>Immutable.
  *
- * @param throttleBytesPerSecond what each leader sends in all to replicas that join by these reassignments; 0: no limit
+ * @param throttleBytesPerSecond the most that each leader sends in all to replicas that join by these reassignments; 0:
+ *     no limit
  * @param isValidateOnly check only, and change nothing
  */
 public record ReassignmentOptions(long throttleBytesPerSecond, boolean isValidateOnly) {

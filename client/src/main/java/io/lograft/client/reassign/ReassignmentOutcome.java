@@ -5,7 +5,7 @@ import io.lograft.model.TopicPartition;
 import java.util.Optional;
 
 /**
- * What became of the wish to move one partition's replicas, or to stop that.
+ * The outcome of a request to move one partition's replicas, or to stop that.
  *
  * <pre>{@code
  * for (ReassignmentOutcome outcome : admin.reassignPartitions(targets, ReassignmentOptions.unlimited())) {

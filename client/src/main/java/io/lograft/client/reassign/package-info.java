@@ -1,6 +1,6 @@
 /**
- * How an {@link io.lograft.client.Admin} gives partitions other replicas: what is asked for ({@link
- * io.lograft.client.reassign.ReassignmentOptions}) and what became of it ({@link
+ * How an {@link io.lograft.client.Admin} gives partitions other replicas: the options ({@link
+ * io.lograft.client.reassign.ReassignmentOptions}) and the outcome ({@link
  * io.lograft.client.reassign.ReassignmentOutcome}). {@link io.lograft.client.reassign.ReassignmentCalls} asks, in
  * requests of bounded size; it is for the Admin alone.
  *

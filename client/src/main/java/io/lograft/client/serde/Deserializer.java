@@ -11,6 +11,6 @@ package io.lograft.client.serde;
  */
 @FunctionalInterface
 public interface Deserializer<T> {
-    /** The object. What it throws becomes a {@link DeserializationException} that names the record. */
+    /** The object. An exception becomes a {@link DeserializationException} that names the record. */
     T deserialize(String topic, byte[] bytes);
 }

@@ -43,7 +43,10 @@ public final class Serdes {
         return new Serde<>((topic, bytes) -> bytes, (topic, bytes) -> bytes);
     }
 
-    /** Messages of one protobuf type, by the parser that its generated class has. With lograft-sdk the application brings protobuf. */
+    /**
+     * Messages of one protobuf type, by the parser that its generated class has. With lograft-sdk the application
+     * brings protobuf.
+     */
     public static <M extends MessageLite> Serde<M> protobuf(Parser<M> parser) {
         return new Serde<>((topic, message) -> message.toByteArray(), (topic, bytes) -> {
             try {

@@ -11,6 +11,6 @@ package io.lograft.client.serde;
  */
 @FunctionalInterface
 public interface Serializer<T> {
-    /** The bytes; null for a record without this part. What it throws becomes a {@link SerializationException}. */
+    /** The bytes; null for a record without this part. An exception becomes a {@link SerializationException}. */
     byte[] serialize(String topic, T value);
 }

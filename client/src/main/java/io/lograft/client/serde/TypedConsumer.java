@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * A {@link Consumer} of objects. What is not here, such as assigning and committing, is done with {@link #consumer}.
+ * A {@link Consumer} of objects. Everything else, such as assigning and committing, is done with {@link #consumer}.
  *
  * <pre>{@code
  * TypedConsumer<String, Long> consumer =
@@ -25,8 +25,8 @@ import java.util.Set;
  * }
  * }</pre>
  *
- * <p>For one thread at a time, as the consumer is; poll by one view only. A record that cannot be decoded is never passed
- * over by itself: its partition stands still at it, commits included, until the application skips it or seeks.
+ * <p>For one thread at a time, as the consumer is; poll by one view only. A record that cannot be decoded is never
+ * passed over by itself: its partition stands still at it, commits included, until the application skips it or seeks.
  */
 public final class TypedConsumer<K, V> implements AutoCloseable {
     private final Consumer consumer;
@@ -49,8 +49,8 @@ public final class TypedConsumer<K, V> implements AutoCloseable {
     }
 
     /**
-     * The next records, as {@link Consumer#poll} has them. Those before a record that cannot be decoded are returned first;
-     * the next poll throws {@link DeserializationException}. Other partitions can still be polled after that.
+     * The next records, as {@link Consumer#poll} has them. Records before one that cannot be decoded are returned
+     * first; the next poll throws {@link DeserializationException}. Other partitions can still be polled after that.
      */
     public List<TypedConsumerRecord<K, V>> poll(Duration timeout) {
         throwFailure();
@@ -58,7 +58,7 @@ public final class TypedConsumer<K, V> implements AutoCloseable {
         Set<TopicPartition> stopped = new HashSet<>();
         for (ConsumerRecord record : consumer.poll(timeout)) {
             if (stopped.contains(record.topicPartition())) {
-                continue; // It comes again, as its partition is read again from the one that failed.
+                continue; // The record comes again, as its partition is read again from the one that failed.
             }
             try {
                 decoded.add(decode(record));
@@ -100,7 +100,9 @@ public final class TypedConsumer<K, V> implements AutoCloseable {
         }
     }
 
-    /** Goes on behind a record that could not be decoded. Does nothing where its partition is not read here any more. */
+    /**
+     * Goes on behind a record that could not be decoded. Does nothing where its partition is not read here any more.
+     */
     public void skip(DeserializationException undecodable) {
         if (consumer.assignment().contains(undecodable.topicPartition())) {
             consumer.seek(undecodable.topicPartition(), undecodable.offset() + 1);
@@ -117,7 +119,9 @@ public final class TypedConsumer<K, V> implements AutoCloseable {
         consumer.commit();
     }
 
-    /** Closes the consumer that this is a view of, which commits and leaves the group as {@link Consumer#close} says. */
+    /**
+     * Closes the consumer that this is a view of, which commits and leaves the group as {@link Consumer#close} says.
+     */
     @Override
     public void close() {
         consumer.close();

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
  * }</pre>
  *
  * <p>May be used by many threads at once. Serializers run on the thread that sends. {@link #close} closes the producer
- * that it is a view of, which sends what is waiting; closing the cluster does so, too.
+ * that it is a view of, which sends the waiting records; closing the cluster does so, too.
  */
 public final class TypedProducer<K, V> implements AutoCloseable {
     private final Producer producer;
@@ -37,14 +37,14 @@ public final class TypedProducer<K, V> implements AutoCloseable {
     }
 
     /**
-     * Sends a record; the future tells what became of it, as {@link Producer#send(ProducerRecord)} has it. Throws {@link
+     * Sends a record; the future has its outcome, as {@link Producer#send(ProducerRecord)} describes. Throws {@link
      * SerializationException}, and sends nothing, where a serializer fails.
      */
     public CompletableFuture<RecordMetadata> send(TypedRecord<K, V> record) {
         return producer.send(plain(record));
     }
 
-    /** The same; the callback tells what became of it. */
+    /** The same; the callback gets its outcome. */
     public void send(TypedRecord<K, V> record, SendCallback callback) {
         producer.send(plain(record), callback);
     }

@@ -30,7 +30,7 @@ public final class LogDirectoryReplies {
                 .build();
     }
 
-    /** What a broker has told. */
+    /** Decodes a broker's answer. */
     public static LogDirectories directories(int brokerId, DescribeLogDirectoriesResponse response) {
         return new LogDirectories(
                 brokerId,

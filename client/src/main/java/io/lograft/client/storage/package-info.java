@@ -1,6 +1,6 @@
 /**
- * What an {@link io.lograft.client.Admin} tells of the log directories of brokers:
- * {@link io.lograft.client.storage.LogDirectories}.
+ * The log directories of brokers, as an {@link io.lograft.client.Admin} describes them: {@link
+ * io.lograft.client.storage.LogDirectories}.
  *
  * <p>Threading: immutable records.
  */

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 
-/** What a certificate says of its owner. Whether to believe it is for {@link Authorities} to say. */
+/** Reads a certificate's claim about its owner. Whether to believe it is for {@link Authorities} to say. */
 public final class Certificates {
     /** With the id behind it, the alternative name that makes a certificate a broker's. */
     public static final String BROKER_URI = "lograft://broker/";

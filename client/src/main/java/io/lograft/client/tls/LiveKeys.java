@@ -11,8 +11,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /**
- * Gives each handshake the newest certificate. A handshake asks for key and chain one after the other, so each pair has an
- * alias of its own and outlasts its renewal. Safe for use by several threads.
+ * Gives each handshake the newest certificate. A handshake asks for key and chain one after the other, so each pair has
+ * an alias of its own and outlasts its renewal. Safe for use by several threads.
  */
 public final class LiveKeys extends X509ExtendedKeyManager {
     private final Supplier<TlsFiles.Content> files;

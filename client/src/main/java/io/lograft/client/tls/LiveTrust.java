@@ -16,7 +16,9 @@ public final class LiveTrust extends X509ExtendedTrustManager {
         /** Throws to end the handshake. */
         void check(List<X509Certificate> chain) throws CertificateException;
 
-        /** Told to clients. None by default, as OpenSSL would go on telling the first ones after a new authority came. */
+        /**
+         * Told to clients. None by default, as OpenSSL would go on telling the first ones after a new authority came.
+         */
         default List<X509Certificate> issuers() {
             return List.of();
         }

@@ -28,7 +28,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Reads and writes PEM. What cannot be read is an IOException that names the file and the cause. */
+/** Reads and writes PEM. Bad content causes an IOException that names the file and the cause. */
 public final class Pem {
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
@@ -104,7 +104,7 @@ public final class Pem {
                 + "-----\n";
     }
 
-    /** What the JDK calls a signature by this key. */
+    /** The JDK's name for a signature by this key. */
     public static String signatureOf(PrivateKey key) {
         return key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : "SHA256withRSA";
     }

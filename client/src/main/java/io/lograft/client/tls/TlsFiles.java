@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The certificates and the key in a directory, as they were when they last made sense. Renewal writes one file after the
- * other, so in between a key may belong to no certificate. Safe for use by several threads.
+ * The certificates and the key in a directory, as they were when they last made sense. Renewal writes one file after
+ * the other, so in between a key may belong to no certificate. Safe for use by several threads.
  */
 public final class TlsFiles {
     public static final String AUTHORITIES = "ca.crt";
@@ -35,10 +35,10 @@ public final class TlsFiles {
         }
     }
 
-    /** What the files held at one time. */
+    /** The content of the files at one time. */
     public record Content(Authorities authorities, Optional<Authorities> clientAuthorities, Optional<Own> own) {}
 
-    /** What else files must be like to be used. */
+    /** A further check that the files must pass to be used. */
     public interface Demand {
         void check(Content content) throws CertificateException;
     }
@@ -60,7 +60,7 @@ public final class TlsFiles {
     }
 
     /**
-     * Takes the files anew if any has changed; true then. Their texts are compared, as times of files miss a swapped link
+     * Reloads the files if any has changed; true then. Their texts are compared, as times of files miss a swapped link
      * and a copy that keeps them.
      *
      * @throws IOException where they cannot be used; the former content stays

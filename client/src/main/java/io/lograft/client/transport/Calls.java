@@ -47,8 +47,8 @@ public final class Calls {
      * A call that any broker answers.
      *
      * @param refusal finds the failure in an answer, null for a good one; a passing one is tried again
-     * @param whereDone the refusal of a change that was made before. After an attempt whose outcome is not known it says that this
-     *     one has done it, and counts as a good answer; null for none
+     * @param whereDone the refusal of a change that was made before. After an attempt whose outcome is not known it
+     *     says that this one has done it, and counts as a good answer; null for none
      */
     public record Question<Q, R>(
             MethodDescriptor<Q, R> method, Q request, Function<R, Failure> refusal, ErrorCode whereDone) {
@@ -64,8 +64,9 @@ public final class Calls {
     }
 
     /**
-     * The same for a change that may take long: an attempt that is under way is not given up for another broker's, and is
-     * made again only where nothing came of it or the connection broke. The broker asked has tried for long enough itself.
+     * The same for a change that may take long: an attempt that is under way is not given up for another broker's, and
+     * is made again only where nothing came of it or the connection broke. The broker asked has tried for long enough
+     * itself.
      */
     public <Q, R> void anyBrokerLongRunning(Question<Q, R> question, long timeoutMs, Consumer<Reply<R>> done) {
         anyBroker(question, timeoutMs, new AttemptPolicy(timeoutMs, Calls::isNothingDone), done);
@@ -74,7 +75,7 @@ public final class Calls {
     /** How long one attempt may take, and which of its failures another attempt may get over. */
     private record AttemptPolicy(long attemptMsMax, Predicate<ErrorCode> mayPass) {}
 
-    /** What does not exist here does not exist elsewhere either. */
+    /** A topic, partition or broker that one broker does not know is unknown to the others too. */
     private static boolean mayPass(ErrorCode code) {
         return switch (code) {
             case UNKNOWN_TOPIC, UNKNOWN_PARTITION, UNKNOWN_BROKER -> false;
@@ -174,7 +175,7 @@ public final class Calls {
             }
         }
 
-        /** Nobody has ever answered here: there is probably no cluster, which is to be told soon. */
+        /** If no broker has ever answered there is probably no cluster, which is to be told soon. */
         private long connectDeadlineMs(Failure failure) {
             boolean isUnreachable = lastGood == null && failure.code() == ErrorCode.UNAVAILABLE;
             return isUnreachable ? startMs + connectTimeoutMs : deadlineMs;

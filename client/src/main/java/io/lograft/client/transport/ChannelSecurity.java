@@ -36,7 +36,7 @@ public final class ChannelSecurity implements ClientInterceptor {
         this.headers = headers;
     }
 
-    /** For gRPC channels that show, and trust, what the files hold at each handshake. */
+    /** For gRPC channels that show, and trust, the certificates that the files hold at each handshake. */
     public static SslContext context(Supplier<TlsFiles.Content> files) {
         try {
             return GrpcSslContexts.forClient()

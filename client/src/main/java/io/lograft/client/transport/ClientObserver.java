@@ -3,8 +3,9 @@ package io.lograft.client.transport;
 import io.lograft.model.ErrorCode;
 
 /**
- * Hears what the producers and consumers of a session do: once for a batch or a poll, and for a single record only if it fails.
- * Called on the client loop and on the application's threads, so it must not block. The group of a consumer without one is "".
+ * Observes the producers and consumers of a session: once for a batch or a poll, and for a single record only if it
+ * fails. Called on the client loop and on the application's threads, so it must not block. The group of a consumer
+ * without one is "".
  */
 public interface ClientObserver {
     /** The latency counts from the moment that the batch got its first record. */
@@ -25,7 +26,7 @@ public interface ClientObserver {
 
     void rebalanced(String group, RebalanceKind change);
 
-    /** What a rebalance did to partitions of a member. */
+    /** The effect of a rebalance on partitions of a member. */
     enum RebalanceKind {
         ASSIGNED,
         REVOKED,

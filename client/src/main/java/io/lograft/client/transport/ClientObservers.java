@@ -9,7 +9,9 @@ public final class ClientObservers {
 
     private final CopyOnWriteArrayList<Observing> all = new CopyOnWriteArrayList<>();
 
-    /** An observer that throws is removed and its exception handed to {@code onFailure}: metrics must not stop records. */
+    /**
+     * An observer that throws is removed and its exception handed to {@code onFailure}: metrics must not stop records.
+     */
     public void add(ClientObserver observer, Consumer<Throwable> onFailure) {
         all.add(new Observing(observer, onFailure));
     }

@@ -32,7 +32,7 @@ public final class Connections {
     private ClusterView view = ClusterView.EMPTY;
     private boolean isClosed;
 
-    /** A channel, the broker that answered on it (-1 if not known), and when it was last told to connect anew. */
+    /** A channel, the broker that answered on it (-1 if not known), and when it was last told to reconnect. */
     private static final class Link {
         private final ManagedChannel channel;
         private int brokerId = -1;

@@ -29,9 +29,9 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * Runs the readers of one consumer's partitions: keeps a fetch session with each leader's broker, and fills a queue that
- * the application's thread empties. The queue is bounded by the credit that was granted. Public methods may be called
- * from any thread; the rest runs on the client loop.
+ * Runs the readers of one consumer's partitions: keeps a fetch session with each leader's broker, and fills a queue
+ * that the application's thread empties. The queue is bounded by the credit that was granted. Public methods may be
+ * called from any thread; the rest runs on the client loop.
  */
 public final class ConsumerRuntime {
     private static final long LOOK_UP_MS = 10_000;
@@ -60,7 +60,7 @@ public final class ConsumerRuntime {
     /**
      * How a consumer works.
      *
-     * @param prefetchBytes what may be on its way or wait for the application, over all brokers
+     * @param prefetchBytes the bytes that may be on its way or wait for the application, over all brokers
      * @param maxPartitionBytes greatest size of one partition's data in one answer
      * @param outOfRange where to go from an offset that does not exist; null: report it
      */
@@ -103,17 +103,17 @@ public final class ConsumerRuntime {
         metadata.start();
     }
 
-    /** What was read, in order per partition. */
+    /** The fetched chunks, in order per partition. */
     public BlockingQueue<FetchedChunk> chunks() {
         return chunks;
     }
 
-    /** The newest high watermark heard of, -1 for none. */
+    /** The newest high watermark received, -1 for none. */
     public long highWatermark(TopicPartition partition) {
         return highWatermarks.getOrDefault(partition, -1L);
     }
 
-    /** The newest log start heard of, 0 for none. */
+    /** The newest log start received, 0 for none. */
     public long logStart(TopicPartition partition) {
         return logStarts.getOrDefault(partition, 0L);
     }
@@ -138,7 +138,7 @@ public final class ConsumerRuntime {
             if (!isClosed) {
                 Lane former = lanes.get(partition);
                 if (former != null && former.isGone) {
-                    // What the application asks for now is meant for the topic that has the name now.
+                    // The application's request is meant for the topic that has the name now.
                     lanes.remove(partition);
                     byId.values().remove(former);
                 }
@@ -358,7 +358,7 @@ public final class ConsumerRuntime {
     private void lookUp(Lane lane, ReaderEffect.LookUp lookUp) {
         offsets.find(lane.partition, lookUp.place(), LOOK_UP_MS).thenAccept(reply -> {
             if (lane.isRemoved && reply.failure() == null) {
-                // It begins there all the same, whoever reads it next.
+                // The group begins there all the same, whichever member reads the partition next.
                 lane.reportPosition(reply.answer());
             }
             if (isClosed || lane.reader.number() != lookUp.number()) {
@@ -369,7 +369,7 @@ public final class ConsumerRuntime {
                 flushStreams();
             } else {
                 ErrorCode code = reply.failure().code();
-                // What may pass is no decision of the application's.
+                // A passing failure is not reported to the application.
                 if (!code.isRetriable() || code == ErrorCode.UNKNOWN_TOPIC || code == ErrorCode.UNKNOWN_PARTITION) {
                     report(lane, reply.failure());
                 }

@@ -5,8 +5,8 @@ import io.lograft.model.TopicPartition;
 import java.nio.ByteBuffer;
 
 /**
- * What the loop hands to the application's thread for one partition, in order: record batches, a position that moved by
- * itself, or a failure that the application has to decide about.
+ * An item that the loop hands to the application's thread for one partition, in order: record batches, a position that
+ * moved by itself, or a failure that the application has to decide about.
  *
  * @param generation the partition's seek count when it was read; older chunks are dropped
  * @param records whole record batches; null for the other kinds

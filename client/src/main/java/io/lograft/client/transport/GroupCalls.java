@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Calls about groups: to the coordinator of one, which is looked for anew after each failure by which it may have moved;
- * or to every live broker. Both try until time is up. May be called from any thread.
+ * Calls about groups: to the coordinator of one, which is looked up again after each failure by which it may have
+ * moved; or to every live broker. Both try until time is up. May be called from any thread.
  */
 public final class GroupCalls {
     private static final long ATTEMPT_MS_MAX = 5_000;
@@ -30,7 +30,10 @@ public final class GroupCalls {
         this.calls = calls;
     }
 
-    /** Asks the group's coordinator; answers once there is an answer that is no refusal, or a failure that does not pass. */
+    /**
+     * Asks the group's coordinator; answers once there is an answer that is no refusal, or a failure that does not
+     * pass.
+     */
     public <Q, R> CompletableFuture<Calls.Reply<R>> coordinator(
             String groupId, Calls.Question<Q, R> question, long timeoutMs) {
         metadata.start();
@@ -117,7 +120,7 @@ public final class GroupCalls {
             }
         }
 
-        /** That time is up says less than why it was needed. */
+        /** The last failure explains more than the timeout does. */
         private void giveUp(Failure failure) {
             boolean isTimeUp = lastFailure != null && failure.code() == ErrorCode.REQUEST_TIMED_OUT;
             done.complete(Calls.Reply.failed(isTimeUp ? lastFailure : failure));
@@ -139,7 +142,7 @@ public final class GroupCalls {
             this.deadlineMs = deadlineMs;
         }
 
-        /** All of them each time: what one broker had may have gone to another one meanwhile. */
+        /** All brokers are asked each time: a group may have moved between them meanwhile. */
         private void round() {
             lastFailure = null;
             answers.clear();

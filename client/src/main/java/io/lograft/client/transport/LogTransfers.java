@@ -13,8 +13,8 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sends batches of another log to the leaders of partitions. Tries once: after a failure the caller has to see where the log
- * ends now. {@link #append} may be called from any thread.
+ * Sends batches of another log to the leaders of partitions. Tries once: after a failure the caller has to see where
+ * the log ends now. {@link #append} may be called from any thread.
  */
 public final class LogTransfers {
     private final ClientLoop loop;
@@ -27,7 +27,7 @@ public final class LogTransfers {
         this.connections = connections;
     }
 
-    /** Has the batches appended at the offsets that they have; answers the offset after them, or what stood in the way. */
+    /** Appends the batches at the offsets that they have; answers the offset after them, or the failure. */
     public CompletableFuture<Calls.Reply<Long>> append(TopicPartition partition, ByteBuffer batches, long timeoutMs) {
         CompletableFuture<Calls.Reply<Long>> done = new CompletableFuture<>();
         metadata.await(view -> leader(view, partition) >= 0, timeoutMs)

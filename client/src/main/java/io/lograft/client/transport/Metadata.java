@@ -70,7 +70,7 @@ public final class Metadata {
         return view;
     }
 
-    /** Starts watching, if nobody did. */
+    /** Starts watching, unless that has begun. */
     public void start() {
         loop.execute(() -> {
             if (!isStarted && !isClosed) {
@@ -80,7 +80,9 @@ public final class Metadata {
         });
     }
 
-    /** Completes with the first view for which the test holds, or the failure that stood in the way for so long. */
+    /**
+     * Completes with the first view for which the test holds, or the failure that stood in the way until the timeout.
+     */
     public CompletableFuture<Calls.Reply<ClusterView>> await(Predicate<ClusterView> isEnough, long timeoutMs) {
         return await(isEnough, timeoutMs, timeoutMs);
     }
@@ -133,7 +135,7 @@ public final class Metadata {
         listeners.remove(listener);
     }
 
-    /** Uses at once what a broker said about a leader. */
+    /** Applies a broker's leader hint at once. */
     void hint(TopicId topic, int partition, LeaderHint hint) {
         if (cache.applyHint(topic, partition, WireMetadata.leader(hint), hint.getLeaderEpoch())) {
             publish();
@@ -316,7 +318,7 @@ public final class Metadata {
             onWatchEnded(this, Calls.failure(status.asRuntimeException(trailers)));
         }
 
-        /** Learns who answers here, and finds out when nobody does any more. */
+        /** Learns which broker answers here, and notices when it stops answering. */
         private void probe() {
             if (!isInUse()) {
                 return;

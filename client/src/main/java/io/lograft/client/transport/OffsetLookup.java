@@ -37,7 +37,7 @@ public final class OffsetLookup {
         this.connections = connections;
     }
 
-    /** What is asked about a partition: one of its ends, a time, or the age of a record. */
+    /** A question about a partition: one of its ends, a time, or the age of a record. */
     public sealed interface Question permits Earliest, Latest, AtOrAfter, MaxTimestamp, AgeOf, LastOf {}
 
     /** The log start offset. */
@@ -66,7 +66,7 @@ public final class OffsetLookup {
      */
     public record Answer(long offset, long timestampMs, int leaderEpoch, long ageMs, long sequence) {}
 
-    /** What was found: for each partition an answer, or why there is none. */
+    /** For each partition an answer, or why there is none. */
     public record Answers(Map<TopicPartition, Answer> found, Map<TopicPartition, Failure> missing) {}
 
     /** Answers for all partitions, or the failure that stood in the way. */
@@ -78,7 +78,9 @@ public final class OffsetLookup {
                 : Calls.Reply.failed(lookup.lastFailure));
     }
 
-    /** The same, where one partition without a leader, or without a topic, is no reason to tell nothing of the others. */
+    /**
+     * The same, where one partition without a leader, or without a topic, is no reason to tell nothing of the others.
+     */
     public CompletableFuture<Answers> askEach(Map<TopicPartition, Question> questions, long timeoutMs) {
         return start(questions, timeoutMs, true).done;
     }
@@ -91,7 +93,7 @@ public final class OffsetLookup {
             if (atEnd.failure() != null || !place.isByTime()) {
                 return CompletableFuture.completedFuture(atEnd);
             }
-            // Asked after the end: what is written in between lies behind either answer.
+            // Asked after the end: a record written in between lies behind either answer.
             long leftMs = Math.max(1, deadlineMs - ClientLoop.nowMs());
             return offset(partition, new AtOrAfter(place.sinceMs()), leftMs)
                     .thenApply(byTime -> byTime.failure() == null && byTime.answer() < 0 ? atEnd : byTime);
@@ -266,7 +268,7 @@ public final class OffsetLookup {
                     : !lastFailure.code().isRetriable();
         }
 
-        /** What does not exist according to metadata is not waited for. */
+        /** A topic or partition that does not exist according to metadata is not waited for. */
         private boolean isFinal(Failure failure) {
             return failure != null
                     && (failure.code() == ErrorCode.UNKNOWN_TOPIC

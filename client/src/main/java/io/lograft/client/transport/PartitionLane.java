@@ -17,7 +17,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * The way of one partition's records from the application's threads to the client loop. Threads add records under the
  * lane's lock, which is held for one record at a time; the loop takes batches out under it and runs the sender. Guarded
- * by the lane's lock: accumulator, what closed it, count of appended records. Owned by the client loop: the rest.
+ * by the lane's lock: accumulator, the failure that closed it, count of appended records. Owned by the client loop: the
+ * rest.
  */
 public final class PartitionLane implements BatchSource {
     private final ProducerRuntime runtime;
@@ -58,8 +59,8 @@ public final class PartitionLane implements BatchSource {
     }
 
     /**
-     * Adds a record; waits for memory where there is none and the thread may wait. Answers why it did not, null if it did;
-     * the outcome is not told then.
+     * Adds a record; waits for memory where there is none and the thread may wait. Answers why it did not, null if it
+     * did; the outcome is not told then.
      *
      * @param sizeBytesMax the most that the record takes in a batch
      */
@@ -93,7 +94,7 @@ public final class PartitionLane implements BatchSource {
         }
     }
 
-    /** Of a producer with a name: nothing behind a record that may still be wanted is taken, either. */
+    /** For a producer with a name: nothing behind a record that may still be wanted is taken, either. */
     private synchronized Failure refuse(Failure failure, long sequence) {
         if (!NamedStops.isCausedBy(failure.code())) {
             accumulator.passOver();
@@ -141,7 +142,7 @@ public final class PartitionLane implements BatchSource {
         }
     }
 
-    /** The loop is about to look at the lane; what is added from now on wakes it again. */
+    /** The loop is about to look at the lane; a record added from now on wakes it again. */
     void clearWoken() {
         isWoken.set(false);
     }

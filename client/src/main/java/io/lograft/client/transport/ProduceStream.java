@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The stream of batches to one broker. What is added goes out at {@link #flush}, several batches to a message, as far
- * as flow control lets it. Owned by: client loop.
+ * The stream of batches to one broker. Added batches go out at {@link #flush}, several batches to a message, as far as
+ * flow control lets it. Owned by: client loop.
  */
 final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
     private static final int MESSAGE_BYTES_TARGET = 1 << 20;
@@ -77,7 +77,7 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
         outbox.add(request.build());
     }
 
-    /** Sends what was added, as far as the stream takes it now; the rest follows by itself. */
+    /** Sends the added batches, as far as the stream takes them now; the rest follows by itself. */
     void flush() {
         while (!isClosed && !outbox.isEmpty() && call.isReady()) {
             ProduceRequest.Builder request = ProduceRequest.newBuilder();
@@ -95,7 +95,7 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
         }
     }
 
-    /** Sends what was added, then ends the sending side; the broker ends the stream once it has all of it. */
+    /** Sends the added batches, then ends the sending side; the broker ends the stream once it has all of them. */
     void finish() {
         isFinishing = true;
         flush();

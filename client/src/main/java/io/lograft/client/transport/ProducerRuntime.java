@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the senders of one producer's partitions and carries out what they want: keeps a stream to each leader's broker,
+ * Runs the senders of one producer's partitions and carries out their effects: keeps a stream to each leader's broker,
  * hands answers, breaks, metadata and timers back. Public methods may be called from any thread; the rest runs on the
  * client loop.
  */
@@ -54,7 +54,7 @@ public final class ProducerRuntime {
     /** Completed once the streams have ended that are to end by themselves; null while there are none. */
     private CompletableFuture<Void> finished;
 
-    /** Somebody waits until each of these lanes has this many records done. */
+    /** A caller waits until each of these lanes has this many records done. */
     private record Flush(Map<PartitionLane, Long> targets, CompletableFuture<Void> done) {}
 
     ProducerRuntime(
@@ -108,7 +108,10 @@ public final class ProducerRuntime {
         return topics.compute(name, (n, old) -> grow(known, old, left));
     }
 
-    /** A topic was made anew: answers why records of a producer with a name did not get into the old one, null if all did. */
+    /**
+     * A topic was recreated: answers why records of a producer with a name did not get into the old one, null if all
+     * did.
+     */
     private Failure endOf(TopicLanes old) {
         CompletableFuture<Failure> first = new CompletableFuture<>();
         Runnable ending = () -> {
@@ -171,7 +174,7 @@ public final class ProducerRuntime {
         flushStreams();
     }
 
-    /** What holds partitions up whose records are waiting: the reason that brokers gave last. */
+    /** For each partition whose records are stuck, the reason that a broker gave last. */
     public CompletableFuture<Map<TopicPartition, Failure>> holdUps() {
         CompletableFuture<Map<TopicPartition, Failure>> found = new CompletableFuture<>();
         loop.execute(() -> {
@@ -206,8 +209,8 @@ public final class ProducerRuntime {
     }
 
     /**
-     * Fails what is not acknowledged, and ends the streams. Where brokers do not answer (acks NONE) nothing but the end of
-     * a stream tells that they have what was sent, so that is waited for, for 2 s at most.
+     * Fails the unacknowledged records, and ends the streams. Where brokers do not answer (acks NONE) nothing but the
+     * end of a stream tells that they have the batches, so that is waited for, for 2 s at most.
      */
     public CompletableFuture<Void> close() {
         CompletableFuture<Void> done = new CompletableFuture<>();

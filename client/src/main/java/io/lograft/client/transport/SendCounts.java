@@ -3,7 +3,7 @@ package io.lograft.client.transport;
 import io.lograft.model.ErrorCode;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What a producer counts of its records. Safe for use by several threads. */
+/** A producer's counts of records. Safe for use by several threads. */
 public final class SendCounts {
     private final LongAdder sent = new LongAdder();
     private final LongAdder acknowledged = new LongAdder();

@@ -28,7 +28,9 @@ public final class Session implements AutoCloseable {
     private final LogTransfers transfers;
     private final boolean isEncrypted;
 
-    /** A session with the cluster that these brokers belong to; one live one is enough, which has to be found in time. */
+    /**
+     * A session with the cluster that these brokers belong to; one live one is enough, which has to be found in time.
+     */
     public Session(List<ServerAddress> bootstrap, long connectTimeoutMs, ChannelSecurity security) {
         isEncrypted = security.isEncrypted();
         connections = new Connections(loop, bootstrap, security);
@@ -68,8 +70,8 @@ public final class Session implements AutoCloseable {
     }
 
     /**
-     * Waits for a topic as {@link Metadata#await} does. Metadata leave out what a user may not see, so it is asked for by
-     * name too; a denial ends the wait, with an empty view.
+     * Waits for a topic as {@link Metadata#await} does. Metadata leave out a topic that a user may not see, so it is
+     * asked for by name too; a denial ends the wait, with an empty view.
      */
     public CompletableFuture<Calls.Reply<ClusterView>> awaitTopic(String topic, long timeoutMs, long timeoutMsMax) {
         CompletableFuture<Calls.Reply<ClusterView>> known =
@@ -114,7 +116,7 @@ public final class Session implements AutoCloseable {
         return new ConsumerRuntime(loop, metadata, connections, offsets, settings);
     }
 
-    /** Ends all calls and the thread. Whatever still waits fails. */
+    /** Ends all calls and the thread. Pending calls fail. */
     @Override
     public void close() {
         CompletableFuture<List<ManagedChannel>> ended = new CompletableFuture<>();

@@ -36,8 +36,8 @@ public final class TopicLanes {
     }
 
     /**
-     * Why a producer with a name must write nothing here: the topic was made anew, and records failed in the one before.
-     * Null if that is not so.
+     * Why a producer with a name must write nothing here: the topic was recreated, and records failed in the one
+     * before. Null if that is not so.
      */
     public Failure stoppedBy() {
         return stoppedBy;

@@ -1,8 +1,8 @@
 package io.lograft.client.core.fetch;
 
 /**
- * Bounds what is prefetched from one broker: bytes granted to it and not yet received, and bytes received that wait for
- * the application, together stay within a budget, over all the streams that follow each other. Owned by: client loop.
+ * Bounds the prefetch from one broker: bytes granted to it and not yet received, and bytes received that wait for the
+ * application, together stay within a budget, over all the streams that follow each other. Owned by: client loop.
  */
 public final class FetchCredit {
     private final long budgetBytes;
@@ -13,7 +13,7 @@ public final class FetchCredit {
         this.budgetBytes = budgetBytes;
     }
 
-    /** A new stream: what was granted on the one before is void. The first grant, at least one byte. */
+    /** A new stream: the credit of the one before is void. The first grant, at least one byte. */
     public long open() {
         outstandingBytes = Math.max(1, budgetBytes - bufferedBytes);
         return outstandingBytes;
@@ -25,7 +25,10 @@ public final class FetchCredit {
         bufferedBytes += bytes;
     }
 
-    /** The application took data, or it was dropped. Answers what to grant now: 0 until a quarter of the budget is free. */
+    /**
+     * The application took data, or it was dropped. Answers the bytes to grant now: 0 until a quarter of the budget is
+     * free.
+     */
     public long consumed(long bytes) {
         bufferedBytes -= bytes;
         long free = budgetBytes - bufferedBytes - outstandingBytes;

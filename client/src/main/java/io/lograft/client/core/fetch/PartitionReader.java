@@ -5,7 +5,7 @@ import io.lograft.model.ErrorCode;
 import java.util.List;
 
 /**
- * Where one partition is read from, and of whom. Whatever breaks, reading goes on at the offset behind the last batch
+ * Where one partition is read from, and of whom. After any failure reading goes on at the offset behind the last batch
  * received, under a new number, so that nothing is read twice or left out; data that carry an older number are dropped.
  *
  * <pre>
@@ -59,7 +59,7 @@ public final class PartitionReader {
         return number;
     }
 
-    /** Takes an event in, and adds what is to be done to {@code effects}. */
+    /** Handles an event, and adds the resulting actions to {@code effects}. */
     public void on(ReaderEvent event, long nowMs, List<ReaderEffect> effects) {
         if (event instanceof ReaderEvent.LeaderIs leaderIs) {
             onLeader(leaderIs, effects);
@@ -166,7 +166,7 @@ public final class PartitionReader {
         }
     }
 
-    /** Ends the present assignment; what is still on its way is dropped by its number. */
+    /** Ends the present assignment; batches still in flight are dropped by their number. */
     private void stop(State next, List<ReaderEffect> effects) {
         if (assignedTo != NO_LEADER) {
             effects.add(new ReaderEffect.Unassign(assignedTo));

@@ -5,7 +5,7 @@ import io.lograft.model.TopicPartition;
 import java.util.List;
 import java.util.Map;
 
-/** What a member of the classic protocol sends to the coordinator. */
+/** The requests that a member of the classic protocol sends to the coordinator. */
 public sealed interface ClassicCall {
 
     /** Joins, or joins again; answered with {@link MemberEvent.Joined}, perhaps late. */
@@ -15,7 +15,9 @@ public sealed interface ClassicCall {
         }
     }
 
-    /** Asks for the assignment, and as the leader brings all; answered with {@link MemberEvent.Synced}, perhaps late. */
+    /**
+     * Asks for the assignment, and as the leader brings all; answered with {@link MemberEvent.Synced}, perhaps late.
+     */
     record Sync(int generation, String memberId, Map<String, List<TopicPartition>> assignments) implements ClassicCall {
         public Sync {
             assignments = Map.copyOf(assignments);

@@ -20,8 +20,8 @@ import java.util.TreeSet;
 
 /**
  * A member of a group of the classic protocol, in which one of the members assigns. When the group rebalances, it gives
- * all partitions up before it joins again; with cooperative assignors only it reads on instead, gives up what the new
- * assignment takes from it, and then joins once more, so that others get that.
+ * all partitions up before it joins again; with cooperative assignors only it reads on instead, gives up the partitions
+ * that the new assignment takes from it, and then joins once more, so that others get them.
  *
  * <pre>
  * OUT       not subscribed, or failed
@@ -48,18 +48,18 @@ public final class ClassicMembership extends MemberLifecycle {
     private final Set<PartitionId> givingUp = new TreeSet<>();
     /** Assigned, but not known to the metadata yet. */
     private final Set<TopicPartition> unknown = new TreeSet<>();
-    /** What it told of at its last join, and lost by the answer. */
+    /** Partitions that the last join claimed, and that its answer showed to be lost. */
     private Set<TopicPartition> lostByJoining = Set.of();
     /** Joins again as soon as all is given up. */
     private boolean isJoinDue;
-    /** What it told at its last join. */
+    /** The topics named in the last join. */
     private Set<String> joinedTopics = Set.of();
-    /** As the leader: what the topics of all members looked like when it assigned; else null. */
+    /** As the leader: the shapes of all members' topics when it assigned; else null. */
     private Map<String, TopicShape> assignedTopics;
 
     private Set<String> groupTopics = Set.of();
     private AssignmentQuery question = AssignmentQuery.NONE;
-    /** What to bring to the coordinator with the sync. */
+    /** The assignments that the sync sends to the coordinator. */
     private Map<String, List<TopicPartition>> assignments = Map.of();
 
     /** Which partitions were assigned, which a leader has to ask that did not assign its generation itself. */
@@ -68,11 +68,11 @@ public final class ClassicMembership extends MemberLifecycle {
         /** Comes next. */
         DUE,
         IN_FLIGHT,
-        /** Comes again after a heartbeat, which tells what is wrong. */
+        /** Comes again after a heartbeat, which reveals the cause. */
         FAILED
     }
 
-    /** What of a topic decides about its assignment. */
+    /** The properties of a topic that its assignment depends on. */
     private record TopicShape(TopicId id, int partitionCount) {}
 
     /** Makes a member that has not joined; it offers the assignors in this order. */
@@ -193,7 +193,7 @@ public final class ClassicMembership extends MemberLifecycle {
                 .filter(assignor -> assignor.name().equals(joined.assignor()))
                 .findFirst()
                 .map(assignor -> assignor.assign(counts, joined.members()))
-                .orElse(Map.of()); // Cannot be: only what all members offer is chosen.
+                .orElse(Map.of()); // Cannot be: only an assignor that all members offer is chosen.
     }
 
     private Map<String, TopicShape> shapesOf(Set<String> topics) {
@@ -223,7 +223,7 @@ public final class ClassicMembership extends MemberLifecycle {
         Set<PartitionId> revoked = new TreeSet<>(owned.values());
         revoked.removeAll(kept);
         revoke(revoked, effects);
-        // The others get what it has told of and is not to have once it joins without that.
+        // Partitions that this member claimed but does not keep reach other members only after it rejoins without them.
         isJoinDue = !revoked.isEmpty() || !synced.partitions().containsAll(lostByJoining);
         lostByJoining = Set.of();
         assignKnown(effects);
@@ -328,7 +328,7 @@ public final class ClassicMembership extends MemberLifecycle {
     }
 
     /**
-     * The leader that was here before may have died before the topics changed, so what they look like now says nothing of
+     * The leader that was here before may have died before the topics changed, so their present shape says nothing of
      * the assignment.
      */
     private void onDescribed(MemberEvent.Described described, long nowMs, List<MemberEffect> effects) {

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Brings commits to the coordinator in the order in which they were made, one request at a time. What is made meanwhile
- * goes into the next one together; of two commits of a partition only the later counts. A request whose answer was lost
+ * Brings commits to the coordinator in the order in which they were made, one request at a time. Commits made meanwhile
+ * go into the next one together; of two commits of a partition only the later counts. A request whose answer was lost
  * is sent again, which does no harm as nothing overtakes it.
  *
  * <p>Owned by: client loop.
@@ -24,7 +24,7 @@ public final class CommitQueue {
     /** How often a commit may meet an epoch that the coordinator has left behind, before it fails. */
     private static final int GENERATION_ATTEMPTS_MAX = 6;
 
-    /** What is to be done, in this order. */
+    /** The actions to carry out, in this order. */
     public sealed interface Effect {
         /** Send this, and answer with {@link #answered} or {@link #refused}. */
         record Send(Map<PartitionId, CommitPoint> points) implements Effect {}
@@ -143,8 +143,8 @@ public final class CommitQueue {
     }
 
     /**
-     * A commit that expires may have been written, its answer alone was lost. So those before it, which are tried again, do
-     * not bring back what was committed earlier.
+     * A commit that expires may have been written, its answer alone was lost. So those before it, which are tried
+     * again, do not bring back older offsets.
      */
     private static void failExpired(List<Commit> commits, long atMs, Failure last, List<Effect> effects) {
         Map<PartitionId, CommitPoint> expired = new HashMap<>();

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A member of a group whose coordinator assigns. It says in each heartbeat all about itself, and lets the coordinator
+ * A member of a group whose coordinator assigns. It sends its whole state in each heartbeat, and lets the coordinator
  * keep the answer until there is something new. Partitions that it is asked to give up it keeps naming until the
  * application has stopped to read them; the others are read on meanwhile.
  *
@@ -37,9 +37,9 @@ public final class GroupMembership extends MemberLifecycle {
 
     private int epoch;
     private long stay;
-    /** What the application reads, or has not given up completely. */
+    /** The partitions that the application reads, or has not given up completely. */
     private final Set<PartitionId> owned = new TreeSet<>();
-    /** Those of them that it was asked to give up. */
+    /** The owned partitions that the application was asked to give up. */
     private final Set<PartitionId> givingUp = new TreeSet<>();
 
     private long answeredNumber;
@@ -114,7 +114,9 @@ public final class GroupMembership extends MemberLifecycle {
         }
     }
 
-    /** The answer may be that to an earlier heartbeat than the newest; it is what the coordinator knew then. */
+    /**
+     * The answer may be that to an earlier heartbeat than the newest; it shows the coordinator's state at that time.
+     */
     private void take(MemberEvent.Answered answer, long nowMs, List<MemberEffect> effects) {
         Set<PartitionId> added = new TreeSet<>(answer.assignment());
         added.removeAll(owned);

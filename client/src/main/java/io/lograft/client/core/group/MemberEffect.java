@@ -5,8 +5,8 @@ import io.lograft.model.PartitionId;
 import java.util.Set;
 
 /**
- * What a {@link Membership} wants done, in this order. A <em>stay</em> is the time from one joining to the loss of
- * all partitions; its number tells late reactions to what came before.
+ * The actions that a {@link Membership} asks for, in this order. A <em>stay</em> is the time from one joining to the
+ * loss of all partitions; its number identifies late reactions to an earlier stay.
  */
 public sealed interface MemberEffect {
 

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What happens to a {@link Membership}. */
+/** The inputs of a {@link Membership}. */
 public sealed interface MemberEvent {
 
-    /** The application wants to read this, from now on or instead of what it wanted before. */
+    /** The application sets or replaces its subscription. */
     record Subscribed(TopicSelection subscription) implements MemberEvent {}
 
     /** The application wants to read nothing any more, and has given all partitions up. */
@@ -33,8 +33,8 @@ public sealed interface MemberEvent {
      * The classic protocol: the coordinator answered the join of this number.
      *
      * @param assignor the one in use
-     * @param members what all members subscribed to, only for the leader; their order decides who keeps more
-     * @param skipsAssignment the leader is not to assign anew
+     * @param members the subscriptions of all members, only for the leader; their order decides which member keeps more
+     * @param skipsAssignment the leader is not to reassign
      */
     record Joined(
             long number,
@@ -67,7 +67,7 @@ public sealed interface MemberEvent {
     /** The classic protocol: the coordinator took the heartbeat or leave of this number. */
     record Accepted(long number) implements MemberEvent {}
 
-    /** The classic protocol: what is known of the topics has changed. */
+    /** The classic protocol: the topics' metadata have changed. */
     record ViewChanged(ClusterView view) implements MemberEvent {}
 
     /** The call of this number failed. */

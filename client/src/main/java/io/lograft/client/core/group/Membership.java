@@ -19,6 +19,6 @@ public interface Membership {
     /** When {@link MemberEvent.Tick} is due; Long.MAX_VALUE for never. */
     long dueMs(long nowMs);
 
-    /** Takes an event in, and adds what is to be done to {@code effects}. */
+    /** Handles an event, and adds the resulting actions to {@code effects}. */
     void on(MemberEvent event, long nowMs, List<MemberEffect> effects);
 }

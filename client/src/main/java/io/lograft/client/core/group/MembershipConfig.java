@@ -5,7 +5,7 @@ package io.lograft.client.core.group;
  *
  * @param memberId random, never used by another member
  * @param instanceId empty: a dynamic member; otherwise its partitions are kept for it while it is away for a short time
- * @param maxPollIntervalMs a member whose application does not poll for so long leaves the group
+ * @param maxPollIntervalMs a member whose application does not poll for this long leaves the group
  */
 public record MembershipConfig(String memberId, String instanceId, long maxPollIntervalMs) {
     public boolean isStatic() {

@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What the application has not heard of yet. A partition that the group gave to this member gets to the application once
- * its name and the group's offset in it are known; one that is taken back before that never troubles it. Of a partition
- * that was lost the application may not commit anything any more, though it still takes it for its own.
+ * Changes of the assignment that have not reached the application yet. A partition that the group gave to this member
+ * gets to the application once its name and the group's offset in it are known; one that is taken back before that
+ * never troubles it. The application may not commit in a lost partition, even before it learns of the loss.
  *
  * <p>Owned by: client loop.
  */
@@ -27,13 +27,13 @@ public final class PendingAssignments {
      * Where to begin.
      *
      * @param committed null where the group has committed nothing
-     * @param fromNowOn where to begin without a commit, if only what is written from now on is wanted
+     * @param fromNowOn where to begin without a commit, if only records written from now on are wanted
      */
     public record Start(PartitionId id, CommitPoint committed, LogPlace fromNowOn) {}
 
     /**
-     * What is known of the start in a partition: nothing yet, or how far the group got, null for nowhere, and when the
-     * oldest offset was committed that it has in the topic.
+     * The start in a partition, once it is fetched: the group's offset, null for none, and the time of the group's
+     * oldest commit in the topic.
      */
     private record Arrival(boolean isAsked, CommitPoint committed, long oldestMs) {
         private static final Arrival UNKNOWN = new Arrival(false, null, StartPositions.NEVER);
@@ -41,9 +41,9 @@ public final class PendingAssignments {
 
     private final Map<PartitionId, Arrival> arriving = new HashMap<>();
     private final Set<PartitionId> lost = new HashSet<>();
-    /** What the question under way is about; null while there is none. */
+    /** The partitions of the running offset fetch; null while there is none. */
     private Set<PartitionId> asked;
-    /** Counts what was taken back: offsets asked for before may be older than what comes to the same partition next. */
+    /** Counts revocations: offsets fetched before one may be out of date if the partition is assigned again. */
     private long takenBack;
 
     private long takenBackBefore;
@@ -53,7 +53,7 @@ public final class PendingAssignments {
         partitions.forEach(partition -> arriving.put(partition, Arrival.UNKNOWN));
     }
 
-    /** These go; returns those of them that the application never heard of. */
+    /** Revokes partitions; returns those that never reached the application. */
     public Set<PartitionId> takeBack(Set<PartitionId> partitions) {
         Set<PartitionId> unseen = new HashSet<>(partitions);
         unseen.retainAll(arriving.keySet());
@@ -64,7 +64,7 @@ public final class PendingAssignments {
         return unseen;
     }
 
-    /** These may be another member's already; returns those that the application has to be told of. */
+    /** These partitions may be another member's already; returns those that the application has to be told of. */
     public Set<PartitionId> lose(Set<PartitionId> partitions) {
         Set<PartitionId> known = new TreeSet<>(partitions);
         known.removeAll(arriving.keySet());
@@ -91,7 +91,9 @@ public final class PendingAssignments {
         takenBack++;
     }
 
-    /** True where the group's offsets are to be asked for now; {@link #fetched} or {@link #notFetched} has to follow. */
+    /**
+     * True where the group's offsets are to be asked for now; {@link #fetched} or {@link #notFetched} has to follow.
+     */
     public boolean beginFetch() {
         Set<PartitionId> open = new HashSet<>();
         arriving.forEach((partition, arrival) -> {
@@ -107,7 +109,7 @@ public final class PendingAssignments {
         return true;
     }
 
-    /** The coordinator told what the group has committed, and for each topic when the oldest of that was. */
+    /** Takes the group's committed offsets, and for each topic the time of the oldest commit. */
     public void fetched(Map<PartitionId, CommitPoint> committed, Map<TopicId, Long> oldestMs) {
         if (takenBack == takenBackBefore) {
             asked.forEach(partition -> arriving.put(
@@ -143,7 +145,7 @@ public final class PendingAssignments {
         return ready;
     }
 
-    /** Of the fetch that has begun. */
+    /** The topics of the fetch that has begun. */
     public List<TopicId> askedTopics() {
         return asked.stream().map(PartitionId::topic).distinct().toList();
     }

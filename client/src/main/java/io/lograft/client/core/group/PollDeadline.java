@@ -9,7 +9,7 @@ final class PollDeadline {
         this.intervalMs = intervalMs;
     }
 
-    /** The member joins: what was before counts no more. */
+    /** The member joins: earlier idle time does not count. */
     void reset() {
         idleSinceMs = MemberEvent.Tick.POLLING;
     }

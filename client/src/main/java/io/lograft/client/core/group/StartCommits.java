@@ -13,28 +13,28 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Commits where a group begins in partitions in which it had committed nothing, whether the application commits by itself
- * or not: the next reader of an idle partition would else look for the end anew, and leave out what was written in
- * between.
+ * Commits where a group begins in partitions in which it had committed nothing, whether the application commits by
+ * itself or not: the next reader of an idle partition would else look for the end again, and leave out the records
+ * written in between.
  *
  * <p>Owned by: client loop.
  */
 public final class StartCommits {
-    /** Who gives a partition up, or leaves, waits for its start to be durable for so long at most. */
+    /** The longest time that a revocation or a leave waits for a partition's start to be durable. */
     public static final long WAIT_MS_MAX = 3_000;
 
     private static final long AGAIN_MS = 1_000;
 
-    /** What is to be done, in this order. */
+    /** The actions to carry out, in this order. */
     public sealed interface Effect {
         /** Commit this, and tell {@link #committed}. */
         record Commit(Map<PartitionId, CommitPoint> points) implements Effect {}
 
-        /** What waited by this number goes on. */
+        /** The action that waited under this number may proceed. */
         record Proceed(long number) implements Effect {}
     }
 
-    /** What the application committed last where nothing was durable, and how many such commits have no outcome yet. */
+    /** The application's last commit where nothing was durable, and how many such commits have no outcome yet. */
     private record Replaced(CommitPoint last, int openCommits) {}
 
     private record Waiter(long number, Set<PartitionId> partitions, long untilMs) {}
@@ -54,7 +54,7 @@ public final class StartCommits {
         awaited.add(partition);
     }
 
-    /** The group begins here, unless the partition is another's by now, or the application has said where it is. */
+    /** The group begins here, unless the partition is another's by now, or the application has set a position. */
     public void found(PartitionId partition, long offset, List<Effect> effects) {
         if (awaited.remove(partition)) {
             found.put(partition, new CommitPoint(offset, -1, ""));
@@ -83,8 +83,8 @@ public final class StartCommits {
     }
 
     /**
-     * What became of that. Where nothing is known to be durable, what the application said last is committed; the start
-     * could be behind a commit whose answer was lost.
+     * Takes the outcome of the application's commit. Where nothing is known to be durable, the application's last
+     * offset is committed; the start could be behind a commit whose answer was lost.
      */
     public void applicationCommitted(Collection<PartitionId> partitions, boolean isDurable, List<Effect> effects) {
         for (PartitionId partition : partitions) {
@@ -116,7 +116,7 @@ public final class StartCommits {
         return all;
     }
 
-    /** What became of a commit; {@code failure} null: the points are durable. */
+    /** Takes the outcome of a commit; {@code failure} null: the points are durable. */
     public void committed(Map<PartitionId, CommitPoint> points, Failure failure, long nowMs, List<Effect> effects) {
         isUnderWay = false;
         if (failure == null || !isWorthARetry(failure.code())) {

@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Where a reader that wants what is written from now on begins in a partition in which nothing is committed. "Now" is when
- * the reading of the topic began, not when the partition came to this reader: a partition that was added since is read
- * from its start, as nobody can have read it before. So is one that was added after the group's oldest commit in the
- * topic. Any other partition of a topic with commits is read from the time of the oldest one.
+ * Where a reader that wants only records written from now on begins in a partition in which nothing is committed. "Now"
+ * is when the reading of the topic began, not when the partition came to this reader: a partition that was added since
+ * is read from its start, as no member can have read it before. So is one that was added after the group's oldest
+ * commit in the topic. Any other partition of a topic with commits is read from the time of the oldest one.
  *
  * <p>Owned by: client loop, or the consumer's thread.
  */
@@ -47,7 +47,7 @@ public final class StartPositions {
         found.clear();
     }
 
-    /** The first view of the cluster tells what was there at a subscription made before. */
+    /** The first view of the cluster tells which partitions existed at an earlier subscription. */
     public void see(ClusterView view) {
         if (isBlind && !view.isEmpty()) {
             subscribed(subscription, view);

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * What a member wants to read.
+ * The topics that a member wants to read.
  *
  * @param topics names, sorted
  * @param pattern also reads topics whose whole name matches this RE2 expression; empty: none

@@ -7,13 +7,13 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Where a producer with a name writes nothing more. Leaders take each sequence below the newest one for written, so nothing
- * may be written behind a record that failed and may be wanted after all: in its partition, or in the whole topic where the
- * record failed before it had a partition. Only a failure that is about the record itself, such as its size, lets the next
- * ones go on; its sequence is used up then.
+ * Where a producer with a name writes nothing more. Leaders take each sequence below the newest one for written, so
+ * nothing may be written behind a record that failed and may be wanted after all: in its partition, or in the whole
+ * topic where the record failed before it had a partition. Only a failure that is about the record itself, such as its
+ * size, lets the next ones go on; its sequence is used up then.
  *
- * <p>Kept by names, since a topic that is made anew gets other partitions and the same application. Pure; owned by the thread
- * that sends.
+ * <p>Kept by names, since a topic that is recreated gets other partitions and the same application. Pure; owned by the
+ * thread that sends.
  */
 public final class NamedStops {
     private final Map<String, Failure> topics = new HashMap<>();
@@ -50,12 +50,12 @@ public final class NamedStops {
         return partitions.get(partition);
     }
 
-    /** A record failed before it had a partition; answers what it and those behind it are told. */
+    /** A record failed before it had a partition; answers the failure for it and the records behind it. */
     public Failure stop(String topic, long sequence, Failure cause) {
         return topics.computeIfAbsent(topic, name -> explain(cause, "topic '" + name + "'", sequence));
     }
 
-    /** A record failed; {@code explained} is what those behind it are told. */
+    /** A record failed; {@code explained} is the failure for those behind it. */
     public void stop(TopicPartition partition, Failure explained) {
         partitions.putIfAbsent(partition, explained);
     }

@@ -10,15 +10,15 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Gathers the records of one partition into batches: one open batch, and closed ones that wait for the sender. Memory is
- * granted from outside in slices, before a record is added: {@link #missingBytes} says how much, {@link #grant} gives it.
- * Owned by: whoever holds the partition's lock.
+ * Gathers the records of one partition into batches: one open batch, and closed ones that wait for the sender. Memory
+ * is granted from outside in slices, before a record is added: {@link #missingBytes} says how much, {@link #grant}
+ * gives it. Owned by: the holder of the partition's lock.
  */
 public final class PartitionAccumulator implements BatchSource {
     /** Memory is asked for in multiples of this, so that not every record has to ask. */
     static final int SLICE_BYTES = 4 * 1024;
 
-    /** What adding a record led to. */
+    /** The effect of an added record on the batches. */
     public enum Appended {
         /** The record is in the batch that was open. */
         ADDED,
@@ -38,7 +38,10 @@ public final class PartitionAccumulator implements BatchSource {
     private long openedMs = NONE;
     private int reservedBytes;
     private int grantedBytes;
-    /** Of a producer with a name: the sequences that were offered last, before that, added last, and before the open batch. */
+    /**
+     * For a producer with a name: the sequences that were offered last, before that, added last, and before the open
+     * batch.
+     */
     private long offered;
 
     private long offeredBefore;
@@ -66,8 +69,8 @@ public final class PartitionAccumulator implements BatchSource {
     }
 
     /**
-     * The record with this outcome is the next: closes the open batch if it may not be in it by its sequence. Each record has
-     * to be offered, whatever becomes of it, so that the leader is told of one that got lost on the way.
+     * The record with this outcome is the next: closes the open batch if it may not be in it by its sequence. Each
+     * record has to be offered, whatever becomes of it, so that the leader is told of one that got lost on the way.
      */
     public void prepareFor(RecordOutcome next) {
         if (namedId == SenderConfig.NO_NAME) {

@@ -10,23 +10,23 @@ import java.util.List;
 /**
  * Sends the batches of one partition to its leader, in order, and sends them again until they are acknowledged.
  *
- * <p>The batches that were sent and not acknowledged are kept in order. Either all of them are outstanding at the leader
- * or none is: whatever goes wrong with one, all are sent again, in order and with the same sequences, so that an
+ * <p>The batches that were sent and not acknowledged are kept in order. Either all of them are outstanding at the
+ * leader or none is: whatever goes wrong with one, all are sent again, in order and with the same sequences, so that an
  * idempotent producer's records keep their order and leave no duplicate. When a batch has to be given up, its sequence
  * would leave a gap; then the batches behind it go on under a fresh identity. A batch that may have been written (it is
  * <em>uncertain</em>) is never sent under another identity: giving it up fails all that was sent behind it, too.
  *
  * <p>Two halves, which keep its sequences, take the place of a batch that is refused for its size.
  *
- * <p>A producer with a name brings identity and sequences along in its batches, and has one in flight. The leader compares
- * them with what it has, and refuses a batch of which it has a part, or that is too large: such a batch is sent again in
- * halves, until each is new or a duplicate; so is one that is refused for one of its records. A batch that is given up for
- * another reason may still be wanted, and nothing behind it may be written before it: the sender stops (see {@link
- * NamedStops}). Until a leader has said that all brokers understand batches that leave sequences out, such a batch goes in
- * parts without gaps.
+ * <p>A producer with a name brings identity and sequences along in its batches, and has one in flight. The leader
+ * compares them with its log, and refuses a batch of which it has a part, or that is too large: such a batch is sent
+ * again in halves, until each is new or a duplicate; so is one that is refused for one of its records. A batch that is
+ * given up for another reason may still be wanted, and nothing behind it may be written before it: the sender stops
+ * (see {@link NamedStops}). Until a leader has reported that all brokers understand batches that leave sequences out,
+ * such a batch goes in parts without gaps.
  *
- * <p>Batches are sent when nothing is in flight, or they are full, or have lingered; so they grow by themselves while the
- * brokers are busy. Owned by: client loop.
+ * <p>Batches are sent when nothing is in flight, or they are full, or have lingered; so they grow by themselves while
+ * the brokers are busy. Owned by: client loop.
  */
 public final class PartitionSender {
     private static final int NO_LEADER = -1;
@@ -50,7 +50,7 @@ public final class PartitionSender {
     private long correlationCount;
     private Failure stoppedBy;
 
-    /** Of a producer with a name: the last sequence that is in the log, and the last one that was passed over. */
+    /** For a producer with a name: the last sequence that is in the log, and the last one that was passed over. */
     private long lastWritten;
 
     private long lastPassedOver = RecordOutcome.NO_SEQUENCE;
@@ -63,7 +63,7 @@ public final class PartitionSender {
         this.source = source;
     }
 
-    /** Takes an event in at a time, and adds what is to be done to {@code effects}. */
+    /** Handles an event, and adds the resulting actions to {@code effects}. */
     public void on(SenderEvent event, long nowMs, List<SenderEffect> effects) {
         if (event instanceof SenderEvent.LeaderIs leaderIs) {
             onLeader(leaderIs);
@@ -181,8 +181,8 @@ public final class PartitionSender {
     }
 
     /**
-     * The partition knows nothing of a producer with a name, though it has acknowledged what was sent before: it forgets those
-     * that write nothing for long, and takes the batch as a first one.
+     * The partition knows nothing of a producer with a name, though it has acknowledged the previous batch: it forgets
+     * those that write nothing for long, and takes the batch as a first one.
      */
     private boolean isForgotten(ProducerBatch batch) {
         return config.isNamed() && batch.previousSequence != 0 && batch.previousSequence == lastWritten;
@@ -227,7 +227,7 @@ public final class PartitionSender {
         identity = null;
     }
 
-    /** Fails a batch, and what can no longer be written behind it with certainty. */
+    /** Fails a batch, and the batches that can no longer be written behind it with certainty. */
     private void giveUp(ProducerBatch batch, Failure failure, List<SenderEffect> effects) {
         recall(false);
         if (config.isNamed() && NamedStops.isCausedBy(failure.code(), batch.hasOwnTime())) {
@@ -402,7 +402,7 @@ public final class PartitionSender {
         }
     }
 
-    /** Asks to be woken for what comes next by time alone. */
+    /** Asks to be woken at the next deadline. */
     private void arm(long nowMs, List<SenderEffect> effects) {
         long wakeMs = Long.MAX_VALUE;
         long sourceMs = source.oldestMs();
@@ -433,14 +433,14 @@ public final class PartitionSender {
         }
     }
 
-    /** The sequence does not fit to what the broker remembers; nothing was appended. */
+    /** The sequence does not fit the broker's producer state; nothing was appended. */
     private static boolean isSequenceError(ErrorCode code) {
         return code == ErrorCode.OUT_OF_ORDER_SEQUENCE || code == ErrorCode.UNKNOWN_PRODUCER;
     }
 
     /**
-     * Only a part of the batch is refused, or it as a whole. Without a name a batch that may have been written stays whole,
-     * since only as a whole it is recognised.
+     * Only a part of the batch is refused, or it as a whole. Without a name a batch that may have been written stays
+     * whole, since only as a whole it is recognised.
      */
     private boolean isFixedBySplitting(ProducerBatch batch, ErrorCode code) {
         return config.isNamed()

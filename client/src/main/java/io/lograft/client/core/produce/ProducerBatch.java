@@ -36,7 +36,7 @@ public final class ProducerBatch {
     int baseSequence = -1;
     long sentMs;
     Failure lastRefusal;
-    /** Of a producer with a name: the sequence that it sent to the partition before the batch, 0 for none. */
+    /** For a producer with a name: the sequence that it sent to the partition before the batch, 0 for none. */
     long previousSequence;
 
     private boolean isDone;
@@ -70,7 +70,7 @@ public final class ProducerBatch {
         return createdMs;
     }
 
-    /** What the batch takes of the producer's buffer memory until its outcome is known. */
+    /** The bytes that the batch takes of the producer's buffer memory until its outcome is known. */
     public int reservedBytes() {
         return reservedBytes;
     }
@@ -117,8 +117,8 @@ public final class ProducerBatch {
     }
 
     /**
-     * Two batches with the first and the second half of the records, which take this one's place; it has at least two. They
-     * keep its producer, and what is known of its outcome.
+     * Two batches with the first and the second half of the records, which take this one's place; it has at least two.
+     * They keep its producer, and whether it may have been written.
      */
     List<ProducerBatch> halves() {
         RecordBatch whole = RecordBatch.of(bytes);
@@ -136,8 +136,9 @@ public final class ProducerBatch {
     }
 
     /**
-     * Of a batch of a producer with a name. The header tells the last sequence and how many records there are, so its base
-     * sequence is what it would be without gaps: never below the first record's, and in the same epoch.
+     * The options for a batch of a producer with a name. The header tells the last sequence and how many records there
+     * are, so its base sequence is what it would be without gaps: never below the first record's, and in the same
+     * epoch.
      */
     static BatchOptions namedOptions(Compression compression, long namedId, long lastSequence, int count) {
         return BatchOptions.idempotent(

@@ -2,9 +2,9 @@ package io.lograft.client.core.produce;
 
 import io.lograft.client.core.Failure;
 
-/** Is told once what became of one record. Called on the client's event loop: must not block. */
+/** Receives the outcome of one record, once. Called on the client's event loop: must not block. */
 public interface RecordOutcome {
-    /** Of a record whose producer has no name. */
+    /** The sequence of a record whose producer has no name. */
     long NO_SEQUENCE = -1;
 
     /** The record's sequence under its producer's name. */
@@ -13,8 +13,8 @@ public interface RecordOutcome {
     }
 
     /**
-     * Number of the run that the record belongs to. In a run the producer left no sequence out, in all partitions together; a
-     * batch is of one run, as its leader takes each sequence between the first and the last for written.
+     * Number of the run that the record belongs to. In a run the producer left no sequence out, in all partitions
+     * together; a batch is of one run, as its leader takes each sequence between the first and the last for written.
      */
     default long run() {
         return 0;

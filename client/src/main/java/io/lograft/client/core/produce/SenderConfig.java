@@ -9,8 +9,9 @@ package io.lograft.client.core.produce;
  * @param suspectAfterMs after this time without an answer the leader is taken for hung, and metadata asked elsewhere
  * @param isIdempotent retries leave no duplicates; else only one batch is in flight, so that retries keep the order
  * @param isAnswered false for acks=none: a batch counts as done once it was sent
- * @param namedId the id of a producer with a name, which goes with the sequences that the records bring along; one batch is
- *     in flight then, because sequences with gaps cannot show that one in between got lost. {@link #NO_NAME} for others
+ * @param namedId the id of a producer with a name, which goes with the sequences that the records bring along; one
+ *     batch is in flight then, because sequences with gaps cannot show that one in between got lost. {@link #NO_NAME}
+ *     for others
  */
 public record SenderConfig(
         int inFlightMax,
@@ -39,7 +40,7 @@ public record SenderConfig(
         }
     }
 
-    /** Of a producer without a name. */
+    /** For a producer without a name. */
     public SenderConfig(
             int inFlightMax,
             long lingerMs,

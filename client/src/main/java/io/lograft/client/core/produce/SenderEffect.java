@@ -2,7 +2,7 @@ package io.lograft.client.core.produce;
 
 import io.lograft.client.core.Failure;
 
-/** What a {@link PartitionSender} wants done, in this order. */
+/** The actions that a {@link PartitionSender} asks for, in this order. */
 public sealed interface SenderEffect {
 
     /** Send the batch on the stream to the broker, behind all that was sent there before. */
@@ -14,7 +14,7 @@ public sealed interface SenderEffect {
     /** Tell the batch's records, and free its memory. */
     record Fail(ProducerBatch batch, Failure failure) implements SenderEffect {}
 
-    /** Refuse what is added from now on, and wake the sender, which fails what was added before. */
+    /** Refuse records added from now on, and wake the sender, which fails those added before. */
     record Stop(Failure failure) implements SenderEffect {}
 
     /** Answer with {@link SenderEvent.IdentityGranted}: another identity than {@code used}, which may be null. */

@@ -2,10 +2,10 @@ package io.lograft.client.core.produce;
 
 import io.lograft.client.core.Failure;
 
-/** What happens to a {@link PartitionSender}. */
+/** The inputs of a {@link PartitionSender}. */
 public sealed interface SenderEvent {
 
-    /** Records wait, or time has passed: see what there is to do. */
+    /** Records wait, or time has passed. */
     record Wake() implements SenderEvent {
         public static final Wake INSTANCE = new Wake();
     }
@@ -13,7 +13,7 @@ public sealed interface SenderEvent {
     /** The partition's leader as metadata have it; broker -1 while there is none. */
     record LeaderIs(int broker, int epoch) implements SenderEvent {}
 
-    /** The topic was deleted, or made anew under its name: nothing that waits can be written. */
+    /** The topic was deleted, or recreated under its name: nothing that waits can be written. */
     record TopicGone(Failure failure) implements SenderEvent {}
 
     /** The leader acknowledged a batch. */
@@ -27,15 +27,15 @@ public sealed interface SenderEvent {
         public static final TakesGaps INSTANCE = new TakesGaps();
     }
 
-    /** The stream to a broker broke: what was sent on it may have been written or not. */
+    /** The stream to a broker broke: the batches sent on it may have been written or not. */
     record StreamBroken(int broker, Failure failure) implements SenderEvent {}
 
     /** An identity that this partition has not used before. */
     record IdentityGranted(ProducerIdentity identity) implements SenderEvent {}
 
-    /** The producer is closed: what is not acknowledged fails. */
+    /** The producer is closed: unacknowledged batches fail. */
     record Aborted(Failure failure) implements SenderEvent {}
 
-    /** The broker holds batches back for a quota. Timeouts count from the last time that it said so. */
+    /** The broker holds batches back for a quota. Timeouts count from the last such notice. */
     record Throttled(int broker) implements SenderEvent {}
 }

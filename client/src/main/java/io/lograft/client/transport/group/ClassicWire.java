@@ -30,7 +30,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Calls of the classic protocol, from and to what the core knows. */
+/** Calls of the classic protocol, from and to the core's types. */
 final class ClassicWire {
     private static final int SESSION_MS_DEFAULT = 10_000;
     private static final int REBALANCE_MS_DEFAULT = 60_000;

@@ -27,7 +27,7 @@ final class GroupCommits {
     private long lastId;
     private boolean isClosed;
 
-    /** {@code signature} puts into each request who commits, as of the time when it is sent. */
+    /** {@code signature} puts the member's identity into each request, as of the time when it is sent. */
     GroupCommits(
             ClientLoop loop,
             Coordinator coordinator,
@@ -48,7 +48,7 @@ final class GroupCommits {
         execute(effects);
     }
 
-    /** Fails what is open. */
+    /** Fails the pending commits. */
     void failAll(Failure failure) {
         List<CommitQueue.Effect> effects = new ArrayList<>();
         queue.failAll(failure, effects);

@@ -40,10 +40,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
 /**
- * Keeps one consumer in its group, whether its application is busy or not. What the application has to do about its
- * partitions goes into a queue of {@link #steps}; a partition gets there once its name and the group's offset in it are
- * known, so that one which is taken back before that never troubles the application. Public methods may be called from
- * any thread; the rest runs on the client loop.
+ * Keeps one consumer in its group, whether its application is busy or not. Changes of the application's partitions go
+ * into a queue of {@link #steps}; a partition gets there once its name and the group's offset in it are known, so that
+ * one which is taken back before that never troubles the application. Public methods may be called from any thread; the
+ * rest runs on the client loop.
  */
 public final class GroupRuntime {
     private static final long CALL_MS = 3_000;
@@ -68,7 +68,7 @@ public final class GroupRuntime {
     private final Membership membership;
     private final PendingAssignments pendingAssignments = new PendingAssignments();
 
-    /** Who waits for the offsets of the group. */
+    /** The callers that wait for the offsets of the group. */
     private final Map<Long, CompletableFuture<Calls.Reply<Progress>>> asking = new HashMap<>();
 
     private long lastAsked;
@@ -99,7 +99,7 @@ public final class GroupRuntime {
         session.metadata().start();
     }
 
-    /** What the application has to do, in this order. */
+    /** The steps for the application, in this order. */
     public Queue<GroupStep> steps() {
         return steps;
     }
@@ -265,7 +265,7 @@ public final class GroupRuntime {
         coordinator.call(GroupServiceGrpc.getFetchOffsetsMethod(), request, CALL_MS, done);
     }
 
-    /** Does nothing more, and fails what is open. Leaving comes before. */
+    /** Stops, and fails the pending calls. Leaving comes before. */
     public void close() {
         loop.execute(() -> {
             isClosed = true;
@@ -291,7 +291,7 @@ public final class GroupRuntime {
         int epochBefore = membership.memberEpoch();
         membership.on(event, ClientLoop.nowMs(), effects);
         if (settings.isClassic() && epochBefore != membership.memberEpoch()) {
-            // Under the next generation nobody would notice that a partition is another's by now.
+            // Under the next generation the coordinator would not notice that a partition is another's by now.
             commits.failAll(new Failure(ErrorCode.ILLEGAL_GENERATION, "generation " + epochBefore + " ended"));
         }
         isStale = membership.isStale();
@@ -354,7 +354,9 @@ public final class GroupRuntime {
                                 : new MemberEvent.Refused(send.number(), reply.failure())));
     }
 
-    /** Why the coordinator does not take the member, or cannot be reached; empty where all is well. Any thread may ask. */
+    /**
+     * Why the coordinator does not take the member, or cannot be reached; empty where all is well. Any thread may ask.
+     */
     public Optional<Failure> trouble() {
         return Optional.ofNullable(trouble);
     }

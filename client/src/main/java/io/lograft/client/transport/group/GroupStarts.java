@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Carries out what {@link StartCommits} decides. Owned by: client loop. */
+/** Carries out the effects of {@link StartCommits}. Owned by: client loop. */
 final class GroupStarts {
     private static final long COMMIT_MS = 15_000;
 
@@ -61,7 +61,7 @@ final class GroupStarts {
         step(effects -> core.hold(number, partitions, ClientLoop.nowMs(), effects));
     }
 
-    /** Does nothing more; what waits will not go on. */
+    /** Stops; waiting actions are never run. */
     void close() {
         isClosed = true;
     }

@@ -7,7 +7,7 @@ import io.lograft.model.TopicPartition;
 import java.util.Map;
 import java.util.Set;
 
-/** What the application's thread has to do about its partitions, one after the other. */
+/** A change of its partitions that the application's thread has to carry out, in order. */
 public sealed interface GroupStep {
 
     /** Read these, too. */

@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Messages of the group service from and to what the core knows. */
+/** Messages of the group service from and to the core's types. */
 final class GroupWire {
     private GroupWire() {}
 

@@ -13,7 +13,7 @@ import java.util.List;
  * @param assignors how members assign, by the classic protocol; empty: the coordinator does
  * @param sessionTimeoutMs 0: the broker's default
  * @param rebalanceTimeoutMs 0: the broker's default
- * @param maxPollIntervalMs a member whose application does not poll for so long leaves
+ * @param maxPollIntervalMs a member whose application does not poll for this long leaves
  */
 public record MemberSettings(
         String groupId,
