@@ -12,7 +12,7 @@ public final class Names {
     public static final String ROLE = "Role:";
     /** In a rule: every user, every host, or every resource of a type. */
     public static final String ANY = "*";
-    /** Whoever has shown no identity. */
+    /** The user name of a caller that has shown no identity. */
     public static final String ANONYMOUS = "ANONYMOUS";
 
     private static final int LENGTH_MAX = 512;
@@ -29,7 +29,7 @@ public final class Names {
         return written.startsWith(USER) ? written.substring(USER.length()) : written;
     }
 
-    /** Throws IllegalArgumentException for a name that nobody may sign in with. */
+    /** Throws IllegalArgumentException for a reserved or malformed name. */
     public static String checkUser(String name) {
         check("a user's name", name);
         if (name.equals(ANY) || name.equals(ANONYMOUS) || name.matches("broker-[0-9]+")) {

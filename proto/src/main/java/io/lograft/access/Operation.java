@@ -1,6 +1,6 @@
 package io.lograft.access;
 
-/** What somebody does with a resource. All but the last are Kafka's, by name and meaning. */
+/** An action on a resource. All but the last are Kafka's, by name and meaning. */
 public enum Operation {
     ALL,
     READ,
@@ -31,7 +31,7 @@ public enum Operation {
         return this == ALL || this == other || (this == ALTER && other == ALTER_ACCESS);
     }
 
-    /** True where allowing this allows the other. Denying it denies only what it includes. */
+    /** True where allowing this allows the other. Denying it denies only the operations that it includes. */
     public boolean implies(Operation other) {
         return includes(other)
                 || switch (other) {

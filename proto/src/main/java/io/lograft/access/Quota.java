@@ -5,11 +5,11 @@ import java.util.Locale;
 
 /** How much some clients may use of each broker, per second. */
 public record Quota(Owner owner, Kind kind, double value) implements AccessEntry {
-    /** What is limited; in lower case these are Kafka's names. */
+    /** The limited quantities; in lower case these are Kafka's names. */
     public enum Kind {
         PRODUCER_BYTE_RATE,
         CONSUMER_BYTE_RATE,
-        /** Of the time of one network thread. */
+        /** A percentage of the time of one network thread. */
         REQUEST_PERCENTAGE,
         /** Partitions that are made or deleted, and other changes of the metadata. */
         CONTROLLER_MUTATION_RATE;
@@ -24,7 +24,10 @@ public record Quota(Owner owner, Kind kind, double value) implements AccessEntry
         }
     }
 
-    /** Whose quota it is. A part is a name, {@link #EACH}, or empty where the quota does not tell clients apart by it. */
+    /**
+     * The user and client id that a quota applies to. A part is a name, {@link #EACH}, or empty where the quota does
+     * not tell clients apart by it.
+     */
     public record Owner(String user, String clientId) {
         /** Every user, or every client id, has a quota of that size for itself. */
         public static final String EACH = "<default>";

@@ -1,8 +1,8 @@
 package io.lograft.access;
 
-/** What a right is about. */
+/** The object of a right. */
 public record Resource(Type type, String name) {
-    /** Has the name that Kafka's tools give it. */
+    /** Named as in Kafka's tools. */
     public static final Resource CLUSTER = new Resource(Type.CLUSTER, "kafka-cluster");
 
     /** Named as in Kafka. */

@@ -4,8 +4,8 @@ import java.security.MessageDigest;
 import java.util.Base64;
 
 /**
- * What a password is checked with; the password itself is kept nowhere. Salt and keys are Base64, and empty in what
- * brokers tell clients.
+ * The keys that a password is checked with; the password itself is kept nowhere. Salt and keys are Base64, and empty in
+ * brokers' answers to clients.
  */
 public record StoredPassword(String user, Scram scram, int iterations, String salt, String storedKey, String serverKey)
         implements AccessEntry {

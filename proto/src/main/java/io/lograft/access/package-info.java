@@ -1,2 +1,2 @@
-/** What the metadata say about who may do what: rules, passwords, roles, blocks and quotas. Pure values. */
+/** The metadata of access control: rules, passwords, roles, blocks and quotas. Pure values. */
 package io.lograft.access;
