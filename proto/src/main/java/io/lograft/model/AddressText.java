@@ -4,7 +4,10 @@ package io.lograft.model;
 public final class AddressText {
     private AddressText() {}
 
-    /** {@code host:port}; an IPv6 address stands in brackets, as in {@code [::1]:7400}, whether it came with them or not. */
+    /**
+     * {@code host:port}; an IPv6 address stands in brackets, as in {@code [::1]:7400}, whether it came with them or
+     * not.
+     */
     public static String of(String host, int port) {
         return bracketed(host) + ":" + port;
     }

@@ -77,7 +77,7 @@ public enum ErrorCode {
     TRANSACTIONAL_ID_AUTHORIZATION_FAILED(124, Action.GIVE_UP),
     SECURITY_DISABLED(125, Action.GIVE_UP);
 
-    /** What the one who gets the code does about it. */
+    /** How the receiver of a code reacts. */
     public enum Action {
         /** Nothing went wrong. */
         NONE,
@@ -111,7 +111,7 @@ public enum ErrorCode {
         return action == Action.RETRY || action == Action.REFRESH;
     }
 
-    /** True where it is about who asks, so that another password or right ends it. */
+    /** True if the failure depends on the caller's identity, so that another password or right ends it. */
     public boolean isDenial() {
         return switch (this) {
             case UNAUTHENTICATED,

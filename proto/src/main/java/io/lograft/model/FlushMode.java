@@ -1,6 +1,6 @@
 package io.lograft.model;
 
-/** What a replica must have done with a record before it counts as held ({@code flush.mode}). */
+/** Whether a replica must have flushed a record before it counts as held ({@code flush.mode}). */
 public enum FlushMode {
     /** The record is fsynced. */
     COMMIT,

@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What the number of a setting counts. The end of a setting's name says it ({@code log.retention.ms}), and a number that
+ * The unit of a numeric setting. The end of a setting's name says it ({@code log.retention.ms}), and a number that
  * comes with a unit of its own is converted: {@code 7d} is 604800000 for a setting in milliseconds.
  */
 public enum SettingUnit {
@@ -29,7 +29,7 @@ public enum SettingUnit {
     private static final Pattern LONG_TIME =
             Pattern.compile("(^|\\.)(retention|roll|segment|compaction\\.lag|expiration)\\.ms$");
 
-    /** A word for a unit, in lower case, and what one of it is in milliseconds or in bytes. */
+    /** A word for a unit, in lower case, and its size in milliseconds or in bytes. */
     private record Word(long factor, List<String> spellings) {
         private Word(long factor, String... spellings) {
             this(factor, List.of(spellings));
@@ -72,7 +72,7 @@ public enum SettingUnit {
         };
     }
 
-    /** For people: what a number may be written in; empty for a mere count. */
+    /** For people: the units that a number may be written in; empty for a mere count. */
     public String description() {
         return description;
     }
@@ -120,9 +120,9 @@ public enum SettingUnit {
     }
 
     /**
-     * What to tell who gave a setting this value, where it is a number of milliseconds that was most likely meant as seconds:
-     * 3600, 86400 and 604800 are an hour, a day and a week in seconds, and odd numbers in milliseconds. Only of settings for
-     * which hours and days are usual; of a timeout it cannot be told.
+     * A warning for a number of milliseconds that was most likely meant as seconds: 3600, 86400 and 604800 are an hour,
+     * a day and a week in seconds, and odd numbers in milliseconds. Only of settings for which hours and days are
+     * usual; of a timeout it cannot be told.
      */
     public static Optional<String> secondsNote(String setting, String value) {
         if (!LONG_TIME.matcher(setting).find() || !value.matches("[0-9]{1,18}")) {

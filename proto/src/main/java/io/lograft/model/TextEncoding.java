@@ -6,8 +6,8 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
 /**
- * How editors, shells and spreadsheets save a text: as UTF-8, with or without a byte order mark, or as UTF-16, which some
- * programs on Windows call Unicode. Code pages are not told apart and not guessed.
+ * How editors, shells and spreadsheets save a text: as UTF-8, with or without a byte order mark, or as UTF-16, which
+ * some programs on Windows call Unicode. Code pages are not told apart and not guessed.
  */
 public final class TextEncoding {
     private static final char BYTE_ORDER_MARK = '\uFEFF';

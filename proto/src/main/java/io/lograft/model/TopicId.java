@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /**
- * The random 128-bit identity of a topic, made once when the topic is created. A topic made anew under an old name has
+ * The random 128-bit identity of a topic, made once when the topic is created. A topic recreated under an old name has
  * another id. Ordered as unsigned 128-bit numbers, so that iteration over ids is the same everywhere.
  */
 public record TopicId(long high, long low) implements Comparable<TopicId> {
@@ -42,7 +42,7 @@ public record TopicId(long high, long low) implements Comparable<TopicId> {
         return HexFormat.of().toHexDigits(high) + HexFormat.of().toHexDigits(low);
     }
 
-    /** By which whoever knows the id recognises it, and nobody else learns it. */
+    /** A short form that can be compared with a known id, but does not reveal it. */
     public long mark() {
         return high ^ low;
     }
