@@ -11,7 +11,8 @@ import java.util.zip.CRC32C;
 
 /**
  * Builds batches of format version 2, one after the other, with the same growing array. Offsets of the records are
- * dense from 0 unless {@link #appendAt} says otherwise; the leader gives the batch its place. Not for use by several threads at once.
+ * dense from 0 unless {@link #appendAt} says otherwise; the leader gives the batch its place. Not for use by several
+ * threads at once.
  */
 public final class BatchBuilder {
 
@@ -66,7 +67,8 @@ public final class BatchBuilder {
     }
 
     /**
-     * The same for a record whose place among the batch's offsets is told: there may be gaps, as compaction leaves them.
+     * The same for a record whose place among the batch's offsets is told: there may be gaps, as compaction leaves
+     * them.
      *
      * @param offsetDelta of the record to the batch's base offset; above that of the record before
      */

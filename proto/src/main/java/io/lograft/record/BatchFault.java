@@ -3,9 +3,9 @@ package io.lograft.record;
 import io.lograft.model.ErrorCode;
 
 /**
- * What is wrong with bytes that should be a record batch.
+ * The defect of bytes that should be a record batch.
  *
- * @param code what the peer is answered
+ * @param code the error for the peer
  * @param message one sentence with the values that matter
  */
 public record BatchFault(ErrorCode code, String message) {

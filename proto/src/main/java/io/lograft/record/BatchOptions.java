@@ -3,7 +3,7 @@ package io.lograft.record;
 import java.util.Objects;
 
 /**
- * What a {@link BatchBuilder} writes into the header of a batch besides what follows from its records.
+ * The header fields that a {@link BatchBuilder} cannot derive from the records.
  *
  * @param compression codec of the records
  * @param level of the codec
@@ -48,7 +48,7 @@ public record BatchOptions(
         return new BatchOptions(compression, compression.levelDefault(), -1, (short) -1, -1, 0, CREATE_TIME);
     }
 
-    /** Of an idempotent producer. */
+    /** The options of an idempotent producer. */
     public static BatchOptions idempotent(
             Compression compression, long producerId, short producerEpoch, int baseSequence) {
         return new BatchOptions(

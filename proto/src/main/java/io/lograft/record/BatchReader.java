@@ -63,7 +63,7 @@ public final class BatchReader {
         return Optional.ofNullable(fault);
     }
 
-    /** What is wrong with the frame of the batch at {@code position} of a big-endian buffer, or null. */
+    /** The fault in the frame of the batch at {@code position} of a big-endian buffer, or null. */
     static BatchFault frameFault(ByteBuffer buffer, int position, int end) {
         int available = end - position;
         // The magic byte is at the same place in all formats, and an older format's batch may be shorter.

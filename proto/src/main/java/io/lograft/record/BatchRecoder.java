@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Gives batches another codec. The records stay byte for byte what they are, and so does the header but for codec, length
+ * Gives batches another codec. The records stay byte for byte the same, and so does the header but for codec, length
  * and checksum. Immutable, for any thread.
  */
 public final class BatchRecoder {
@@ -41,13 +41,13 @@ public final class BatchRecoder {
         return header.codecBits() != compression.bits();
     }
 
-    /** What became of a batch: its new form, big-endian from position 0, or what is wrong with it. */
+    /** A batch in its new form, big-endian from position 0, or its fault. */
     public record Recoded(ByteBuffer batch, Optional<BatchFault> fault) {}
 
     /**
      * The batch, which is not changed, with the codec of this recoder, in an array of its own.
      *
-     * @param plainBytesMax bound on what the records may expand to, all of which are held in memory
+     * @param plainBytesMax bound on the decompressed size of the records, all of which are held in memory
      */
     public Recoded recode(RecordBatch batch, int plainBytesMax) {
         BatchHeader header = batch.header();

@@ -6,9 +6,9 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * Makes a batch with fewer records out of another, for compaction: each record keeps its offset, the batch its two ends,
- * its leader epoch, its producer and its codec. One after the other, with the same growing array. Not for use by several
- * threads at once.
+ * Makes a batch with fewer records out of another, for compaction: each record keeps its offset, the batch its two
+ * ends, its leader epoch, its producer and its codec. One after the other, with the same growing array. Not for use by
+ * several threads at once.
  */
 public final class BatchRewriter {
     /** Keeps the base timestamp, and with it a delete horizon, as it is. */
@@ -79,7 +79,7 @@ public final class BatchRewriter {
         return withHeader(batch, source, attributes, baseTimestampMs, maxTimestampMs, recordCount);
     }
 
-    /** What is left of a batch without its records: its ends, and its producer with the sequences, but no timestamp. */
+    /** A batch without its records: its ends, and its producer with the sequences, but no timestamp. */
     public static ByteBuffer empty(BatchHeader source) {
         int attributes = source.attributes()
                 & (BatchHeader.LOG_APPEND_TIME_ATTRIBUTE

@@ -5,8 +5,9 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * What a broker checks of a batch before it appends it. Answers with a value and never throws for bad bytes. Checks the
- * header and the checksum, and decompresses nothing; {@link #checkRecords(RecordBatch, int)} goes further. Immutable, for any thread.
+ * A broker's checks of a batch before it appends it. Answers with a value and never throws for bad bytes. Checks the
+ * header and the checksum, and decompresses nothing; {@link #checkRecords(RecordBatch, int)} goes further. Immutable,
+ * for any thread.
  */
 public final class BatchValidator {
 
@@ -38,8 +39,9 @@ public final class BatchValidator {
 
     /**
      * For batches from clients, which may set neither offsets nor the marks of the system: base offset and leader epoch
-     * are not looked at, as the leader replaces them. Some clients that speak Kafka's protocol fill in a sequence without a
-     * producer, or another greatest timestamp than the records have; {@link #checkRecords(RecordBatch, int)} corrects both.
+     * are not looked at, as the leader replaces them. Some clients that speak Kafka's protocol fill in a sequence
+     * without a producer, or another greatest timestamp than the records have; {@link #checkRecords(RecordBatch, int)}
+     * corrects both.
      *
      * @param sizeBytesMax greatest size of a batch, header included
      */
@@ -47,14 +49,17 @@ public final class BatchValidator {
         return new BatchValidator(Origin.CLIENT, sizeBytesMax);
     }
 
-    /** For batches from a log: of a leader, or from disk. Gaps left by compaction are legal here, and so is any size. */
+    /**
+     * For batches from a log: of a leader, or from disk. Gaps left by compaction are legal here, and so is any size.
+     */
     public static BatchValidator forLeaders() {
         return new BatchValidator(Origin.LEADER, Integer.MAX_VALUE);
     }
 
     /**
-     * For batches that a client brings from another log, with their offsets. Gaps are legal as in any log; producers and
-     * transactions are not, as they mean nothing here. A greatest timestamp that the records do not have is corrected.
+     * For batches that a client brings from another log, with their offsets. Gaps are legal as in any log; producers
+     * and transactions are not, as they mean nothing here. A greatest timestamp that the records do not have is
+     * corrected.
      *
      * @param sizeBytesMax greatest size of a batch, header included
      */
@@ -114,11 +119,11 @@ public final class BatchValidator {
     }
 
     /**
-     * Walks all records, too, and decompresses them in a stream, of which no more than a buffer is held: that they are as
-     * many as the header says, have a sound layout, offsets in order (from clients: without gaps) and the greatest
+     * Walks all records, too, and decompresses them in a stream, of which no more than a buffer is held: that they are
+     * as many as the header says, have a sound layout, offsets in order (from clients: without gaps) and the greatest
      * timestamp that the header claims. A checksum that fits says nothing of all that.
      *
-     * @param plainBytesMax bound on what the records may expand to
+     * @param plainBytesMax bound on the decompressed size of the records
      */
     public Optional<BatchFault> checkRecords(RecordBatch batch, int plainBytesMax) {
         return checkRecords(batch, plainBytesMax, Long.MIN_VALUE, Long.MAX_VALUE);
@@ -139,7 +144,7 @@ public final class BatchValidator {
                     + ", the header says " + header.maxTimestampMs());
         }
         if (fault != null) {
-            // A client that made it so will make it so again; what a log has may be better at another replica.
+            // A client would send the same bytes again; a log's batch may be intact at another replica.
             boolean isRefusal = origin != Origin.LEADER && fault.code() == ErrorCode.CORRUPT_BATCH;
             return isRefusal ? refused(fault.message()) : Optional.of(fault);
         }
@@ -187,7 +192,7 @@ public final class BatchValidator {
             return refused("a client may not write control batches");
         }
         if (header.isTransactional()) {
-            // Without a coordinator nobody could end the transaction, and readers would see aborted records.
+            // Without a coordinator the transaction would never end, and readers would see aborted records.
             return Optional.of(new BatchFault(ErrorCode.UNSUPPORTED_VERSION, "transactions are not supported"));
         }
         return header.isLogAppendTime()

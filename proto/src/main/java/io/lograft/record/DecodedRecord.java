@@ -7,15 +7,15 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * One record of a batch. It points into the bytes of its batch and keeps them alive; key, value and headers are copied
- * out or decoded only when asked for, each time anew. Its structure was checked when it was read, so no method fails.
- * Immutable as long as nobody writes to the bytes of the batch.
+ * One record of a batch. The record points into the bytes of its batch and keeps them alive; key, value and headers are
+ * copied out or decoded only when asked for, at each call. Its structure was checked when it was read, so no method
+ * fails. Immutable as long as the bytes of the batch do not change.
  */
 public final class DecodedRecord {
 
     /**
-     * Where the variable parts lie in the batch's bytes; a size of -1 is null. A reader fills one and the same for every
-     * record, so that a record costs one allocation.
+     * Where the variable parts lie in the batch's bytes; a size of -1 is null. A reader fills one and the same for
+     * every record, so that a record costs one allocation.
      */
     static final class Layout {
         int keyPosition;
@@ -58,7 +58,9 @@ public final class DecodedRecord {
         return offset;
     }
 
-    /** Milliseconds since the epoch: when it was created or appended, as the batch's timestamp type says; -1 for none. */
+    /**
+     * Milliseconds since the epoch: when it was created or appended, as the batch's timestamp type says; -1 for none.
+     */
     public long timestampMs() {
         return timestampMs;
     }

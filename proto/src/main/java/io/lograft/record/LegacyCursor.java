@@ -11,8 +11,8 @@ import java.util.Optional;
 
 /**
  * Reads message sets of formats 0 and 1, forward, as records; compressed sets are read through their wrappers, so a
- * caller sees plain records only. Use as {@link RecordCursor}: never throws for bad bytes, {@link #fault()} tells why it
- * stopped. Checksums are always verified. Not for use by several threads at once.
+ * caller sees plain records only. Use as {@link RecordCursor}: never throws for bad bytes, {@link #fault()} tells why
+ * it stopped. Checksums are always verified. Not for use by several threads at once.
  */
 public final class LegacyCursor {
 
@@ -40,9 +40,10 @@ public final class LegacyCursor {
     }
 
     /**
-     * Reads between the buffer's position and its limit, neither of which is moved; what is not in an array is copied.
+     * Reads between the buffer's position and its limit, neither of which is moved; a buffer without an array is
+     * copied.
      *
-     * @param decompressedBytesMax bound on what one compressed set may expand to
+     * @param decompressedBytesMax bound on the decompressed size of one set
      */
     public static LegacyCursor over(ByteBuffer buffer, int decompressedBytesMax) {
         if (buffer.hasArray()) {

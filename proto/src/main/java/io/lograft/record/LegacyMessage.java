@@ -6,7 +6,7 @@ import java.util.zip.CRC32;
 
 /**
  * One message of format 0 or 1, in place. A compressed one wraps a message set: its value. {@link LegacyCursor} makes
- * these and reads what is in them. Immutable as long as nobody writes to the bytes.
+ * these and reads their records. Immutable as long as the bytes do not change.
  */
 public final class LegacyMessage {
 
@@ -41,7 +41,7 @@ public final class LegacyMessage {
         return new LegacyMessage(bytes, position);
     }
 
-    /** What is wrong with the message at {@code position}, which must not reach beyond {@code end}, or null. */
+    /** The fault of the message at {@code position}, which must not reach beyond {@code end}, or null. */
     static BatchFault faultAt(byte[] bytes, int position, int end) {
         ByteBuffer buffer = ByteBuffer.wrap(bytes, position, end - position).slice();
         String where = "message at position " + position + " ";

@@ -37,7 +37,9 @@ public final class Murmur2 {
         return hash ^ hash >>> 15;
     }
 
-    /** The partition of a key, from 0 to {@code partitionCount - 1}: the hash without its sign bit, modulo the count. */
+    /**
+     * The partition of a key, from 0 to {@code partitionCount - 1}: the hash without its sign bit, modulo the count.
+     */
     public static int partition(byte[] key, int partitionCount) {
         if (partitionCount <= 0) {
             throw new IllegalArgumentException("a topic has at least one partition, not " + partitionCount);

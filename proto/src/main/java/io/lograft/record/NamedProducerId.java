@@ -8,11 +8,11 @@ import java.security.NoSuchAlgorithmException;
 /**
  * Producer ids and sequences of producers that go by a name which an application chose. Pure.
  *
- * <p>The id is the first 62 bits of the name's SHA-256 with bit 62 set. The ids that the metadata quorum hands out count up
- * from 0 in blocks, so they never get there. A sequence of 46 bits lies in the batch header as producer epoch (the upper
- * 15 bits) and base sequence (the lower 31). Unlike those of other producers such sequences only rise, gaps are allowed,
- * and no epoch fences another one. The records of a batch are of one epoch; its base sequence is the last record's less the
- * number of those before, so it is above the first record's where the batch leaves sequences out.
+ * <p>The id is the first 62 bits of the name's SHA-256 with bit 62 set. The ids that the metadata quorum hands out
+ * count up from 0 in blocks, so they never get there. A sequence of 46 bits lies in the batch header as producer epoch
+ * (the upper 15 bits) and base sequence (the lower 31). Unlike those of other producers such sequences only rise, gaps
+ * are allowed, and no epoch fences another one. The records of a batch are of one epoch; its base sequence is the last
+ * record's less the number of those before, so it is above the first record's where the batch leaves sequences out.
  */
 public final class NamedProducerId {
     /** Characters of a name, at most. */

@@ -40,7 +40,9 @@ public final class RecordBatch {
         return at(ByteBuffer.wrap(bytes), 0);
     }
 
-    /** The fixed part, decoded once. Writes through this view show in it; later writes directly to the buffer do not. */
+    /**
+     * The fixed part, decoded once. Writes through this view show in it; later writes directly to the buffer do not.
+     */
     public BatchHeader header() {
         if (header == null) {
             header = BatchHeader.read(buffer, 0);
@@ -78,7 +80,7 @@ public final class RecordBatch {
         return buffer.duplicate();
     }
 
-    /** The records, read forward; {@code decompressedBytesMax} bounds what compressed ones may expand to. */
+    /** The records, read forward; {@code decompressedBytesMax} bounds their decompressed size. */
     public RecordCursor records(int decompressedBytesMax) {
         return RecordCursor.over(this, decompressedBytesMax);
     }
@@ -108,8 +110,8 @@ public final class RecordBatch {
     }
 
     /**
-     * Puts into the header what the records tell, where a client did not: the greatest timestamp, and that an epoch or a
-     * sequence without a producer says nothing. The checksum changes with it.
+     * Corrects a client's header: sets the greatest timestamp of the records, and clears epoch and sequence if there is
+     * no producer. The checksum changes with it.
      */
     void correct(long maxTimestampMs) {
         buffer.putLong(BatchHeader.MAX_TIMESTAMP_POSITION, maxTimestampMs);
@@ -121,8 +123,9 @@ public final class RecordBatch {
     }
 
     /**
-     * Takes out of the header what means something only in the cluster in which the batch was written: its producer with the
-     * sequences, and that it was part of a transaction. The checksum changes with it, the records do not.
+     * Takes out of the header the fields that mean something only in the cluster in which the batch was written: its
+     * producer with the sequences, and that it was part of a transaction. The checksum changes with it, the records do
+     * not.
      */
     public void forgetProducer() {
         short attributes = buffer.getShort(BatchHeader.ATTRIBUTES_POSITION);

@@ -8,14 +8,14 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Reads the records of one batch, forward: {@code while (cursor.advance()) use(cursor.record());}, then
- * {@link #fault()} tells whether the end was reached or damage. Never throws for bad bytes. Compressed records are
- * decompressed as a whole at the start, within a bound. A batch in an array of the heap is read in place; from any other
- * buffer its records are first copied to the heap, once. Not for use by several threads at once.
+ * Reads the records of one batch, forward: {@code while (cursor.advance()) use(cursor.record());}, then {@link
+ * #fault()} tells whether the end was reached or damage. Never throws for bad bytes. Compressed records are
+ * decompressed as a whole at the start, within a bound. A batch in an array of the heap is read in place; from any
+ * other buffer its records are first copied to the heap, once. Not for use by several threads at once.
  */
 public final class RecordCursor {
 
-    /** The usual bound on what the records of one batch may expand to. */
+    /** The usual bound on the decompressed size of one batch. */
     public static final int DECOMPRESSED_BYTES_MAX = 64 << 20;
 
     private final BatchHeader header;

@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /**
  * Passes over all records of a batch and checks their layout, without making objects of them and without holding more
- * than a buffer of what is decompressed. For one batch, and one thread.
+ * than a buffer of decompressed bytes. For one batch, and one thread.
  */
 final class RecordWalk {
     private static final int BUFFER_BYTES = 16 * 1024;
@@ -37,7 +37,7 @@ final class RecordWalk {
      * Makes a walk for a batch.
      *
      * @param isDense offsets must have no gaps
-     * @param plainBytesMax bound on what the records may expand to
+     * @param plainBytesMax bound on the decompressed size of the records
      */
     RecordWalk(BatchHeader header, boolean isDense, int plainBytesMax) {
         this.header = header;
@@ -45,7 +45,7 @@ final class RecordWalk {
         this.plainBytesMax = plainBytesMax;
     }
 
-    /** Walks; answers with what is wrong, or null. */
+    /** Walks; answers with the first fault, or null. */
     BatchFault run(RecordBatch batch) {
         Optional<Compression> codec = Compression.forBits(header.codecBits());
         if (codec.isEmpty()) {

@@ -2,7 +2,7 @@ package io.lograft.record;
 
 /**
  * A position in an array, read forward as zigzag varints and runs of bytes. It never reads past its limit and never
- * throws: whatever does not fit makes {@link #isBroken} true for good, and reads as 0.
+ * throws: a value that does not fit makes {@link #isBroken} true for good, and reads as 0.
  */
 final class VarintInput {
 

@@ -3,7 +3,9 @@ package io.lograft.record.codec;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** A stream that is decompressed block by block, each into the same array, which grows to what blocks really hold. */
+/**
+ * A stream that is decompressed block by block, each into the same array, which grows to the real size of the blocks.
+ */
 abstract class BlockInput extends InputStream {
     /** The compressed bytes, and where the next block is looked for. */
     final byte[] packed;
@@ -21,10 +23,10 @@ abstract class BlockInput extends InputStream {
         this.end = position + size;
     }
 
-    /** Has {@link #room} filled from the next block, and answers with how many bytes; -1 at the end. */
+    /** Fills {@link #room} from the next block, and answers with how many bytes; -1 at the end. */
     abstract int nextBlock() throws IOException;
 
-    /** An array of at least so many bytes, for the next block. */
+    /** An array of at least this many bytes, for the next block. */
     final byte[] room(int bytes) {
         if (plain.length < bytes) {
             plain = new byte[bytes];

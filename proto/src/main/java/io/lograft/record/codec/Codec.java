@@ -24,7 +24,7 @@ public interface Codec {
         return 0;
     }
 
-    /** Writes the compressed form of {@code size} bytes from {@code position} behind what the sink has. */
+    /** Writes the compressed form of {@code size} bytes from {@code position} to the end of the sink. */
     void compress(byte[] bytes, int position, int size, int level, ByteArrayOutputStream sink) throws IOException;
 
     /**

@@ -18,7 +18,7 @@ public record Decompressed(byte[] bytes, int size) {
 
     /**
      * Reads a stream to its end and closes it; throws {@link TooLargeException} once it has more than {@code bytesMax}
-     * bytes. The array grows with what was read, never with what is claimed.
+     * bytes. The array grows with the bytes read, never with a claimed size.
      *
      * @param packedBytes size of the compressed form, from which the first guess is made
      */

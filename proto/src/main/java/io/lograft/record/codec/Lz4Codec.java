@@ -16,8 +16,8 @@ import net.jpountz.xxhash.XXHash32;
 import net.jpountz.xxhash.XXHashFactory;
 
 /**
- * LZ4 frames of independent blocks. The reader is written out here because the library's own allocates what each frame's
- * header claims for its blocks, 4 MiB in 15 bytes, and once more for every frame that follows.
+ * LZ4 frames of independent blocks. The reader is written out here because the library's own allocates the size that
+ * each frame's header claims for its blocks, 4 MiB in 15 bytes, and once more for every frame that follows.
  *
  * <p>Levels as Kafka has them: 9, the default, is the fast compressor; all others are the dense one at that level.
  */
@@ -78,8 +78,8 @@ public final class Lz4Codec implements Codec {
     }
 
     /**
-     * The same without a look at the checksum of the frame's header: in message format 0 Kafka's clients reckoned it over
-     * the magic number too.
+     * The same without a look at the checksum of the frame's header: in message format 0 Kafka's clients reckoned it
+     * over the magic number too.
      */
     public static InputStream readerOfFormat0(byte[] bytes, int position, int size) throws IOException {
         return new Input(bytes, position, size, false);
@@ -202,7 +202,7 @@ public final class Lz4Codec implements Codec {
             }
         }
 
-        /** Passes over so many bytes, and answers with the first of them. */
+        /** Passes over this many bytes, and answers with the first of them. */
         private byte take(int bytes) throws IOException {
             if (end - at < bytes) {
                 throw new IOException("the frame ends within " + bytes + " bytes that should follow");

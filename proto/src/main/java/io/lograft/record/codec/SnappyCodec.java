@@ -8,10 +8,10 @@ import java.util.Arrays;
 import org.xerial.snappy.Snappy;
 
 /**
- * Writes the framing of snappy-java's streams, as Kafka's Java client does: a header of 16 bytes, then blocks, each a size
- * of 4 bytes and a snappy block of at most 32 KiB of plain text. Reads that, and what most other clients write (librdkafka
- * and all that stand on it, Sarama): one bare block. Written out here because snappy-java's own reader allocates whatever
- * size a block claims to have. There are no levels.
+ * Writes the framing of snappy-java's streams, as Kafka's Java client does: a header of 16 bytes, then blocks, each a
+ * size of 4 bytes and a snappy block of at most 32 KiB of plain text. Reads that, and the form that most other clients
+ * write (librdkafka and all that stand on it, Sarama): one bare block. Written out here because snappy-java's own
+ * reader allocates whatever size a block claims to have. There are no levels.
  */
 public final class SnappyCodec implements Codec {
     private static final byte[] MAGIC = {(byte) 0x82, 'S', 'N', 'A', 'P', 'P', 'Y', 0};

@@ -6,12 +6,12 @@ import java.io.IOException;
 public final class TooLargeException extends IOException {
     private static final long serialVersionUID = 1;
 
-    /** Says what asks for more than what is allowed. */
+    /** The message names the part that exceeds its limit. */
     public TooLargeException(String message) {
         super(message);
     }
 
-    /** For bytes that expand to more than so many. */
+    /** For bytes that expand to more than the limit. */
     static TooLargeException above(int bytesMax) {
         return new TooLargeException("expands to more than the bound of " + bytesMax + " bytes");
     }

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Turns message sets of formats 0 and 1 into record batches of format version 2, as what they are in a log: offsets stay,
+ * Turns message sets of formats 0 and 1 into record batches of format version 2, as they are in a log: offsets stay,
  * gaps among them included, as do timestamps, their type and the codec. A compressed wrapper becomes one batch; plain
  * messages that follow each other become batches of up to a target size. For use by one thread.
  *
@@ -30,11 +30,11 @@ public final class LegacyConverter {
     private final int leaderEpoch;
     private final ByteArrayOutputStream sink = new ByteArrayOutputStream();
     private BatchBuilder builder;
-    /** Of the batch that is being built. */
+    /** The base offset of the batch that is being built. */
     private long baseOffset;
 
     private BatchOptions options;
-    /** That the last record came from; a wrapper is one object for all its records. */
+    /** The message that the last record came from; a wrapper is one object for all its records. */
     private LegacyMessage lastMessage;
 
     /**
@@ -52,24 +52,24 @@ public final class LegacyConverter {
     }
 
     /**
-     * What became of a message set.
+     * The result of converting a message set.
      *
      * @param batches whole batches of all that was read
-     * @param readBytes how far the messages were converted: a position in what was given
+     * @param readBytes how far the messages were converted: a position in the input
      * @param fault why it ended before the end; messages from {@code readBytes} on are not in the batches
      */
     public record Converted(ByteBuffer batches, int readBytes, Optional<BatchFault> fault) {}
 
-    /** Converts what lies between the buffer's position and limit, with the usual bound on decompression. */
+    /** Converts the messages between the buffer's position and limit, with the usual bound on decompression. */
     public Converted convert(ByteBuffer messages) {
         return convert(messages, RecordCursor.DECOMPRESSED_BYTES_MAX);
     }
 
     /**
-     * The same with a bound of one's own. Stops at the first message that is damaged, or of another format: in a log that
-     * was upgraded, batches follow the messages.
+     * The same with a bound of one's own. Stops at the first message that is damaged, or of another format: in a log
+     * that was upgraded, batches follow the messages.
      *
-     * @param plainBytesMax bound on what one compressed set may expand to
+     * @param plainBytesMax bound on the decompressed size of one set
      */
     public Converted convert(ByteBuffer messages, int plainBytesMax) {
         sink.reset();
