@@ -17,7 +17,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Entries about access as messages, and back. Reading throws IllegalArgumentException for what is no entry. */
+/** Entries about access as messages, and back. Reading throws IllegalArgumentException for an invalid item. */
 public final class AccessItems {
     private AccessItems() {}
 

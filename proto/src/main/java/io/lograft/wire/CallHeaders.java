@@ -6,9 +6,9 @@ import io.grpc.Metadata;
 public final class CallHeaders {
     /** Basic or Bearer. */
     public static final Metadata.Key<String> AUTHORIZATION = key("authorization");
-    /** What a client calls itself, for quotas. */
+    /** The client's own name, for quotas. */
     public static final Metadata.Key<String> CLIENT_ID = key("lograft-client-id");
-    /** The user for whom a broker calls. Refused from anybody else. */
+    /** The user for whom a broker calls. Refused from callers that are not brokers. */
     public static final Metadata.Key<String> ON_BEHALF_OF = key("lograft-on-behalf-of");
     /** Beside {@link #ON_BEHALF_OF}: the calling broker has counted the call for quotas. */
     public static final Metadata.Key<String> CHARGED = key("lograft-charged");
@@ -17,7 +17,7 @@ public final class CallHeaders {
 
     private CallHeaders() {}
 
-    /** Throws IllegalArgumentException for what is no name of a header. */
+    /** Throws IllegalArgumentException for an invalid header name. */
     public static Metadata.Key<String> key(String name) {
         return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
     }

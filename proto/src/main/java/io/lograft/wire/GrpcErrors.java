@@ -21,8 +21,8 @@ public final class GrpcErrors {
     public static final String DOMAIN = "lograft.io";
 
     /**
-     * So much of a message, in UTF-8, and of each detail is sent: they travel in the trailers, percent-encoded and once
-     * more as base64, and a client that gets more than 8 KiB of these sees neither the code nor the message.
+     * Limit of a message, in UTF-8, and of each detail: they travel in the trailers, percent-encoded and once more as
+     * base64, and a client that gets more than 8 KiB of these sees neither the code nor the message.
      */
     static final int TEXT_BYTES_MAX = 1_000;
 
@@ -66,8 +66,8 @@ public final class GrpcErrors {
     }
 
     /**
-     * What went wrong with a call. A failure without our details (the connection broke, say, or a proxy answered) gets
-     * the code that tells a client to do the right thing.
+     * Decodes the failure of a call. A failure without our details (the connection broke, say, or a proxy answered)
+     * gets the code that tells a client to do the right thing.
      */
     public static RemoteError of(Throwable failure) {
         io.grpc.Status status = io.grpc.Status.fromThrowable(failure);

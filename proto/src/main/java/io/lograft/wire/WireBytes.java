@@ -16,8 +16,8 @@ public final class WireBytes {
     private WireBytes() {}
 
     /**
-     * The bytes as a writable heap buffer that shares memory with the message. Whoever calls this takes the bytes over:
-     * the message must not be used any more once the buffer is written to.
+     * The bytes as a writable heap buffer that shares memory with the message. The caller takes the bytes over: the
+     * message must not be used any more once the buffer is written to.
      */
     public static ByteBuffer take(ByteString bytes) {
         Taker taker = new Taker(bytes.size());
