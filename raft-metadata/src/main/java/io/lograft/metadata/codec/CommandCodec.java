@@ -28,7 +28,7 @@ public final class CommandCodec {
         return toProto(command).toByteArray();
     }
 
-    /** Throws {@link UnknownMetadataException} for what is not a command that this version knows. */
+    /** Throws {@link UnknownMetadataException} unless the input is a command that this version knows. */
     public static MetadataCommand fromBytes(byte[] bytes) {
         try {
             return fromProto(StoredCommand.parseFrom(bytes));
@@ -106,7 +106,7 @@ public final class CommandCodec {
         return stored.build();
     }
 
-    /** Throws {@link UnknownMetadataException} for what is not a command that this version knows. */
+    /** Throws {@link UnknownMetadataException} unless the input is a command that this version knows. */
     public static MetadataCommand fromProto(StoredCommand stored) {
         requireKnown(stored);
         try {

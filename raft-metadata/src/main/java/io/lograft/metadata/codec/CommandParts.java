@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Splits what grows with the number of partitions into commands that the metadata log takes. For commands whose parts are
- * decided each by itself, so that it does not matter if only some of them get through. Pure.
+ * Splits a change that grows with the number of partitions into commands that the metadata log takes. For commands
+ * whose parts are decided each by itself, so that it does not matter if only some of them get through. Pure.
  */
 public final class CommandParts {
-    /** Half of what an entry of the log may have, so that what surrounds a command has room, too. */
+    /** Half the limit of a log entry, so that a command's envelope has room, too. */
     public static final int BYTES_MAX = 256 << 10;
 
     private CommandParts() {}

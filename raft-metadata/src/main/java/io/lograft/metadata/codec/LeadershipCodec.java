@@ -10,7 +10,7 @@ import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.StoredCommand;
 import io.lograft.proto.v1.StoredElection;
 
-/** The commands about who leads, in the form of the metadata log. Stateless; any thread. */
+/** The commands about leadership, in the form of the metadata log. Stateless; any thread. */
 final class LeadershipCodec {
     private LeadershipCodec() {}
 

@@ -23,7 +23,7 @@ public final class RecordCodec {
         return toProto(record).toByteArray();
     }
 
-    /** Throws {@link UnknownMetadataException} for what is not a record that this version knows. */
+    /** Throws {@link UnknownMetadataException} unless the input is a record that this version knows. */
     public static MetadataRecord fromBytes(byte[] bytes) {
         try {
             return fromProto(StoredRecord.parseFrom(bytes));
@@ -60,7 +60,7 @@ public final class RecordCodec {
         return stored.build();
     }
 
-    /** Throws {@link UnknownMetadataException} for what is not a record that this version knows. */
+    /** Throws {@link UnknownMetadataException} unless the input is a record that this version knows. */
     public static MetadataRecord fromProto(StoredRecord stored) {
         ProtoFields.requireKnown("record " + stored.getRecordCase(), stored);
         for (Object value : stored.getAllFields().values()) {

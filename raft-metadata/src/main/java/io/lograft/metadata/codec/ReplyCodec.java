@@ -13,7 +13,7 @@ public final class ReplyCodec {
         return toProto(reply).toByteArray();
     }
 
-    /** Throws {@link UnknownMetadataException} for what is not a reply. */
+    /** Throws {@link UnknownMetadataException} unless the input is a reply. */
     public static CommandReply fromBytes(byte[] bytes) {
         try {
             return fromProto(StoredReply.parseFrom(bytes));
