@@ -7,8 +7,8 @@ import java.util.List;
  * The log directories of a broker, as it has told them.
  *
  * @param usable hold replicas that can be used
- * @param full those of the usable ones that take no records now; what is in them can be read
- * @param offline were usable, and are configured still, but cannot be used now: what is in them may come back. One that
+ * @param full those of the usable ones that take no records now; their replicas can be read
+ * @param offline were usable, and are configured still, but cannot be used now: their replicas may come back. One that
  *     is usable again stays in the list until the broker is let in, so that the broker learns how old it may be
  */
 public record BrokerDirectories(List<DirectoryId> usable, List<DirectoryId> full, List<Offline> offline) {
@@ -42,7 +42,7 @@ public record BrokerDirectories(List<DirectoryId> usable, List<DirectoryId> full
         return directory.isAssigned() ? !full.contains(directory) : full.size() < usable.size() || usable.isEmpty();
     }
 
-    /** True where what is in that directory cannot be used now, but may come back. */
+    /** True where the replicas in that directory cannot be used now, but may come back. */
     public boolean isOffline(DirectoryId directory) {
         return !usable.contains(directory)
                 && offline.stream().anyMatch(known -> known.id().equals(directory));
@@ -66,10 +66,10 @@ public record BrokerDirectories(List<DirectoryId> usable, List<DirectoryId> full
     }
 
     /**
-     * What is known after a new process has registered.
+     * The state after a new process has registered.
      *
-     * @param now what the new process can use
-     * @param isComplete all directories that are configured can be used: what is missing was taken away for good
+     * @param now the directories that the new process can use
+     * @param isComplete all directories that are configured can be used: a missing one was taken away for good
      * @param lastUnfencedEpoch of the broker, before
      */
     public BrokerDirectories registered(List<DirectoryId> now, boolean isComplete, long lastUnfencedEpoch) {
@@ -88,7 +88,7 @@ public record BrokerDirectories(List<DirectoryId> usable, List<DirectoryId> full
         return new BrokerDirectories(now, List.of(), kept);
     }
 
-    /** What is known once the broker is let in: its usable directories have told what they lack. */
+    /** The state once the broker is unfenced: its usable directories have reported their losses. */
     public BrokerDirectories letIn() {
         return new BrokerDirectories(
                 usable,
@@ -97,7 +97,7 @@ public record BrokerDirectories(List<DirectoryId> usable, List<DirectoryId> full
     }
 
     /**
-     * What is known after the broker has told how its directories are.
+     * The state after the broker has reported on its directories.
      *
      * @param failed can be used no more by this process
      * @param lastUnfencedEpoch of the broker

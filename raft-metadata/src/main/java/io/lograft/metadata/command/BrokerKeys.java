@@ -3,7 +3,9 @@ package io.lograft.metadata.command;
 import java.util.Map;
 import java.util.Optional;
 
-/** Settings with texts for values that stand both in a broker's file and in the metadata, so that one rule judges them. */
+/**
+ * Settings with texts for values that stand both in a broker's file and in the metadata, so that one rule judges them.
+ */
 public final class BrokerKeys {
     /** Each broker copies its own into the metadata. */
     public static final String RACK = "broker.rack";
@@ -11,7 +13,7 @@ public final class BrokerKeys {
     public static final String LOGGING_LEVEL = "logging.level";
     public static final String LOGGING_FORMAT = "logging.format";
 
-    /** What a setting may be, for a person and as a regular expression. */
+    /** The allowed values of a setting, for a person and as a regular expression. */
     public record Rule(String allowed, String expression) {
         public boolean allows(String value) {
             return value.matches(expression);

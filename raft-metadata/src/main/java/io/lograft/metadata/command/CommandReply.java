@@ -5,7 +5,7 @@ import io.lograft.model.TopicId;
 import java.util.List;
 
 /**
- * What became of a command.
+ * The outcome of a command.
  *
  * @param error {@link ErrorCode#NONE} where it was carried out
  * @param message one sentence with the values that matter; empty where there is no error
@@ -27,7 +27,7 @@ public record CommandReply(ErrorCode error, String message, Result result) {
         return error == ErrorCode.NONE;
     }
 
-    /** What the sender of the command needs to know besides. */
+    /** Further values for the sender of the command. */
     public sealed interface Result {}
 
     /** Nothing besides. */
@@ -36,7 +36,7 @@ public record CommandReply(ErrorCode error, String message, Result result) {
     /** Answers RegisterBroker. */
     public record Registered(long brokerEpoch) implements Result {}
 
-    /** Answers what is about one topic: CreateTopic, DeleteTopic, AddPartitions and AlterTopic. */
+    /** Answers the commands about one topic: CreateTopic, DeleteTopic, AddPartitions and AlterTopic. */
     public record TopicOutcome(TopicId id, int partitionCount, int replicationFactor) implements Result {}
 
     /** Answers AllocateProducerIds: the ids {@code first} to {@code first + count - 1}. */

@@ -1,6 +1,6 @@
 package io.lograft.metadata.command;
 
-/** What an operator asks of a partition's leadership. */
+/** The kinds of leader election that an operator can ask for. */
 public enum ElectionKind {
     /** The first replica in assignment leads, if it is in sync. Loses nothing. */
     PREFERRED,

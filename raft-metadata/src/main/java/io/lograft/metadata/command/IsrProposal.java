@@ -10,7 +10,7 @@ import java.util.List;
  * @param partitionEpoch the epoch of the partition's state that the proposal was computed from; with any other the
  *     proposal is stale
  * @param members all members of the set proposed, the leader included, each by the registration that the leader saw;
- *     proposing the present set again is how a leader withdraws what it proposed before
+ *     proposing the present set again is how a leader withdraws an earlier proposal
  */
 public record IsrProposal(
         PartitionId partition, BrokerRef leader, int leaderEpoch, int partitionEpoch, List<BrokerRef> members) {

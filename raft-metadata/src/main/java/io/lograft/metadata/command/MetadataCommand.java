@@ -13,10 +13,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 
-/** A wish for a change of the metadata, as it stands in the log. What becomes of it is in the reply. */
+/** A wish for a change of the metadata, as it stands in the log. The reply has its outcome. */
 public sealed interface MetadataCommand {
 
-    /** The {@link MetadataVersion} from which on all voters know this command; the controller takes none that is later. */
+    /**
+     * The {@link MetadataVersion} from which on all voters know this command; the controller takes none that is later.
+     */
     default int neededVersion() {
         return MetadataVersion.FIRST;
     }
@@ -38,7 +40,9 @@ public sealed interface MetadataCommand {
         }
     }
 
-    /** Where clients that speak Kafka's protocol reach a broker: an address for each of its listeners, in their order. */
+    /**
+     * Where clients that speak Kafka's protocol reach a broker: an address for each of its listeners, in their order.
+     */
     record AnnounceKafkaAddresses(BrokerRef broker, List<BrokerAddress> addresses) implements MetadataCommand {
         public AnnounceKafkaAddresses {
             addresses = List.copyOf(addresses);
@@ -57,7 +61,7 @@ public sealed interface MetadataCommand {
      * @param clusterId the cluster id in the broker's directories; empty where they are new
      * @param directories log directories that are usable
      * @param isComplete whether these are all that are configured: one that was there before and is missing was taken
-     *     away for good, and what was in it is refilled elsewhere. Otherwise it may come back
+     *     away for good, and its replicas are refilled elsewhere. Otherwise it may come back
      * @param replaceLive whether the controller knows that the process that holds the id is gone: without it a
      *     registration of an id that another unfenced process has is refused
      */
@@ -117,7 +121,7 @@ public sealed interface MetadataCommand {
         }
     }
 
-    /** Takes brokers out of all in-sync sets and leaderships; those that registered anew since are left alone. */
+    /** Takes brokers out of all in-sync sets and leaderships; those that registered again since are left alone. */
     record FenceBrokers(List<BrokerRef> brokers) implements MetadataCommand {
         public FenceBrokers {
             brokers = List.copyOf(brokers);
@@ -125,7 +129,7 @@ public sealed interface MetadataCommand {
     }
 
     /**
-     * Moves leadership away from a broker, and lets it into no in-sync set any more until it registers anew.
+     * Moves leadership away from a broker, and lets it into no in-sync set any more until it registers again.
      *
      * @param onlyIfSafe refuse where a partition would be left without a leader or below its minimum. A broker that
      *     stops asks without, as it stops in any case; an operator asks with
@@ -168,7 +172,7 @@ public sealed interface MetadataCommand {
     /**
      * Raises the number of partitions of a topic; the new ones get as many replicas as the others.
      *
-     * @param partitionCount what the topic has afterwards
+     * @param partitionCount the number that the topic has afterwards
      * @param placementSeed random, as for a new topic
      * @param timeMs set by the controller from {@link MetadataVersion#TOPIC_GROWTH} on, else 0
      */
@@ -191,7 +195,7 @@ public sealed interface MetadataCommand {
     }
 
     /**
-     * Makes a topic whose replicas are where somebody wants them.
+     * Makes a topic whose replicas are on brokers that the client chose.
      *
      * @param topic with 0 for both counts, which follow from the replicas
      * @param replicas of each partition, the preferred leader first
@@ -277,10 +281,13 @@ public sealed interface MetadataCommand {
         }
     }
 
-    /** Takes a block of producer ids that nobody else gets. */
+    /** Reserves a block of producer ids for one broker. */
     record AllocateProducerIds(BrokerRef broker, int count) implements MetadataCommand {}
 
-    /** Returns leadership to the first replica in assignment where that is in sync; at most so many partitions. */
+    /**
+     * Returns leadership to the first replica in assignment where that is in sync; at most {@code partitionsMax}
+     * partitions.
+     */
     record ElectPreferredLeaders(int partitionsMax) implements MetadataCommand {}
 
     /**
@@ -306,7 +313,7 @@ public sealed interface MetadataCommand {
         }
     }
 
-    /** An operator's wish about who leads; each partition is decided by itself, in the order of the list. */
+    /** An operator's request for elections; each partition is decided by itself, in the order of the list. */
     record ElectLeaders(List<PartitionId> partitions, ElectionKind election) implements MetadataCommand {
         public ElectLeaders {
             partitions = List.copyOf(partitions);

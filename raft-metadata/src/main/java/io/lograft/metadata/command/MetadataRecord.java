@@ -41,7 +41,7 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** First producer id that nobody has. */
+    /** First producer id that is not allocated. */
     record ProducerIdsRecord(long nextProducerId) implements MetadataRecord {
         @Override
         public String key() {
@@ -55,7 +55,7 @@ public sealed interface MetadataRecord {
      * @param epoch log index of the registration
      * @param incarnation random id of the process
      * @param fenced leads nothing and is in no in-sync set that has a live member
-     * @param draining stops in an orderly way; stays set after it is fenced, until it registers anew
+     * @param draining stops in an orderly way; stays set after it is fenced, until it registers again
      * @param lastUnfencedEpoch the greatest of its epochs that was ever unfenced, -1 for none; a directory that is
      *     older holds an old copy
      * @param kafkaAddresses one for each of its listeners for Kafka's protocol, in their order
@@ -107,7 +107,7 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** What is set for brokers or for a group; never nothing. */
+    /** The settings of brokers or of a group; never empty. */
     record SettingsRecord(SettingsOwner owner, SortedMap<String, String> configs) implements MetadataRecord {
         public SettingsRecord {
             configs = Collections.unmodifiableSortedMap(new TreeMap<>(configs));

@@ -3,18 +3,19 @@ package io.lograft.metadata.command;
 import java.util.Set;
 
 /**
- * Versions of what the metadata log may hold, and of what clients may ask of every broker. The cluster's version is in its
- * metadata; a command or record of a later one is written only once it was raised, which is possible when all
+ * Versions of what the metadata log may hold, and of what clients may ask of every broker. The cluster's version is in
+ * its metadata; a command or record of a later one is written only once it was raised, which is possible when all
  * voters and all live brokers know that version.
  *
  * <table>
- *   <caption>What each version brought</caption>
+ *   <caption>Additions by version</caption>
  *   <tr><td>1</td><td>the first one</td></tr>
  *   <tr><td>2</td><td>{@link MetadataCommand.RaiseMetadataVersion}, {@link MetadataCommand.ForgetBroker}, {@link
  *       MetadataCommand.AnnounceKafkaAddresses}, {@link MetadataCommand.PlaceTopic}, {@link
- *       MetadataCommand.PlacePartitions}, {@link MetadataCommand.AlterSettings}, gaps within the batches of producers with names,
- *       batches of other logs</td></tr>
- *   <tr><td>3</td><td>{@link TopicGrowth}, {@link MetadataCommand.AddMissingReplicas}, racks, settings of logging</td></tr>
+ *       MetadataCommand.PlacePartitions}, {@link MetadataCommand.AlterSettings}, gaps within the batches of producers
+ *       with names, batches of other logs</td></tr>
+ *   <tr><td>3</td><td>{@link TopicGrowth}, {@link MetadataCommand.AddMissingReplicas}, racks, settings of
+ *       logging</td></tr>
  *   <tr><td>4</td><td>{@link MetadataCommand.AlterAccess}, readers of patterns in the groups' log</td></tr>
  * </table>
  */
@@ -31,7 +32,7 @@ public final class MetadataVersion {
     /** From this one on the metadata tell where Kafka clients reach each broker. */
     public static final int KAFKA_ADDRESSES = 2;
 
-    /** From this one on somebody may choose where the replicas of new partitions are. */
+    /** From this one on a client may choose where the replicas of new partitions are. */
     public static final int PLACEMENTS = 2;
 
     /** From this one on brokers and groups have settings that are changed while they run. */

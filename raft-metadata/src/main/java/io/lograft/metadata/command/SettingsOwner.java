@@ -4,7 +4,7 @@ import io.lograft.model.BrokerId;
 import java.util.Comparator;
 
 /**
- * Whose settings are changed while brokers run. Those of topics are with the topics.
+ * The owner of settings that are changed while brokers run. A topic's settings are stored with the topic.
  *
  * @param name a broker id or a group id; empty for all brokers
  */
@@ -15,7 +15,7 @@ public record SettingsOwner(Kind kind, String name) implements Comparable<Settin
     private static final Comparator<SettingsOwner> ORDER =
             Comparator.comparing(SettingsOwner::kind).thenComparing(SettingsOwner::name);
 
-    /** What has settings. */
+    /** The kinds of owner. */
     public enum Kind {
         ALL_BROKERS,
         BROKER,

@@ -3,7 +3,8 @@ package io.lograft.metadata.command;
 import io.lograft.model.FlushMode;
 
 /**
- * What a new topic gets where the request leaves it open; from the configuration of the broker that was asked.
+ * The values that a new topic gets where the request leaves them open; from the configuration of the broker that was
+ * asked.
  *
  * @param replicationFactor lowered to the number of live brokers where those are fewer
  */
