@@ -11,9 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Decides changes of users, rights and quotas. What is so already leads to no record, so a command can be repeated. */
+/**
+ * Decides changes of users, rights and quotas. A change without effect leads to no record, so a command can be
+ * repeated.
+ */
 final class AccessChange {
-    /** Every broker keeps all entries in memory, and sorts them anew after each change. */
+    /** Every broker keeps all entries in memory, and sorts them again after each change. */
     static final int ENTRIES_MAX = 50_000;
 
     private AccessChange() {}

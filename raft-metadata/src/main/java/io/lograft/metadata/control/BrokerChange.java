@@ -26,7 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Fencing, unfencing and draining: what a broker's change does to itself and to all partitions that it is in. */
+/** Fencing, unfencing and draining: the effects on the broker and on all partitions that it is in. */
 final class BrokerChange {
     private BrokerChange() {}
 
@@ -41,7 +41,7 @@ final class BrokerChange {
         return settle(image, index, changed, Map.of());
     }
 
-    /** Marks the broker as draining, and takes it out of what others can do without it. */
+    /** Marks the broker as draining, and takes it out of the partitions that can do without it. */
     static Decision drain(ClusterImage image, long index, DrainBroker command) {
         Optional<Decision> refusal = checkRegistration(image, command.broker());
         if (refusal.isPresent()) {
@@ -65,7 +65,7 @@ final class BrokerChange {
         }
         BrokerImage broker = image.brokers().get(command.broker().id());
         if (broker.isLive()) {
-            // The same command again. What the broker could not vouch for then may be in sync by now.
+            // The same command again. Replicas that the broker could not vouch for then may be in sync by now.
             return new Decision(List.of(), CommandReply.ok(new CommandReply.PartitionsChanged(0)));
         }
         Map<PartitionId, LostReplica> lost = new TreeMap<>();
@@ -75,7 +75,7 @@ final class BrokerChange {
         return settle(image, index, List.of(broker.withUnfenced()), lost);
     }
 
-    /** Takes note of where Kafka clients reach the broker. */
+    /** Records where Kafka clients reach the broker. */
     static Decision announce(ClusterImage image, AnnounceKafkaAddresses command) {
         if (image.metadataVersion() < MetadataVersion.KAFKA_ADDRESSES) {
             return Decision.refused(

@@ -16,7 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Removes the registration of a broker that takes no part any more. A process that comes back registers as a new one. */
+/**
+ * Removes the registration of a broker that takes no part any more. A process that comes back registers as a new one.
+ */
 final class BrokerRemoval {
     private static final int NAMED_MAX = 5;
 

@@ -9,7 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 
-/** Replicas of new partitions at brokers that somebody has chosen. */
+/** Replicas of new partitions at brokers that the client has chosen. */
 final class ChosenReplicas {
     private ChosenReplicas() {}
 

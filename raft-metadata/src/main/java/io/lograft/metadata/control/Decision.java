@@ -5,7 +5,7 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 
-/** What a command leads to: the records that it changes (none, where it is refused), and the reply. */
+/** The result of a command: the records that it changes (none, where it is refused), and the reply. */
 public record Decision(List<MetadataRecord> records, CommandReply reply) {
     public Decision {
         records = List.copyOf(records);

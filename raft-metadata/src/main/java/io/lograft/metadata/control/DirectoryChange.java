@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a broker tells of its log directories: that one failed or is full, and where a replica is.
+ * Decides about a broker's reports on its log directories: that one failed or is full, and where a replica is.
  *
  * <p>A replica is made, or goes on, in a directory only once the metadata say so. So a replica has records nowhere else
  * than where the metadata name it, and one whose directory is gone is never taken for one that has nothing yet.
@@ -95,7 +95,7 @@ final class DirectoryChange {
         PartitionDraft draft = new PartitionDraft(topic, partition);
         draft.moveTo(self, target);
         if (former.isAssigned() && partition.isLedBy(self)) {
-            // The replica has ended and begins anew, there or where it was: no leadership survives that.
+            // The replica has ended and starts again, there or where it was: no leadership survives that.
             List<BrokerId> others = choice.successors(draft, partition.isr(), self);
             draft.start(others.isEmpty() ? self : others.get(0));
         }

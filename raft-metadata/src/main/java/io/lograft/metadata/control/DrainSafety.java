@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whether the cluster can do without a broker: every partition that counts on it must keep enough members in its in-sync
- * set to go on committing without it.
+ * Whether the cluster can do without a broker: every partition that counts on it must keep enough members in its
+ * in-sync set to go on committing without it.
  */
 final class DrainSafety {
     private static final int NAMED_MAX = 5;

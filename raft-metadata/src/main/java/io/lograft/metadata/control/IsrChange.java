@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Leaders' proposals of in-sync sets. A proposal that was computed from another state than the present one is stale; one
- * that is accepted gets a fresh partition epoch even where the set stays as it is, as that is what ends the proposals
- * before it.
+ * Leaders' proposals of in-sync sets. A proposal that was computed from another state than the present one is stale;
+ * one that is accepted gets a fresh partition epoch even where the set stays as it is, as that is what ends the
+ * proposals before it.
  */
 final class IsrChange {
     private final ClusterImage image;

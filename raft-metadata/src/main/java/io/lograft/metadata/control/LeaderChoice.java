@@ -16,10 +16,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Brings a partition in line with the brokers that live now: who leads it, and who is in its in-sync set.
+ * Brings a partition in line with the brokers that live now: its leader and its in-sync set.
  *
  * <pre>
- * a live member is in the in-sync set   those that live (and do not drain and have room, where there are such) are the set;
+ * a live member is in the in-sync set   those that live (and do not drain and have room, if any) are the set;
  *                                       the leader stays if it is one of them, else the first in assignment leads
  * else a live replica is eligible       the first of them in assignment leads, alone in the in-sync set
  * else both sets are empty              see unflushed tails, below
@@ -27,13 +27,13 @@ import java.util.stream.Stream;
  *                                       committed record, and the first that comes back leads
  * </pre>
  *
- * <p>Unflushed tails: where both sets are empty because each member may have lost a tail that {@code flush.mode=os}
- * had not flushed, the partition waits until all of them live, and takes the one that has most. Where one of them lost its
+ * <p>Unflushed tails: where both sets are empty because each member may have lost a tail that {@code flush.mode=os} had
+ * not flushed, the partition waits until all of them live, and takes the one that has most. Where one of them lost its
  * disk, only an operator decides.
  *
- * <p>Who has most: the greatest (epoch of the last record, log end). A log without a record has no such epoch. Where it starts
- * at another offset than 0, all below was deleted, and so was committed: it has more than a log that ends below, and less
- * than one that ends there or above.
+ * <p>Replicas are compared by (epoch of the last record, log end). A log without a record has no such epoch. Where it
+ * starts at another offset than 0, all below was deleted, and so was committed: it has more than a log that ends below,
+ * and less than one that ends there or above.
  */
 final class LeaderChoice {
     private static final Comparator<LostMember> MOST_RECORDS = Comparator.comparingInt(LostMember::lastRecordEpoch)
@@ -85,8 +85,8 @@ final class LeaderChoice {
     }
 
     /**
-     * Where all of the target are in sync, drops whoever is not in it, in one step; the first of the target that can leads
-     * where somebody is dropped.
+     * Once all target replicas are in sync, drops the others in one step; if any is dropped, the first target replica
+     * that can lead does so.
      */
     void finishReassignment(PartitionDraft draft) {
         List<BrokerId> target = draft.reassignment().map(Reassignment::target).orElse(List.of());
@@ -103,7 +103,7 @@ final class LeaderChoice {
                         .map(ReplicaAssignment::broker)
                         .findFirst()
                 : Optional.empty();
-        // Without anybody who is fit to lead it stays as it is, until one is.
+        // The partition stays as it is until a target replica can lead.
         if (!isSomeoneDropped || leader.isPresent()) {
             draft.assign(next, Optional.empty(), leader);
         }
@@ -116,16 +116,16 @@ final class LeaderChoice {
                 .isPresent();
     }
 
-    /** Who may take over from the leader: those of the candidates, in assignment order, that live and do not drain. */
+    /** The possible successors of the leader: the candidates, in assignment order, that live and do not drain. */
     List<BrokerId> successors(PartitionDraft draft, List<BrokerId> candidates, BrokerId leader) {
         return filtered(
                 draft, candidates, replica -> !replica.broker().equals(leader) && isLive(replica) && isWanted(replica));
     }
 
     /**
-     * The live replica that is likely to lack the least, where nobody knows: of those that reported what they have
-     * left, the one that has most; else the first in assignment order, rather one that does not drain. Empty where no
-     * replica lives.
+     * The live replica that is likely to lack the least, where none is known to be complete: of those that reported
+     * their remaining log, the one that has most; else the first in assignment order, rather one that does not drain.
+     * Empty where no replica lives.
      */
     Optional<BrokerId> bestClaim(PartitionDraft draft) {
         List<BrokerId> live = members(

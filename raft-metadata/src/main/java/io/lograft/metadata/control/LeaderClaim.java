@@ -8,7 +8,7 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.ErrorCode;
 import java.util.Optional;
 
-/** Whether who speaks as the leader of a partition is that leader now: same broker, same life, same leader epoch (R8). */
+/** Checks that a request comes from the partition's current leader: same broker, same life, same leader epoch (R8). */
 final class LeaderClaim {
     private LeaderClaim() {}
 

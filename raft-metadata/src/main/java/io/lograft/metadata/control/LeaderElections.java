@@ -12,8 +12,8 @@ import io.lograft.model.PartitionId;
 import java.util.Optional;
 
 /**
- * An operator's choice of leaders: back to the preferred one, or, where nobody may lead without losing committed
- * records, whoever has the best claim (P6).
+ * An operator's choice of leaders: back to the preferred one, or, where no replica may lead without losing committed
+ * records, the one with the best claim (P6).
  */
 final class LeaderElections {
     private final ClusterImage image;

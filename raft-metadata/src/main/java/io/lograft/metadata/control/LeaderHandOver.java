@@ -18,7 +18,7 @@ import java.util.Optional;
  * another member of the in-sync set lives   the first of them in assignment leads; the old leader leaves the set where
  *                                           it stays large enough without, so that it neither holds up commits nor gets
  *                                           leadership back before it has caught up by its own flushes
- * else an eligible replica lives            the first of them in assignment leads, alone in the in-sync set; the others,
+ * else an eligible replica lives            the first in assignment leads, alone in the in-sync set; the others,
  *                                           the old leader included, stay or become eligible
  * else                                      refused
  * </pre>

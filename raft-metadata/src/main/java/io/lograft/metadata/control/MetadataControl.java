@@ -9,7 +9,7 @@ import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Optional;
 
-/** Decides what becomes of each command. */
+/** Decides the outcome of each command. */
 public final class MetadataControl {
     /** More producer ids in one block are refused. */
     public static final int PRODUCER_IDS_MAX = 100_000;
@@ -17,7 +17,7 @@ public final class MetadataControl {
     private MetadataControl() {}
 
     /**
-     * What the command, at that index of the log, changes in the image. Does not change anything itself; the caller
+     * Decides how the command, at that index of the log, changes the image. Does not change anything itself; the caller
      * applies the records with the same index, which must be above the image's. Never throws for a bad command.
      */
     public static Decision decide(ClusterImage image, long index, MetadataCommand command) {

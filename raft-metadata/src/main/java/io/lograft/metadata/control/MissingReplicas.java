@@ -22,12 +22,15 @@ import java.util.stream.Stream;
 
 /** Gives a topic that was made while brokers were down the replicas that it would have got, by reassignments. */
 public final class MissingReplicas {
-    /** Of one command; the next one goes on. */
+    /** The limit for one command; the next one continues. */
     private static final int PARTITIONS_MAX = 1_000;
 
     private MissingReplicas() {}
 
-    /** What a new topic with so many replicas lacks. A number that somebody asked for is never too low. */
+    /**
+     * The growth that a new topic with this many replicas still needs. A number that the client asked for is never too
+     * low.
+     */
     static TopicGrowth of(ClusterImage image, MetadataCommand.CreateTopic command, int replicaCount) {
         int usual =
                 Math.min(command.defaults().replicationFactor(), image.brokers().size());

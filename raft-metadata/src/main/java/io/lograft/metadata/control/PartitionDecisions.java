@@ -20,7 +20,7 @@ import java.util.function.Function;
  */
 final class PartitionDecisions {
 
-    /** What becomes of one part whose partition exists. */
+    /** Decides one part whose partition exists. */
     interface Part {
         CommandReply decide(TopicImage topic, PartitionImage partition);
     }

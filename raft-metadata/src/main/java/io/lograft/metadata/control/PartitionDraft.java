@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 final class PartitionDraft {
     private final TopicImage topic;
     private final PartitionImage before;
-    /** Those who hold every committed record: members of both sets, before or during the change. */
+    /** The replicas that hold every committed record: members of both sets, before or during the change. */
     private final Set<BrokerId> holders = new TreeSet<>();
 
     private int minimum;
@@ -90,9 +90,9 @@ final class PartitionDraft {
     }
 
     /**
-     * Changes the in-sync set. Below the minimum the high watermark stands still, so whoever leaves then, or left since
-     * the set fell below it, holds every committed record and is eligible; a set that is large enough may commit
-     * without them, so nobody else is. What counts is the set that the change ends with.
+     * Changes the in-sync set. Below the minimum the high watermark stands still, so a replica that leaves then, or
+     * left since the set fell below it, holds every committed record and is eligible; a set that is large enough may
+     * commit without them, so then none is eligible. Only the set at the end of the change counts.
      */
     void changeIsr(Collection<BrokerId> members) {
         Set<BrokerId> next = new TreeSet<>(members);
@@ -107,14 +107,15 @@ final class PartitionDraft {
     }
 
     /**
-     * Gives the partition other replicas. Both sets keep those of their members that are among them. Whoever leaves takes
-     * nothing with it that is committed, as long as a member of the in-sync set stays.
+     * Gives the partition other replicas. Both sets keep those of their members that are among them. No committed
+     * record is lost with a leaving replica, as long as a member of the in-sync set stays.
      *
-     * <p>Where a replica leaves, a leadership must begin, or nobody lead: what a leader knows of a replica is bound to its
-     * epoch, and the replica may come back with an empty log before the leader has heard that it was away.
+     * <p>Where a replica leaves, a leadership must begin, or the partition have no leader: a leader's state of a
+     * replica is bound to its epoch, and the replica may come back with an empty log before the leader has learnt that
+     * it was away.
      *
-     * @param towards what the replicas are on their way to
-     * @param leader who leads then; empty where a leadership goes on, or nobody leads
+     * @param towards the reassignment that goes on, if any
+     * @param leader the next leader; empty where a leadership goes on, or there is no leader
      */
     void assign(List<ReplicaAssignment> next, Optional<Reassignment> towards, Optional<BrokerId> leader) {
         Set<BrokerId> ids = next.stream().map(ReplicaAssignment::broker).collect(Collectors.toCollection(TreeSet::new));
@@ -135,8 +136,8 @@ final class PartitionDraft {
     }
 
     /**
-     * Begins a leadership, of whoever led before too. The leader must be in the in-sync set. Of what a change begins only
-     * the last counts, so they share an epoch.
+     * Begins a leadership, even for the previous leader. The leader must be in the in-sync set. Only the last
+     * leadership that a change begins counts, so all of them share an epoch.
      */
     void start(BrokerId newLeader) {
         if (!isr.contains(newLeader)) {
@@ -160,8 +161,8 @@ final class PartitionDraft {
     }
 
     /**
-     * Takes a replica out of both sets because its broker cannot vouch for it. While nobody leads, it is remembered,
-     * for the day when both sets are empty; what a disk has lost stays lost then, whatever is reported later.
+     * Takes a replica out of both sets because its broker cannot vouch for it. While there is no leader the replica is
+     * remembered, for the day when both sets are empty; the loss of a disk stands then, whatever is reported later.
      */
     void lose(BrokerId broker, LostReplica lost, LostReplica.Cause cause) {
         boolean wasMember = isr.contains(broker) || eligible.contains(broker);
@@ -186,7 +187,7 @@ final class PartitionDraft {
         }
     }
 
-    /** Notes that the broker makes its replica anew in another directory. */
+    /** Notes that the broker recreates its replica in another directory. */
     void moveTo(BrokerId broker, DirectoryId directory) {
         List<ReplicaAssignment> moved = new ArrayList<>(replicas);
         moved.replaceAll(

@@ -10,7 +10,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Keeps the replicas of a partition in different racks. Brokers without a rack count as one rack, and keep their order. */
+/**
+ * Keeps the replicas of a partition in different racks. Brokers without a rack count as one rack, and keep their order.
+ */
 final class Racks {
     private Racks() {}
 
@@ -25,7 +27,9 @@ final class Racks {
                 .toList();
     }
 
-    /** Adds candidates until there are so many replicas: each time the first of those whose rack has the fewest. */
+    /**
+     * Adds candidates until there are {@code count} replicas: each time the first of those whose rack has the fewest.
+     */
     static List<BrokerId> fill(ClusterImage image, List<BrokerId> present, List<BrokerId> candidates, int count) {
         List<BrokerId> replicas = new ArrayList<>(present);
         List<BrokerId> left = new ArrayList<>(candidates);

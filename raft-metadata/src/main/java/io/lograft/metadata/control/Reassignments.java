@@ -27,9 +27,9 @@ import java.util.Optional;
  * </pre>
  *
  * Added replicas begin outside both sets and join the in-sync set by their leader's proposals, as all do. The last step
- * belongs to whichever command brings it about ({@link LeaderChoice#settle}). What is given up on the way, added replicas
- * of a target that counts no more, must leave one in sync, and as many in both sets as records need to be committed, or as
- * there are: where the in-sync set is smaller than the minimum, those who are eligible are the other copies.
+ * belongs to whichever command brings it about ({@link LeaderChoice#settle}). Dropping the replicas that were added for
+ * an abandoned target must leave one in sync, and as many in both sets as records need to be committed, or as there
+ * are: where the in-sync set is smaller than the minimum, the eligible replicas are the other copies.
  */
 final class Reassignments {
     private final ClusterImage image;
@@ -136,7 +136,7 @@ final class Reassignments {
             return next.stream().anyMatch(replica -> replica.broker().equals(broker));
         }
 
-        /** True where nobody leaves, or only such as nobody counts on. */
+        /** True if all in-sync, eligible and lost members are kept. */
         boolean isHarmless() {
             return partition.isr().stream().allMatch(this::isKept)
                     && partition.eligible().stream().allMatch(this::isKept)

@@ -12,11 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Makes old metadata fit to go on with. The cluster may have changed in any way since, so no number that it may have given
- * out is used again, and no in-sync set is believed.
+ * Makes old metadata fit to go on with. The cluster may have changed in any way since, so no number that it may have
+ * given out is used again, and no in-sync set is believed.
  *
- * <p>Each broker finds its log directories older than its last registration, and so reports how far each of its logs goes
- * and leaves the in-sync sets. Partitions have no leader until an operator's unclean election takes the replica with most.
+ * <p>Each broker finds its log directories older than its last registration, and so reports how far each of its logs
+ * goes and leaves the in-sync sets. Partitions have no leader until an operator's unclean election takes the replica
+ * with most.
  */
 public final class Restoration {
     /** The start of 2020. Seconds since then fit into an epoch until 2088. */
@@ -28,8 +29,8 @@ public final class Restoration {
     private Restoration() {}
 
     /**
-     * The image that a new quorum begins with. Its numbers come from the clock, which runs faster than any of them: so they
-     * are ahead of those of the lost quorum, and of any earlier restore, whichever backup that took.
+     * The image that a new quorum begins with. Its numbers come from the clock, which runs faster than any of them: so
+     * they are ahead of those of the lost quorum, and of any earlier restore, whichever backup that took.
      */
     public static ClusterImage of(ClusterImage old, long wallMs) {
         int seconds = Math.toIntExact(wallMs / 1_000 - ORIGIN_SECONDS);

@@ -18,12 +18,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Settings of brokers and groups that are changed while they run: which there are, and what they may be. */
+/** Settings of brokers and groups that are changed while they run: their names and allowed values. */
 public final class RuntimeSettings {
-    /** What a leader sends at most, in bytes per second, to replicas that join by a reassignment. */
+    /** The most that a leader sends, in bytes per second, to replicas that join by a reassignment. */
     static final String LEADER_RATE = "leader.replication.throttled.rate";
 
-    /** What a broker receives at most for them. */
+    /** The most that a broker receives for them. */
     static final String FOLLOWER_RATE = "follower.replication.throttled.rate";
 
     /** How long a member of a group is missed before it counts as gone, in milliseconds. */
@@ -60,7 +60,7 @@ public final class RuntimeSettings {
         return TOPIC_DEFAULTS;
     }
 
-    /** What is set for all brokers and holds for this topic where it has nothing of its own, by the topic's names. */
+    /** The settings of all brokers that hold for this topic where it has nothing of its own, by the topic's names. */
     public static SortedMap<String, String> ofAllBrokers(ClusterImage image, TopicImage topic) {
         SortedMap<String, String> defaults = new TreeMap<>();
         // The brokers' own topics are as the brokers need them.
@@ -74,7 +74,7 @@ public final class RuntimeSettings {
         return defaults;
     }
 
-    /** The settings that a topic has by itself or by those of all brokers; what is missing is as in a broker's file. */
+    /** The settings that a topic has by itself or by those of all brokers; a missing one is as in a broker's file. */
     public static SortedMap<String, String> effective(ClusterImage image, TopicImage topic) {
         SortedMap<String, String> effective = ofAllBrokers(image, topic);
         effective.putAll(topic.configs());
@@ -82,8 +82,8 @@ public final class RuntimeSettings {
     }
 
     /**
-     * What a leader sends at most to replicas that join by a reassignment, where the request names no limit: the least that
-     * is set for any broker, as the brokers of a move are not known before it; 0 for no limit.
+     * The most that a leader sends to replicas that join by a reassignment, where the request names no limit: the least
+     * that is set for any broker, as the brokers of a move are not known before it; 0 for no limit.
      */
     public static long joiningBytesPerSecond(ClusterImage image) {
         return Stream.concat(

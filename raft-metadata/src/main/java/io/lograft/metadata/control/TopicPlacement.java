@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Where the replicas of a new topic go. The partitions go round the live brokers, so that a topic's leaders and replicas
- * are spread evenly (no two brokers differ by more than one leader); the round starts at the broker that is the
- * preferred leader of the fewest partitions, so that many small topics are spread evenly, too; the distance from leader
- * to followers grows with each round, so that the followers of one broker are not always the same. A follower is passed
- * over where another one is in a {@linkplain Racks rack} with fewer replicas of the partition.
+ * Where the replicas of a new topic go. The partitions go round the live brokers, so that a topic's leaders and
+ * replicas are spread evenly (no two brokers differ by more than one leader); the round starts at the broker that is
+ * the preferred leader of the fewest partitions, so that many small topics are spread evenly, too; the distance from
+ * leader to followers grows with each round, so that the followers of one broker are not always the same. A follower is
+ * passed over where another one is in a {@linkplain Racks rack} with fewer replicas of the partition.
  */
 public final class TopicPlacement {
     private TopicPlacement() {}
@@ -54,7 +54,7 @@ public final class TopicPlacement {
             for (BrokerId chosen : Racks.fill(image, List.of(brokers.get(first).id()), followers, replicationFactor)) {
                 replicas.add(replica(image.brokers().get(chosen)));
             }
-            // Who has no room for a log leads only where nobody else could.
+            // A broker without room for a log leads only if no other can.
             replicas.sort(Comparator.comparing(replica -> !hasRoom(image, replica.broker())));
             partitions.add(replicas);
         }

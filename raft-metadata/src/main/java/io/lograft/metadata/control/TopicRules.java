@@ -14,12 +14,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** What a topic may be called, and what its settings may be. */
+/** The rules for the names and settings of topics. */
 public final class TopicRules {
     /** More partitions in one topic are refused. */
     public static final int PARTITIONS_MAX = 10_000;
 
-    /** More replicas of one partition, with those that a reassignment adds, are refused: leaders keep sets of 64 bits. */
+    /**
+     * More replicas of one partition, with those that a reassignment adds, are refused: leaders keep sets of 64 bits.
+     */
     public static final int REPLICAS_MAX = 64;
 
     /** Setting that each topic has of its own: the minimum of in-sync replicas. */
@@ -69,7 +71,10 @@ public final class TopicRules {
         return Optional.empty();
     }
 
-    /** Takes the minimum of in-sync replicas, checked before, out of the settings; the other value where it is not there. */
+    /**
+     * Takes the minimum of in-sync replicas, checked before, out of the settings; the other value where it is not
+     * there.
+     */
     static int takeMinimum(SortedMap<String, String> configs, int otherwise) {
         String minimum = configs.remove(MIN_INSYNC_REPLICAS);
         return minimum == null ? otherwise : Integer.parseInt(minimum);
@@ -119,7 +124,7 @@ public final class TopicRules {
         return Collections.unmodifiableSortedMap(rules);
     }
 
-    /** A text that somebody sent, short enough for a message. */
+    /** A text that a client sent, short enough for a message. */
     public static String abbreviate(String text) {
         int charsMax = 64;
         return text.length() <= charsMax
@@ -127,11 +132,11 @@ public final class TopicRules {
                 : String.format(Locale.ROOT, "%s... (%d characters)", text.substring(0, charsMax), text.length());
     }
 
-    /** What values a setting may have. */
+    /** The allowed values of a setting. */
     private sealed interface Rule {
         boolean allows(String value);
 
-        /** For a message: what is allowed. */
+        /** The allowed values, for a message. */
         String allowed();
     }
 

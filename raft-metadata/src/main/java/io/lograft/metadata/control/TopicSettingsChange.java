@@ -65,8 +65,9 @@ final class TopicSettingsChange {
     }
 
     /**
-     * An in-sync set that is large enough now may commit without whoever left it while it was not; where it is too small
-     * now, those who leave from here on are eligible. In-sync sets that were computed under the former minimum are refused.
+     * An in-sync set that is large enough now may commit without the replicas that left it while it was not; where it
+     * is too small now, those that leave from here on are eligible. In-sync sets that were computed under the former
+     * minimum are refused.
      */
     private static PartitionImage underNewMinimum(TopicImage topic, PartitionImage partition) {
         PartitionDraft draft = new PartitionDraft(topic, partition);
