@@ -121,7 +121,7 @@ public final class ClusterImage {
         return Optional.ofNullable(brokers.get(id));
     }
 
-    /** What is set for brokers or for a group while they run; empty for nothing. */
+    /** The run-time settings of brokers or of a group; empty for none. */
     public SortedMap<String, String> settings(SettingsOwner owner) {
         return settings.getOrDefault(owner, Collections.emptySortedMap());
     }
@@ -169,7 +169,7 @@ public final class ClusterImage {
         return topic(id.topic()).flatMap(topic -> topic.partition(id.partition()));
     }
 
-    /** What people call a partition, such as orders-3; by the topic's id where the topic is not known any more. */
+    /** The display name of a partition, such as orders-3; by the topic's id where the topic is not known any more. */
     public String nameOf(PartitionId id) {
         return topic(id.topic())
                 .map(topic -> topic.name() + "-" + id.partition())

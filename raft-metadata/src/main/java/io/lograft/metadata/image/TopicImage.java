@@ -55,14 +55,14 @@ public record TopicImage(
     }
 
     /**
-     * How many members the in-sync set must have before records are committed. While replicas are added, it is as it was
-     * before: those that catch up must not stop what goes on.
+     * How many members the in-sync set must have before records are committed. While replicas are added, it is as it
+     * was before: those that catch up must not stop writes.
      */
     public int minimum(PartitionImage partition) {
         return minimum(partition.formerReplicaCount());
     }
 
-    /** The same for a partition with so many replicas. */
+    /** The same for a partition with this many replicas. */
     public int minimum(int replicaCount) {
         return Math.min(minInsyncReplicas, replicaCount);
     }

@@ -9,18 +9,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * That a partition got a leader from outside its in-sync and eligible sets, so that committed records may be gone: by an
- * operator's command, or after a power loss in {@code flush.mode=os}. To be told loudly, and once.
+ * An election in which a partition got a leader from outside its in-sync and eligible sets, so that committed records
+ * may be gone: by an operator's command, or after a power loss in {@code flush.mode=os}. To be told loudly, and once.
  *
  * @param topic the topic's name
  */
 public record UncleanElection(PartitionId partition, String topic, PartitionImage state) {
 
     /**
-     * Those that happened between two images.
+     * The unclean elections between two images.
      *
-     * @param records what led from one to the other; empty where the second was taken over as a whole. Then an election
-     *     counts, too, that the first did not have the partition for, as long as its leader still leads
+     * @param records those that led from one to the other; empty where the second was taken over as a whole. Then an
+     *     election counts, too, that the first did not have the partition for, as long as its leader still leads
      */
     public static List<UncleanElection> between(
             ClusterImage before, ClusterImage now, Optional<List<MetadataRecord>> records) {
