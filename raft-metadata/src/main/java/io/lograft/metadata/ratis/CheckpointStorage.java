@@ -23,9 +23,9 @@ import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 
 /**
- * Checkpoints of the store as Ratis snapshots: directories {@code sm/ckpt.<term>_<index>/}. When Ratis installs one from
- * another voter it replaces the whole of {@code sm/}, and leaves a {@code .md5} file beside each file, which are not
- * part of the checkpoint.
+ * Checkpoints of the store as Ratis snapshots: directories {@code sm/ckpt.<term>_<index>/}. When Ratis installs one
+ * from another voter it replaces the whole of {@code sm/}, and leaves a {@code .md5} file beside each file, which are
+ * not part of the checkpoint.
  *
  * <p>{@link #getLatestSnapshot} may be called on any thread; the rest on Ratis' apply thread.
  */
@@ -44,15 +44,15 @@ final class CheckpointStorage implements StateMachineStorage {
         refresh();
     }
 
-    /** Looks again at what is on disk. */
+    /** Lists the checkpoints on disk again. */
     void refresh() throws IOException {
         List<Path> checkpoints = checkpoints();
         latest = checkpoints.isEmpty() ? null : snapshotOf(checkpoints.getLast());
     }
 
     /**
-     * The checkpoints on disk, oldest first. One of index 0 has nothing, as the first entry is always Ratis' own, and may
-     * be that of a leader that failed: a voter that counted it would refuse the entry that its quorum has there.
+     * The checkpoints on disk, oldest first. One of index 0 has nothing, as the first entry is always Ratis' own, and
+     * may be that of a leader that failed: a voter that counted it would refuse the entry that its quorum has there.
      */
     private List<Path> checkpoints() throws IOException {
         if (!Files.isDirectory(dir)) {
@@ -123,7 +123,10 @@ final class CheckpointStorage implements StateMachineStorage {
         return "ckpt." + position.term() + "_" + position.index();
     }
 
-    /** Brings to the disk what Ratis has received of another voter's checkpoint, which it leaves in the page cache. */
+    /**
+     * Brings to the disk the files that Ratis has received of another voter's checkpoint, which it leaves in the page
+     * cache.
+     */
     void forceReceived() throws IOException {
         forceTree(raft.getTmpDir().toPath());
     }
@@ -171,7 +174,7 @@ final class CheckpointStorage implements StateMachineStorage {
         }
     }
 
-    /** Also for a directory, whose names are what is brought to the disk then. */
+    /** Also for a directory, whose names are then made durable. */
     private static void force(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Turns Ratis' notices, which come from several threads in no certain order, into the calls of {@link
  * LeadershipListener}: each notice, and a timer, make it look at the server's present state. Also writes the periodic
- * empty command and triggers the periodic checkpoint, has the first controller form the cluster, connects anew to
- * voters that are silent, and ends a leadership whose disk hangs.
+ * empty command and triggers the periodic checkpoint, has the first controller form the cluster, reconnects to voters
+ * that are silent, and ends a leadership whose disk hangs.
  *
  * <p>Owned by: its own thread; {@link #checkSoon} and {@link #isController} may be called on any.
  */
@@ -64,7 +64,7 @@ final class LeadershipWatch implements AutoCloseable {
         var unused = thread.scheduleWithFixedDelay(() -> guarded(task), periodMs, periodMs, TimeUnit.MILLISECONDS);
     }
 
-    /** A server that is closing throws; the next look sees what became of it. */
+    /** A server that is closing throws; the next check sees its new state. */
     private static void guarded(Runnable task) {
         try {
             task.run();
@@ -186,8 +186,9 @@ final class LeadershipWatch implements AutoCloseable {
     }
 
     /**
-     * A leader whose disk hangs before its first commit never becomes the controller, so {@link #writeNoOp} does not find it out.
-     * One that only waits for a follower to catch up, or applies a long log, stays: an election would not speed that up.
+     * A leader whose disk hangs before its first commit never becomes the controller, so {@link #writeNoOp} does not
+     * find it out. One that only waits for a follower to catch up, or applies a long log, stays: an election would not
+     * speed that up.
      */
     private void stepDownIfStuck() {
         RaftView raft = quorum.raft();

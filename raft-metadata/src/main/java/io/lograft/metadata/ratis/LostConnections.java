@@ -7,16 +7,16 @@ import java.util.Map;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * Decides which voters need a new connection. Ratis' connections have no keepalive: where the network was cut, TCP tries
- * them again only after about as long as the cut has lasted, up to two minutes. So the port of a silent voter is tried with a
- * connection of its own, again and again.
+ * Decides which voters need a new connection. Ratis' connections have no keepalive: where the network was cut, TCP
+ * tries them again only after about as long as the cut has lasted, up to two minutes. So the port of a silent voter is
+ * tried with a connection of its own, again and again.
  *
  * <pre>
  * the leader            hears each voter several times a second; a voter counts as silent since it was last heard
  * another voter         needs the others when there is no leader; those that ask for its vote then are not silent
  *
  * the port was out of reach and is back      a new connection, at once
- * it can be reached, the voter is silent     it is slow more likely than its connection is lost, and would have to begin again:
+ * it can be reached, the voter is silent     it is more likely slow than disconnected, and would have to begin again:
  *                                            a new connection after ten seconds, and then after twice as long each time
  * </pre>
  *
@@ -27,7 +27,7 @@ final class LostConnections {
     static final long PATIENCE_MS = 10_000;
 
     private static final class Track {
-        /** When the voter was last heard, or last got a connection. */
+        /** When the voter last sent a message, or last got a connection. */
         private long sinceMs;
 
         private long patienceMs = PATIENCE_MS;
@@ -62,11 +62,11 @@ final class LostConnections {
         return toTry;
     }
 
-    /** What came of it; true where the voter is to get a new connection now. */
+    /** Records the outcome of a probe; true where the voter is to get a new connection now. */
     boolean recordAttempt(RaftPeerId voter, boolean isReached, long nowMs) {
         Track track = silent.get(voter);
         if (track == null) {
-            return false; // It was heard meanwhile.
+            return false; // The voter has sent a message meanwhile.
         }
         track.isTried = false;
         if (!isReached) {

@@ -26,7 +26,7 @@ import java.util.zip.ZipException;
 public record MetadataBackup(ClusterImage image, long timeMs) {
     private static final String MAGIC = "lograft metadata 1";
 
-    /** What {@link #read} takes. */
+    /** The form that {@link #read} takes. */
     public byte[] toBytes() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(new GZIPOutputStream(bytes)))) {

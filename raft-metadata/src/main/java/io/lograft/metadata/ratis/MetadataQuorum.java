@@ -55,7 +55,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MetadataQuorum implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataQuorum.class);
-    /** Of one command; what may be larger has to be asked for in parts. */
+    /** The limit for one command; a larger change has to be split. */
     public static final int COMMAND_BYTES_MAX = QuorumProperties.COMMAND_BYTES_MAX;
 
     /** How long one successor may take; the next may do better. */
@@ -63,7 +63,7 @@ public final class MetadataQuorum implements AutoCloseable {
 
     private static final long LOG_FAILED_HAND_OVER_MS = 1_000;
 
-    /** Who hears what of the quorum. {@code fatal} is expected to end the process. */
+    /** The receivers of the quorum's events. {@code fatal} is expected to end the process. */
     public record Listeners(CommittedListener committed, LeadershipListener leadership, Consumer<Throwable> fatal) {}
 
     private final QuorumConfig config;
@@ -119,7 +119,7 @@ public final class MetadataQuorum implements AutoCloseable {
      * for a while. Where this broker's directory is not among the founders, it has no vote until a controller adds it,
      * which its own log remembers from then on.
      *
-     * @param formation what {@link QuorumFormation} decided, or what the directory remembers of it
+     * @param formation the founding voters, from {@link QuorumFormation} or from the directory
      */
     public static MetadataQuorum start(
             QuorumConfig config, QuorumDirectory directory, List<Voter> formation, Listeners listeners)
@@ -140,7 +140,7 @@ public final class MetadataQuorum implements AutoCloseable {
         return quorum;
     }
 
-    /** What the state machine tells of the server. */
+    /** Receives the state machine's notices about the server. */
     private final class Failures implements MetadataStateMachine.Failures {
         @Override
         public void broken(Throwable cause) {
@@ -149,7 +149,7 @@ public final class MetadataQuorum implements AutoCloseable {
 
         @Override
         public void logFailed(Throwable cause) {
-            // Without a log a leader can neither commit nor notice it. Whoever takes over does so sooner when asked.
+            // Without a log a leader can neither commit nor notice it. Another voter takes over sooner when asked.
             var unused = handOver(LOG_FAILED_HAND_OVER_MS)
                     .whenComplete((done, failure) -> listeners.fatal().accept(cause));
         }
@@ -333,8 +333,8 @@ public final class MetadataQuorum implements AutoCloseable {
     }
 
     /**
-     * Has another voter take over: the most advanced of those that answer, then the next. The future says whether one
-     * did within the time; where there is nobody else, it says no at once.
+     * Asks another voter to take over: the most advanced of those that answer, then the next. The future says whether
+     * one did within the time; where there is no other voter, it says no at once.
      */
     public CompletableFuture<Boolean> handOver(long timeoutMs) {
         if (!raft().isLeader()) {
@@ -368,9 +368,9 @@ public final class MetadataQuorum implements AutoCloseable {
 
     /**
      * Makes these the voters, one more or one less than the present ones; a new one counts once it has caught up. The
-     * reply says what became of it: VOTER_NOT_CAUGHT_UP and VOTER_CHANGE_IN_PROGRESS mean that nothing changed.
+     * reply has the outcome: VOTER_NOT_CAUGHT_UP and VOTER_CHANGE_IN_PROGRESS mean that nothing changed.
      *
-     * @param present what {@link #voters} said when this was decided
+     * @param present the result of {@link #voters} when this was decided
      */
     public CompletableFuture<CommandReply> setVoters(VoterSet present, List<Voter> wanted, long timeoutMs) {
         return admin.setVoters(present, wanted, timeoutMs);

@@ -25,13 +25,13 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /**
- * Reads the files of a voter without being one: nothing is locked, nothing is written, so a live voter may own them. What
- * it changes meanwhile may make a read fail, which the next one gets over. Stateless.
+ * Reads the files of a voter without being one: nothing is locked, nothing is written, so a live voter may own them.
+ * Its writes meanwhile may make a read fail, which the next one gets over. Stateless.
  */
 public final class MetadataReader {
     private static final SizeInBytes ENTRY_BYTES_MAX = SizeInBytes.valueOf("64MB");
 
-    /** Of the file that the voter appends to; others are named after their first and last index. */
+    /** Prefix of the file that the voter appends to; others are named after their first and last index. */
     private static final String OPEN_PREFIX = "log_inprogress_";
 
     private static final Pattern NAME = Pattern.compile("log_(?:inprogress_)?([0-9]{1,18})(?:-[0-9]{1,18})?");
@@ -43,7 +43,7 @@ public final class MetadataReader {
      *
      * @param kind {@code command}, {@code configuration} or {@code commit}
      * @param type of a command
-     * @param text what it says
+     * @param text its content
      */
     public record RaftEntry(long term, long index, String kind, String type, String text) {}
 
@@ -179,7 +179,7 @@ public final class MetadataReader {
 
         @Override
         protected void log(InfoLogLevel level, String message) {
-            // What RocksDB says of a read is of no use to whoever reads.
+            // RocksDB's own log is of no use to the reader.
         }
     }
 }

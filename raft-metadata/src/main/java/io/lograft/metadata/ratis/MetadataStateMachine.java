@@ -37,19 +37,22 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * Applies the Raft log: decodes each command, has it decided, writes what changes to the store and the image, and
+ * Applies the Raft log: decodes each command, has it decided, writes the changes to the store and the image, and
  * encodes the reply. Every voter comes to the same state, as decisions depend on the command and the image alone.
  *
- * <p>Entries that the store already has (after a crash Ratis replays from the last checkpoint) are skipped. Whatever
- * goes wrong here means that state is corrupt or cannot be kept: the fatal handler ends the process, and nothing more
- * is applied; an entry is never skipped over.
+ * <p>Entries that the store already has (after a crash Ratis replays from the last checkpoint) are skipped. Any failure
+ * here means that state is corrupt or cannot be kept: the fatal handler ends the process, and nothing more is applied;
+ * an entry is never skipped over.
  *
  * <p>Methods are called by Ratis: {@code apply…} and {@code takeSnapshot} by its one apply thread, {@code pause} by a
  * network thread, hence the lock around the store.
  */
 final class MetadataStateMachine extends BaseStateMachine {
 
-    /** Hears what this voter cannot get over. Each is called at most once, and not while the server is being closed. */
+    /**
+     * Receives the failures that this voter cannot recover from. Each is called at most once, and not while the server
+     * is being closed.
+     */
     interface Failures {
         /** The state is corrupt or cannot be kept. */
         void broken(Throwable cause);
@@ -116,14 +119,14 @@ final class MetadataStateMachine extends BaseStateMachine {
             }
             image = requireKnown(load(store));
         }
-        // Ratis replays from the checkpoint on; what the store has beyond it is skipped then.
+        // Ratis replays from the checkpoint on; entries that the store already has are skipped then.
         setLastAppliedTermIndex(checkpoint == null ? TermIndex.valueOf(0, RaftLog.INVALID_LOG_INDEX) : checkpoint);
         listener.onImage(image);
     }
 
     /**
-     * A store that a power cut has damaged is made again: of the newest checkpoint, or of nothing where there is none yet.
-     * The Raft log has all that follows.
+     * A store that a power cut has damaged is made again: of the newest checkpoint, or of nothing where there is none
+     * yet. The Raft log has all that follows.
      */
     private MetadataStore openStore(TermIndex checkpoint) throws IOException {
         try {
@@ -146,8 +149,9 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
 
     /**
-     * The newest checkpoint; null where the Raft log has everything. Ratis moves the checkpoints away before it puts one of
-     * another voter in their place: where the process ended in between, the store has what the log lacks.
+     * The newest checkpoint; null where the Raft log has everything. Ratis moves the checkpoints away before it puts
+     * one of another voter in their place: where the process ended in between, the store has entries that the log
+     * lacks.
      */
     private TermIndex requireCheckpoint() throws IOException {
         long firstLogIndex = checkpoints.firstLogIndex();
@@ -168,7 +172,7 @@ final class MetadataStateMachine extends BaseStateMachine {
                 what + ". " + QuorumFormation.restart(QuorumGroup.brokerOf(getId()), storeDir.getParent()), cause);
     }
 
-    /** A voter of an earlier build must not decide what it cannot know. */
+    /** A voter of an earlier build must not decide commands of a later version. */
     static ClusterImage requireKnown(ClusterImage image) {
         if (image.metadataVersion() > MetadataVersion.LATEST) {
             throw new UnknownMetadataException("the cluster has metadata version " + image.metadataVersion()
@@ -264,7 +268,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     public long takeSnapshot() throws IOException {
         TermIndex applied = getLastAppliedTermIndex();
         synchronized (lock) {
-            // While old entries are replayed the store is ahead of what Ratis counts as applied.
+            // While old entries are replayed the store is ahead of the index that Ratis counts as applied.
             if (isBroken
                     || store == null
                     || applied.getIndex() < store.position().index()
@@ -322,7 +326,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         }
     }
 
-    /** From now on a stop of the server is what we want. */
+    /** From now on a stop of the server is intended. */
     void expectClose() {
         isClosing = true;
     }

@@ -23,7 +23,7 @@ import org.rocksdb.WriteOptions;
  * one write batch. The write-ahead log of RocksDB is not fsynced: a power cut may lose a tail, which the Raft log then
  * applies again, since it is purged only up to a checkpoint.
  *
- * <p>Owned by: Ratis' apply thread, and whoever starts or closes the server.
+ * <p>Owned by: Ratis' apply thread, and the thread that starts or closes the server.
  */
 final class MetadataStore implements AutoCloseable {
     private static final byte SYSTEM = 0;
@@ -43,7 +43,7 @@ final class MetadataStore implements AutoCloseable {
         static final Position START = new Position(0, -1, 0);
     }
 
-    /** What happens to one key. */
+    /** The change to one key. */
     static final class Change {
         private final String key;
         /** Null where the key is removed. */

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a broker is told of the metadata quorum.
+ * A broker's configuration of the metadata quorum.
  *
  * @param self this broker, and where its Raft server is or would be
  * @param voters as configured, in any order; this broker is among them where it is to found the quorum

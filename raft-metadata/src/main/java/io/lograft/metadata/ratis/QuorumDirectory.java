@@ -22,8 +22,8 @@ import org.apache.ratis.util.ProtoUtils;
 
 /**
  * The metadata directory of a voter and its {@code meta.properties}: broker id, the directory's own random id, and once
- * it belongs to a quorum the voters that this was formed of, with their directory ids. It is what tells a voter that it
- * has voted before: Ratis itself would silently start anew in an empty directory.
+ * it belongs to a quorum the voters that this was formed of, with their directory ids. The file tells a voter that it
+ * has voted before: Ratis itself would silently start over in an empty directory.
  *
  * <p>Owned by: the thread that starts the voter; reads may come from any.
  */
@@ -33,12 +33,12 @@ public final class QuorumDirectory {
     private static final String RAFT = "raft";
     private static final String STORE = "store";
     private static final String RETIRED = "retired";
-    /** Of a Raft group. */
+    /** The configuration file of a Raft group. */
     private static final String CONFIGURATION = "current/raft-meta.conf";
 
     private static final int DIRECTORY_ID_DIGITS = 32;
 
-    /** What {@code meta.properties} says. */
+    /** The content of {@code meta.properties}. */
     private record Content(
             String directoryId, List<Voter> formation, boolean hasVoted, boolean isRemoved, Optional<UUID> group) {
 
@@ -143,10 +143,10 @@ public final class QuorumDirectory {
     }
 
     /**
-     * Gives the metadata a directory of their own where they lie in a log directory. A log directory has a file of the same
-     * name, which took the place of this one's there; what that said is in the configuration of the Raft group, but for the
-     * ends of the directories' ids, for which the id of the group stands. Does nothing where there are none; can be
-     * repeated where it was interrupted.
+     * Gives the metadata a directory of their own where they lie in a log directory. A log directory has a file of the
+     * same name, which took the place of this one's there; the lost content is in the configuration of the Raft group,
+     * but for the ends of the directories' ids, for which the id of the group stands. Does nothing where there are
+     * none; can be repeated where it was interrupted.
      */
     public static void moveOut(Path logDir, Path dir, BrokerId broker) throws IOException {
         boolean isOwnFile = isOurs(logDir.resolve(FILE));
@@ -213,7 +213,7 @@ public final class QuorumDirectory {
         return content.directoryId();
     }
 
-    /** What is missing; empty for a directory that is whole. */
+    /** Describes the missing files; empty for a directory that is whole. */
     public Optional<String> loss() {
         return loss;
     }
@@ -228,12 +228,15 @@ public final class QuorumDirectory {
         return content.formation().isEmpty() ? Optional.empty() : Optional.of(content.formation());
     }
 
-    /** The id of the Raft group: what it was formed of tells, unless that is not known any more in full. */
+    /** The id of the Raft group, derived from the founding voters unless they are not known any more in full. */
     UUID groupOf(List<Voter> voters) {
         return content.group().orElseGet(() -> QuorumGroup.uuidOf(voters));
     }
 
-    /** Remembers durably what the quorum was formed of. To be called before the first vote; later calls must agree. */
+    /**
+     * Remembers durably the voters that the quorum was formed of. To be called before the first vote; later calls must
+     * agree.
+     */
     void form(List<Voter> voters) throws IOException {
         List<Voter> sorted = Voter.sorted(voters);
         if (content.formation().equals(sorted)) {
@@ -261,8 +264,8 @@ public final class QuorumDirectory {
     }
 
     /**
-     * Begins anew under another id, as another voter. What was there is set aside below {@code retired}, in place of what
-     * was set aside before.
+     * Starts over under another id, as another voter. The old files are moved below {@code retired}, and replace any
+     * that are there.
      */
     public QuorumDirectory renew() throws IOException {
         return renew(RETIRED);

@@ -8,26 +8,26 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides whether a voter with an empty directory may start, from what the other voters say. A quorum forms once, when
+ * Decides whether a voter with an empty directory may start, from the other voters' reports. A quorum forms once, when
  * all voters named are up and empty. A voter that is empty later has forgotten its votes and acknowledged entries, and
- * stays outside until an operator adds it as another: one that took part in the formation would find its own directory id
- * in the others' memory of it.
+ * stays outside until an operator adds it as another: one that took part in the formation would find its own directory
+ * id in the others' memory of it.
  *
  * <p>Each voter remembers one formation for good, so two different ones can never both have a majority.
  */
 public final class QuorumFormation {
 
     /**
-     * What a voter tells of itself.
+     * A voter's report about itself.
      *
      * @param formation empty until it has formed or joined a quorum
      * @param voters the present members as far as it knows; empty where it knows nothing
      */
     public record Report(Voter self, List<Voter> formation, List<Voter> voters) {}
 
-    /** What to do now. */
+    /** The next step of the formation. */
     public sealed interface Outcome {
-        /** Ask again: {@code reason} says who is missing. */
+        /** Ask again: {@code reason} says which voters are missing. */
         record Waiting(String reason) implements Outcome {}
 
         /** Start with these voters. */
@@ -40,8 +40,8 @@ public final class QuorumFormation {
     private QuorumFormation() {}
 
     /**
-     * Reads the voters that a quorum was formed of, in any order; throws IllegalArgumentException where they are none, or
-     * one broker is among them twice.
+     * Reads the voters that a quorum was formed of, in any order; throws IllegalArgumentException where they are none,
+     * or one broker is among them twice.
      */
     public static List<Voter> parse(List<String> texts) {
         List<Voter> voters = Voter.sorted(texts.stream().map(Voter::parse).toList());
@@ -61,7 +61,7 @@ public final class QuorumFormation {
      * Pure.
      *
      * @param configured the voters as this one is configured, itself included
-     * @param reports what other voters answered so far
+     * @param reports the answers of other voters so far
      */
     public static Outcome decide(Voter self, List<VoterAddress> configured, Map<BrokerId, Report> reports) {
         for (Report report : reports.values().stream()
@@ -107,13 +107,13 @@ public final class QuorumFormation {
                 + "; to make it one: lograft metadata add-voter " + broker);
     }
 
-    /** What an operator does for a voter whose directory is damaged. */
+    /** The operator's instructions for a voter whose directory is damaged. */
     static String restart(BrokerId broker, Path metadataDir) {
         return "Move " + metadataDir + " away and start the broker again; it goes on without a vote. "
                 + replacement(broker);
     }
 
-    /** What an operator does for a voter that has lost its directory. */
+    /** The operator's instructions for a voter that has lost its directory. */
     public static String replacement(BrokerId broker) {
         return "To replace it: lograft metadata remove-voter " + broker + ", then lograft metadata add-voter " + broker;
     }

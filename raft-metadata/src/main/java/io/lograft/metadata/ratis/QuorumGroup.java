@@ -47,7 +47,7 @@ final class QuorumGroup {
         return RaftGroup.valueOf(RaftGroupId.valueOf(uuid));
     }
 
-    /** The gRPC address travels as the peer's client address, so that whoever knows the group knows all of it. */
+    /** The gRPC address travels as the peer's client address, so that the Raft group has every address of a voter. */
     static RaftPeer peer(Voter voter) {
         VoterAddress address = voter.address();
         return RaftPeer.newBuilder()

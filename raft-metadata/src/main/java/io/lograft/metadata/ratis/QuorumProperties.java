@@ -17,7 +17,7 @@ final class QuorumProperties {
     private static final SizeInBytes FREE_SPACE_MIN = SizeInBytes.valueOf("256KB");
     private static final SizeInBytes APPEND_BYTES_MAX = SizeInBytes.valueOf("512KB");
 
-    /** An entry has a command and, in some hundred bytes, who asked for it. */
+    /** An entry has a command and, in some hundred bytes, the identity of its sender. */
     static final int COMMAND_BYTES_MAX = APPEND_BYTES_MAX.getSizeInt() - 1_024;
 
     private static final SizeInBytes WRITE_BUFFER = SizeInBytes.valueOf(APPEND_BYTES_MAX.getSize() + 8);

@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
-/** Founds a quorum of one voter with the metadata of a former quorum. For the directory of a broker that does not run. */
+/**
+ * Founds a quorum of one voter with the metadata of a former quorum. For the directory of a broker that does not run.
+ */
 public final class QuorumRestore {
     private static final long TERM = 1;
 
@@ -59,11 +61,11 @@ public final class QuorumRestore {
     }
 
     /**
-     * Sets aside what the directory holds, and makes it the only voter of a quorum that begins with this image. The Raft
-     * group is a new one, so no voter of the former quorum is heard in it.
+     * Sets aside the directory's content, and makes it the only voter of a quorum that begins with this image. The Raft
+     * group is a new one, so no voter of the former quorum can take part in it.
      */
     public static void found(QuorumConfig config, ClusterImage image) throws IOException {
-        // Under a name of its own, as a second try must not delete what the first one set aside.
+        // Under a name of its own, as a second try must not delete the files that the first one set aside.
         QuorumDirectory directory =
                 QuorumDirectory.open(config.dir(), config.self().broker()).renew("before-" + image.index());
         List<Voter> alone = List.of(new Voter(config.self(), directory.directoryId()));

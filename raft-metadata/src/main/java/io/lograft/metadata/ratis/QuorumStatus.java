@@ -19,7 +19,7 @@ public record QuorumStatus(
         long appliedIndex,
         long snapshotIndex,
         List<VoterStatus> voters) {
-    /** One that was not heard of for so long counts as gone; a leader hears of each several times a second. */
+    /** A voter that is silent for this long counts as gone; each answers the leader several times a second. */
     private static final long SILENT_MS_MAX = 2_000;
 
     /**
@@ -39,18 +39,18 @@ public record QuorumStatus(
             return AddressText.of(voter.address().host(), voter.address().raftPort());
         }
 
-        /** True where the leader heard from it of late, be it only that it cannot take what is sent. */
+        /** True if the voter has answered the leader recently, even with a refusal. */
         public boolean isHeard() {
             return silentMs >= 0 && silentMs <= SILENT_MS_MAX;
         }
 
-        /** True where it takes part: it is heard, and has acknowledged something to this leader. */
+        /** True if the voter has answered recently, and has acknowledged something to this leader. */
         public boolean answers() {
             return isHeard() && matchIndex >= 0;
         }
     }
 
-    /** Who may take over from the leader: those that answer, first the one that has most of the log. */
+    /** The possible successors of the leader: the voters that answer, first the one that has most of the log. */
     public List<VoterStatus> successors() {
         return voters.stream()
                 .filter(voter -> !leader.equals(Optional.of(voter.broker())))
@@ -59,7 +59,7 @@ public record QuorumStatus(
                 .toList();
     }
 
-    /** True where the voter that says this led when it was asked: only then anything is known of who is silent. */
+    /** True where the voter that says this led when it was asked: only then are the silences known. */
     public boolean isOfLeader() {
         return voters.stream().anyMatch(voter -> voter.silentMs() >= 0);
     }

@@ -22,17 +22,17 @@ public record QuorumTimings(
         int snapshotPeriodMs) {
 
     /**
-     * A quorum of one has nobody to wait for when it starts. Its election timeout matters once it has grown, and must be
-     * that of the others then: a voter with a shorter one would stand for election between two heartbeats.
+     * A quorum of one has no other voter to wait for when it starts. Its election timeout matters once it has grown,
+     * and must be that of the others then: a voter with a shorter one would stand for election between two heartbeats.
      */
     public static QuorumTimings single() {
         return new QuorumTimings(400, 800, 10, 20, 10_000, 10_000, 600_000);
     }
 
     /**
-     * As short as a busy machine of two cores bears without needless elections. The time of the first one is drawn from a
-     * wide range: the voters start together, and the one that stands first needs a while to get answers of processes that
-     * have just begun.
+     * As short as a busy machine of two cores bears without needless elections. The time of the first one is drawn from
+     * a wide range: the voters start together, and the one that stands first needs a while to get answers of processes
+     * that have just begun.
      */
     public static QuorumTimings several() {
         return new QuorumTimings(400, 800, 100, 2_000, 10_000, 10_000, 600_000);

@@ -29,8 +29,9 @@ import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * What is asked of a Raft server besides commands: another leader, other members, a checkpoint. Each request has a time
- * after which it fails. Requests go out on the executor, as Ratis may block who asks. Safe for use by several threads.
+ * The requests to a Raft server besides commands: another leader, other members, a checkpoint. Each request has a time
+ * after which it fails. Requests go out on the executor, as Ratis may block the caller. Safe for use by several
+ * threads.
  */
 final class RaftAdmin {
     private static final long CHECKPOINT_TIMEOUT_MS = 5_000;
@@ -84,7 +85,10 @@ final class RaftAdmin {
         return transfer(QuorumGroup.peerId(voter), timeoutMs, "broker " + to + " did not take over");
     }
 
-    /** Makes the leader a follower, so that an election follows. Unlike a transfer, it works before the leader's first commit. */
+    /**
+     * Makes the leader a follower, so that an election follows. Unlike a transfer, it works before the leader's first
+     * commit.
+     */
     CompletableFuture<CommandReply> stepDown(long timeoutMs) {
         return transfer(null, timeoutMs, "the leader did not step down");
     }

@@ -17,10 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files of a Raft log while its voter does not run. A power cut may leave the last entry half written: Ratis fills a
- * file with zeros ahead and writes over them, and a disk may keep one page of an entry and not the next. That entry was
- * never acknowledged, so it is cut off. Damage before another entry is something else: what is missing there may have
- * been acknowledged, and only the other voters have it.
+ * The files of a Raft log while its voter does not run. A power cut may leave the last entry half written: Ratis fills
+ * a file with zeros ahead and writes over them, and a disk may keep one page of an entry and not the next. Such an
+ * entry was never acknowledged, so it is cut off. Damage before another entry is something else: the lost entry may
+ * have been acknowledged, and only the other voters have it.
  *
  * <p>Stateless; for the thread that starts the voter.
  */
@@ -28,7 +28,7 @@ final class RaftLogFiles {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLogFiles.class);
     private static final int HEADER_BYTES = 8;
     private static final int CHECKSUM_BYTES = Integer.BYTES;
-    /** More than any entry; what claims to be longer is none. */
+    /** Above the size of any entry; a greater length is damage. */
     private static final int ENTRY_BYTES_MAX = 64 << 20;
 
     private RaftLogFiles() {}
@@ -116,7 +116,7 @@ final class RaftLogFiles {
         return bytes[start] != 0 && at + 1 < bytes.length && bytes[at + 1] == LogEntryProto.TERM_FIELD_NUMBER << 3;
     }
 
-    /** What is wrong with the log, and what to do; empty where all its files can be read. */
+    /** The damage of the log, with advice; empty where all its files can be read. */
     static Optional<IOException> damage(Path metadataDir, Path raftDir, BrokerId broker) throws IOException {
         for (Path file : files(raftDir)) {
             Optional<IOException> damage = damageOf(file);

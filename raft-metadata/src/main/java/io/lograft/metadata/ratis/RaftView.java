@@ -20,7 +20,7 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 
-/** What a Raft server tells of its state, in our words. Reads only. */
+/** The state of a Raft server, in our types. Reads only. */
 record RaftView(RaftServer server, RaftGroup group, VoterRequests requests) {
 
     private RaftServer.Division division() {
@@ -117,7 +117,7 @@ record RaftView(RaftServer server, RaftGroup group, VoterRequests requests) {
                 voters);
     }
 
-    /** Of each voter: at the leader what it acknowledged, elsewhere the commit index last heard of. */
+    /** For each voter: at the leader the index that it acknowledged, elsewhere its last known commit index. */
     private static Map<RaftPeerId, Long> matchIndexes(RaftServer.Division division) {
         Map<RaftPeerId, Long> matches = commitIndexes(division);
         DivisionInfo info = division.getInfo();
@@ -153,8 +153,8 @@ record RaftView(RaftServer server, RaftGroup group, VoterRequests requests) {
     }
 
     /**
-     * Of each other voter that should be heard here, how long it was not: the leader hears all, and without a leader all
-     * need each other.
+     * How long each other voter has been silent, of those that should be in contact: the leader expects all, and
+     * without a leader all need each other.
      */
     Map<RaftPeerId, Long> silencesOfOthersMs(long leaderlessMs) {
         RaftServer.Division division = division();

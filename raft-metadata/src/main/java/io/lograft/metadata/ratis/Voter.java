@@ -46,7 +46,7 @@ public record Voter(VoterAddress address, String directoryId) {
         return voters.stream().sorted(ORDER).toList();
     }
 
-    /** What {@link #parse} reads. */
+    /** The form that {@link #parse} reads. */
     @Override
     public String toString() {
         return address + "#" + directoryId;

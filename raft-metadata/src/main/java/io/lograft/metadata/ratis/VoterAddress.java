@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /**
  * One entry of {@code metadata.voters}: {@code id@host:raftPort}, or {@code id@host:raftPort/grpcPort} where the gRPC
- * port is not the one just below the Raft port. The host is a name and is resolved anew at each connection.
+ * port is not the one just below the Raft port. The host is a name and is resolved again at each connection.
  */
 public record VoterAddress(BrokerId broker, String host, int raftPort, int grpcPort) {
     private static final Pattern ENTRY =
@@ -27,7 +27,7 @@ public record VoterAddress(BrokerId broker, String host, int raftPort, int grpcP
         }
     }
 
-    /** Reads one entry; throws IllegalArgumentException that says what is allowed. */
+    /** Reads one entry; throws IllegalArgumentException that names the allowed forms. */
     public static VoterAddress parse(String entry) {
         Matcher matcher = ENTRY.matcher(entry.strip());
         if (!matcher.matches()) {
@@ -53,7 +53,7 @@ public record VoterAddress(BrokerId broker, String host, int raftPort, int grpcP
         return List.copyOf(voters);
     }
 
-    /** What {@link #parse} reads. */
+    /** The form that {@link #parse} reads. */
     @Override
     public String toString() {
         return broker + "@" + AddressText.of(host, raftPort) + "/" + grpcPort;

@@ -34,11 +34,11 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 
 /**
- * Lets only brokers use the Raft port, and only for Raft: Ratis serves its client and admin protocols there too, by which
- * any certificate of the authority could change the metadata.
+ * Lets only brokers use the Raft port, and only for Raft: Ratis serves its client and admin protocols there too, by
+ * which any certificate of the authority could change the metadata.
  *
- * <p>The port takes TLS and plaintext, as Ratis dials all voters in one way and a quorum changes one voter at a time. Ratis
- * has its own copy of gRPC and Netty, so the broker's classes for this cannot be used.
+ * <p>The port takes TLS and plaintext, as Ratis dials all voters in one way and a quorum changes one voter at a time.
+ * Ratis has its own copy of gRPC and Netty, so the broker's classes for this cannot be used.
  */
 final class VoterGate extends ServerTransportFilter implements ServerInterceptor {
     private static final Attributes.Key<Boolean> IS_BROKER = Attributes.Key.create("is a broker");
@@ -57,7 +57,7 @@ final class VoterGate extends ServerTransportFilter implements ServerInterceptor
                 .build();
     }
 
-    /** Puts the gate in front of what else looks at requests. */
+    /** Puts the gate in front of the other interceptors of requests. */
     void install(Parameters parameters, GrpcServices.Customizer inner) {
         if (tls.dialsTls()) {
             GrpcConfigKeys.TLS.setConf(parameters, config);

@@ -14,10 +14,10 @@ final class VoterPort {
     /** Blocks for a second at most, but for the look-up of the name. */
     static boolean isReached(VoterAddress voter) {
         try (Socket socket = new Socket()) {
-            // Closed without ceremony: what is left of a connection could keep the voter from listening there again.
+            // Closed with a reset: the remains of a connection could keep the voter from listening there again.
             socket.setSoLinger(true, 0);
             socket.connect(new InetSocketAddress(AddressText.bare(voter.host()), voter.raftPort()), REACH_MS);
-            // Where nobody listens, one at this machine may reach itself.
+            // Without a listener, a connection on this machine may reach itself.
             return !socket.getLocalSocketAddress().equals(socket.getRemoteSocketAddress());
         } catch (IOException outOfReach) {
             return false;

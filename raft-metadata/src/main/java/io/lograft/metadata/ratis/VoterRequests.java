@@ -16,13 +16,13 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 
 /**
- * Sees the requests of other voters before Ratis does: notes whom they come from, and applies {@link CommitBound}. Safe for
- * use by several threads.
+ * Sees the requests of other voters before Ratis does: notes whom they come from, and applies {@link CommitBound}. Safe
+ * for use by several threads.
  */
 final class VoterRequests implements GrpcServices.Customizer, ServerInterceptor {
     private final Map<RaftPeerId, Long> lastRequestNs = new ConcurrentHashMap<>();
 
-    /** How long nothing was heard of the voter, but not more than the time given. */
+    /** How long the voter has been silent, but not more than the time given. */
     long silenceMs(RaftPeerId voter, long mostMs) {
         Long lastNs = lastRequestNs.get(voter);
         return lastNs == null ? mostMs : Math.min(mostMs, (System.nanoTime() - lastNs) / 1_000_000);
@@ -44,7 +44,7 @@ final class VoterRequests implements GrpcServices.Customizer, ServerInterceptor 
         };
     }
 
-    @SuppressWarnings("unchecked") // What takes the place of a message has its class.
+    @SuppressWarnings("unchecked") // The replacement has the class of the message.
     private <Q> Q seen(Q message) {
         if (message instanceof AppendEntriesRequestProto append) {
             recordRequest(append.getServerRequest().getRequestorId());
