@@ -17,8 +17,8 @@ import org.testcontainers.utility.DockerImageName;
  * }
  * }</pre>
  *
- * <p>Settings are variables: {@code withEnv("LOGRAFT_NUM_PARTITIONS", "6")}. Other containers of its network reach it at
- * ports 7400 (gRPC) and 9092 (Kafka's protocol). One thread starts and closes it; closing removes its records.
+ * <p>Settings are variables: {@code withEnv("LOGRAFT_NUM_PARTITIONS", "6")}. Other containers of its network reach it
+ * at ports 7400 (gRPC) and 9092 (Kafka's protocol). One thread starts and closes it; closing removes its records.
  */
 public final class LograftContainer extends GenericContainer<LograftContainer> {
     private static final int GRPC_PORT = 7400;
