@@ -96,6 +96,7 @@
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-testcontainers</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-raft-metadata</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-node</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-node</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-it-tests</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>${ratis.version}</version></dependency>

@@ -36,6 +36,15 @@
 
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>for-other-tests</id><goals><goal>test-jar</goal></goals>
+            <configuration><includes><include>io/lograft/broker/log/LogVerifier*</include></includes></configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- target/dist/lib is what bin/lograft and the Docker image run: this module and all that it needs. It is emptied
            first, so that no jar of an earlier build stays on the class path; a process that runs from the old files
            keeps them open. -->

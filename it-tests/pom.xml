@@ -12,6 +12,7 @@
 
   <dependencies>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-node</artifactId></dependency>
+    <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-node</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers-junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>
