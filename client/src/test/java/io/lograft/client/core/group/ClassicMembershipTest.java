@@ -15,6 +15,7 @@ import io.lograft.client.core.group.MemberEffect.Fail;
 import io.lograft.client.core.group.MemberEffect.Left;
 import io.lograft.client.core.group.MemberEffect.Lose;
 import io.lograft.client.core.group.MemberEffect.Revoke;
+import io.lograft.client.core.group.MemberEvent.Accepted;
 import io.lograft.client.core.group.MemberEvent.Described;
 import io.lograft.client.core.group.MemberEvent.GaveUp;
 import io.lograft.client.core.group.MemberEvent.Joined;
@@ -68,7 +69,7 @@ class ClassicMembershipTest {
         assertThat(member.memberEpoch()).isEqualTo(7);
         Call beat = heartbeat();
         assertThat(beat.call()).isEqualTo(new ClassicCall.Heartbeat(7, "me"));
-        assertThat(on(new Heard(beat.number()))).isEmpty();
+        assertThat(on(new Accepted(beat.number()))).isEmpty();
         assertThat(member.dueMs(nowMs)).isEqualTo(nowMs + HEARTBEAT_MS);
     }
 
@@ -118,7 +119,7 @@ class ClassicMembershipTest {
         assertThat(question.call()).isInstanceOf(ClassicCall.Describe.class);
         Call heartbeat = call(on(refused(question, ErrorCode.NOT_COORDINATOR)));
         assertThat(heartbeat.call()).isInstanceOf(ClassicCall.Heartbeat.class);
-        on(new Heard(heartbeat.number()));
+        on(new Accepted(heartbeat.number()));
         question = heartbeat();
 
         assertThat(on(new Described(question.number(), partitions("orders", 0, 1, 2))))
@@ -315,7 +316,7 @@ class ClassicMembershipTest {
         assertThat(on(refused(beat, ErrorCode.UNAVAILABLE))).isEmpty();
         nowMs += 20;
         assertThat(call(on(new Tick(Tick.POLLING))).call()).isEqualTo(beat.call());
-        assertThat(on(new Heard(beat.number()))).as("a late answer").isEmpty();
+        assertThat(on(new Accepted(beat.number()))).as("a late answer").isEmpty();
     }
 
     @Test
@@ -335,7 +336,7 @@ class ClassicMembershipTest {
         stable(7, "leader", 0);
         Call leave = call(on(Unsubscribed.INSTANCE));
         assertThat(leave.call()).isEqualTo(new ClassicCall.Leave("me"));
-        assertThat(on(new Heard(leave.number()))).containsExactly(Left.INSTANCE);
+        assertThat(on(new Accepted(leave.number()))).containsExactly(Left.INSTANCE);
 
         start("host-1", EAGER);
         stable(7, "leader", 0);
@@ -364,7 +365,7 @@ class ClassicMembershipTest {
 
         assertThat(after.get(0)).isEqualTo(new Lose(ids(ORDERS, 0)));
         assertThat(member.isStale()).isTrue();
-        on(new Heard(((Call) after.get(1)).number()));
+        on(new Accepted(((Call) after.get(1)).number()));
         assertThat(call(on(PollsAgain.INSTANCE)).call()).isInstanceOf(ClassicCall.Join.class);
     }
 
