@@ -10,18 +10,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
-/** What is wrong with a cluster, in words for a person, the worst first. Pure. */
+/** The problems of a cluster, in words for a person, the worst first. Pure. */
 final class ClusterHealth {
-    private static final int NAMES_MAX = 3;
 
     private ClusterHealth() {}
 
     /**
      * One sentence for each trouble; empty for a healthy cluster.
      *
-     * @param quorum empty where nobody could tell how the metadata quorum is
+     * @param quorum empty where no broker could describe the metadata quorum
      * @param ages how long each kind of trouble has lasted, as far as that is known
      */
     static List<String> troubles(
@@ -66,7 +64,7 @@ final class ClusterHealth {
         return troubles;
     }
 
-    /** It was drained and has neither a replica nor a vote, so nothing lacks it: as after a decommission. */
+    /** The broker was drained and has neither a replica nor a vote, so it is not missed: as after a decommission. */
     private static boolean isTakenOut(ClusterDescription.Broker broker) {
         return broker.isDraining() && broker.replicaCount() == 0 && !broker.isVoter();
     }
@@ -97,18 +95,9 @@ final class ClusterHealth {
     }
 
     private static void addPartitions(int count, String state, List<String> names, String age, List<String> troubles) {
-        if (count == 0) {
-            return;
+        if (count > 0) {
+            String examples = names.isEmpty() ? "" : " (" + Amount.some(names, count) + ")";
+            troubles.add(Amount.present(count, "partition") + " " + state + examples + age);
         }
-        List<String> shown = names.stream().limit(NAMES_MAX).toList();
-        int more = count - shown.size();
-        String list = String.join(
-                ", ",
-                more > 0
-                        ? Stream.concat(shown.stream(), Stream.of(more + " more"))
-                                .toList()
-                        : shown);
-        troubles.add(
-                Amount.present(count, "partition") + " " + state + (shown.isEmpty() ? "" : " (" + list + ")") + age);
     }
 }

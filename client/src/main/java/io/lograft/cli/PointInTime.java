@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * epoch, told apart by their size, or a date and time with a zone. Pure.
  */
 public final class PointInTime {
-    /** What {@link #parse} takes, for descriptions of options. */
+    /** The forms that {@link #parse} takes, for descriptions of options. */
     public static final String FORMS = "seconds or milliseconds since the epoch, or like 2026-01-31T12:00:00Z";
 
     /** Below this a number is so early in 1970 that it is taken for the milliseconds of a test. */
@@ -37,7 +37,7 @@ public final class PointInTime {
 
     private PointInTime() {}
 
-    /** The time that is meant; throws IllegalArgumentException with what is wrong. A time without a zone is refused. */
+    /** The time that is meant; throws IllegalArgumentException with the reason. A time without a zone is refused. */
     public static Instant parse(String text) {
         return parse(text, null);
     }
@@ -47,12 +47,12 @@ public final class PointInTime {
         return parse(text, ZoneOffset.UTC);
     }
 
-    private static Instant parse(String text, ZoneOffset unlessSaid) {
+    private static Instant parse(String text, ZoneOffset fallback) {
         String trimmed = text.strip();
         try {
             return NUMBER.matcher(trimmed).matches()
                     ? sinceEpoch(new BigDecimal(trimmed))
-                    : dateTime(trimmed, unlessSaid);
+                    : dateTime(trimmed, fallback);
         } catch (DateTimeException | ArithmeticException e) {
             throw new IllegalArgumentException("'" + text + "' is neither " + FORMS, e);
         }
@@ -72,16 +72,16 @@ public final class PointInTime {
         return Instant.ofEpochSecond(whole.longValueExact(), nanos);
     }
 
-    private static Instant dateTime(String text, ZoneOffset unlessSaid) {
+    private static Instant dateTime(String text, ZoneOffset fallback) {
         Matcher parts = DATE_TIME.matcher(text);
         String normal = parts.matches() ? parts.group(1) + "T" + parts.group(2) : text;
         var parsed = WITH_ZONE.parseBest(normal, OffsetDateTime::from, LocalDateTime::from);
         if (parsed instanceof OffsetDateTime zoned) {
             return zoned.toInstant();
         }
-        if (unlessSaid == null) {
+        if (fallback == null) {
             throw new IllegalArgumentException("'" + text + "' has no zone: add Z for UTC, or an offset like +01:00");
         }
-        return LocalDateTime.from(parsed).toInstant(unlessSaid);
+        return LocalDateTime.from(parsed).toInstant(fallback);
     }
 }

@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code produce}: a record a line from standard input. Stops reading at the first record that is not acknowledged and at a
- * signal, and waits for all that it has read in any case. What it prints at the end tells where to go on.
+ * {@code produce}: a record a line from standard input. Stops reading at the first record that is not acknowledged and
+ * at a signal, and waits for all that it has read in any case. Its final message tells where to resume.
  */
 @Command(
         name = "produce",
@@ -114,8 +114,8 @@ final class ProduceCommand extends ClusterVerb {
             context.err().println("Each line that you type becomes a record; Ctrl-D ends.");
         }
         try (Producer producer = cluster.producer(options);
-                HoldUpNotes waiting = new HoldUpNotes(producer, context.err())) {
-            waiting.lookEvery(HoldUpNotes.QUIET);
+                StallNotices waiting = new StallNotices(producer, context.err())) {
+            waiting.checkEvery(StallNotices.QUIET);
             context.end().onSignal(stdin::stop, PATIENCE, () -> producer.close(Duration.ZERO));
             do {
                 sendLines(producer, lines, records);

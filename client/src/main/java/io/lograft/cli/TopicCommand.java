@@ -74,12 +74,12 @@ final class TopicCommand extends NounCommand {
         int run(CliContext context, Lograft cluster) {
             Optional<TopicListing> existing = isOnlyNew ? find(cluster, name) : Optional.empty();
             if (existing.isPresent()) {
-                tell(context, existing.get(), "topic " + name + " exists already");
+                printResult(context, existing.get(), "topic " + name + " exists already");
                 return Main.DONE;
             }
             TopicListing created = cluster.admin().createTopic(newTopic());
             noteSeconds(context, configs);
-            tell(
+            printResult(
                     context,
                     created,
                     "created topic " + created.name() + " with " + Amount.of(created.partitionCount(), "partition")
@@ -90,7 +90,7 @@ final class TopicCommand extends NounCommand {
             return Main.DONE;
         }
 
-        /** To the cluster a zero means its default, which nobody asks for who writes it. */
+        /** To the cluster a zero means its default, which a user who types 0 does not want. */
         private NewTopic newTopic() {
             if (partitions != null && partitions == 0) {
                 throw new LograftException(ErrorCode.INVALID_PARTITION_COUNT, "a topic cannot have 0 partitions");
@@ -256,7 +256,7 @@ final class TopicCommand extends NounCommand {
                 .findFirst();
     }
 
-    private static void tell(CliContext context, TopicListing topic, String text) {
+    private static void printResult(CliContext context, TopicListing topic, String text) {
         if (context.isJson()) {
             context.printJson(json(topic));
         } else {

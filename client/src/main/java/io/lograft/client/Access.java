@@ -31,7 +31,7 @@ public final class Access {
     /**
      * Why a user may do something, or not.
      *
-     * @param isEnforced false where the broker lets in what the rules deny
+     * @param isEnforced false where the broker lets in requests that the rules deny
      * @param nearMisses rules that would allow it but for one difference
      */
     public record Explanation(boolean isAllowed, boolean isEnforced, String reason, List<String> nearMisses) {}
@@ -40,7 +40,7 @@ public final class Access {
      * How a broker is secured.
      *
      * @param mode open, optional or required
-     * @param note what an operator should see to; empty for nothing
+     * @param note a warning for the operator; empty for none
      * @param anonymousHosts clients that were served without an identity in the last ten seconds, in the mode optional
      */
     public record Protection(
@@ -48,16 +48,16 @@ public final class Access {
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    private final Admin admin;
+    private final AdminCalls calls;
 
-    Access(Admin admin) {
-        this.admin = admin;
+    Access(AdminCalls calls) {
+        this.calls = calls;
     }
 
     /** Everything that is stored; passwords without their secrets. */
     public List<AccessEntry> entries() {
         return AccessItems.entries(
-                admin.ask(SecurityServiceGrpc.getDescribeAccessMethod(), DescribeAccessRequest.getDefaultInstance())
+                calls.ask(SecurityServiceGrpc.getDescribeAccessMethod(), DescribeAccessRequest.getDefaultInstance())
                         .getItemsList());
     }
 
@@ -73,7 +73,7 @@ public final class Access {
 
     /** Removes and then stores, all or nothing. */
     public void alter(Collection<? extends AccessEntry> put, Collection<? extends AccessEntry> remove) {
-        admin.ask(SecurityServiceGrpc.getAlterAccessMethod(), AccessItems.change(put, remove));
+        calls.ask(SecurityServiceGrpc.getAlterAccessMethod(), AccessItems.change(put, remove));
     }
 
     /** Makes a user, or changes their password, for every way to sign in by one. Only its hashes leave this process. */
@@ -97,7 +97,7 @@ public final class Access {
      * @param host the user's IP address; empty for that of this client
      */
     public Explanation explain(String user, Operation operation, Resource resource, String host) {
-        ExplainAccessResponse answer = admin.ask(
+        ExplainAccessResponse answer = calls.ask(
                 SecurityServiceGrpc.getExplainAccessMethod(),
                 ExplainAccessRequest.newBuilder()
                         .setUser(user)
@@ -109,9 +109,9 @@ public final class Access {
                 answer.getAllowed(), answer.getEnforced(), answer.getReason(), List.copyOf(answer.getNearMissesList()));
     }
 
-    /** Of each live broker that answers. */
+    /** The security state of each live broker that answers. */
     public List<Protection> protection() {
-        return admin
+        return calls
                 .ask(SecurityServiceGrpc.getDescribeSecurityMethod(), DescribeSecurityRequest.getDefaultInstance())
                 .getBrokersList()
                 .stream()

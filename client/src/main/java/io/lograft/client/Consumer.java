@@ -1,22 +1,14 @@
 package io.lograft.client;
 
-import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
-import io.lograft.client.core.fetch.LogPlace;
-import io.lograft.client.core.group.Beginnings;
-import io.lograft.client.core.group.CommitPoint;
-import io.lograft.client.core.group.Subscription;
+import io.lograft.client.core.fetch.LogEdge;
+import io.lograft.client.core.group.TopicSelection;
 import io.lograft.client.transport.ConsumerRuntime;
 import io.lograft.client.transport.OffsetLookup;
 import io.lograft.client.transport.Session;
-import io.lograft.client.transport.group.GroupRuntime;
-import io.lograft.model.ErrorCode;
-import io.lograft.model.PartitionId;
-import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +16,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
-import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 
 /**
@@ -43,14 +34,14 @@ import java.util.regex.Pattern;
  * }
  * }</pre>
  *
- * <p>In a group each record is handed out at least once: what was handed out since the last commit comes again when
+ * <p>In a group each record is handed out at least once: records handed out since the last commit come again when
  * partitions move after a failure. By default the positions are committed by themselves (see {@link
  * ConsumerOptions#autoCommit}); with {@link #commit()} the application says itself how far it got. A slow application
  * stays a member until it has not polled for {@link ConsumerOptions#maxPollInterval}.
  *
- * <p>For one thread at a time: a second one gets ConcurrentModificationException. Only {@link #wakeup} may be called from
- * any thread. {@link #close} commits, leaves the group and ends the sessions; closing the {@link Lograft} that made the
- * consumer does so, too.
+ * <p>For one thread at a time: a second one gets ConcurrentModificationException. Only {@link #wakeup} may be called
+ * from any thread. {@link #close} commits, leaves the group and ends the sessions; closing the {@link Lograft} that
+ * made the consumer does so, too.
  */
 public final class Consumer implements AutoCloseable {
     private static final long CLOSE_WAIT_NS = 1_000_000_000;
@@ -62,50 +53,46 @@ public final class Consumer implements AutoCloseable {
     private final OffsetQuestions questions;
     private final ConsumerWarnings warnings;
     /** Null without a group. */
-    private final ConsumerGroup group;
+    private final GroupParticipant group;
     /** Empty without a group. */
     private final String groupName;
 
-    private final Map<TopicPartition, ConsumerPartition> assigned = new LinkedHashMap<>();
-    /** Of partitions that the application chose. */
-    private final Beginnings beginnings = new Beginnings();
+    private final AssignedPartitions assigned;
+    private final ManualAssignment manual;
 
     private final ThreadGuard guard = new ThreadGuard();
-    /** Where to start without a position; null: nowhere. */
-    private final io.lograft.client.core.fetch.OffsetReset reset;
 
-    /** Topics of which all partitions are read, without a group that assigns them. */
-    private Map<String, TopicId> whole = Map.of();
-
-    /** Of the partitions begun so far; makes the generations of one tell from those of another. */
-    private long begun;
-
-    /** Who is closing it; others may not come in any more. */
+    /** The thread that is closing the consumer; others may not enter any more. */
     private volatile Thread closer;
 
     private volatile boolean isClosed;
 
-    /** Of all partitions after the last poll, for the thread that reads metrics; kept only while there are observers. */
+    /**
+     * The lag of all partitions after the last poll, for the thread that reads metrics; kept only while there are
+     * observers.
+     */
     private volatile long observedLag;
 
     Consumer(Session session, String groupId, ConsumerOptions options, Duration requestTimeout) {
         this.session = session;
         this.requestTimeoutMs = requestTimeout.toMillis();
-        this.reset = switch (options.offsetReset()) {
-            case EARLIEST -> io.lograft.client.core.fetch.OffsetReset.EARLIEST;
-            case LATEST, FROM_NOW_ON -> io.lograft.client.core.fetch.OffsetReset.LATEST;
+        LogEdge reset = switch (options.offsetReset()) {
+            case EARLIEST -> LogEdge.EARLIEST;
+            case LATEST, FROM_NOW_ON -> LogEdge.LATEST;
             case ERROR -> null;
         };
-        io.lograft.client.core.fetch.OffsetReset outOfRange = options.offsetReset() == OffsetReset.FROM_NOW_ON
-                ? io.lograft.client.core.fetch.OffsetReset.EARLIEST
+        LogEdge outOfRange = options.offsetReset() == OffsetReset.FROM_NOW_ON
+                ? LogEdge.EARLIEST
                 : reset;
         this.runtime = session.consumer(
                 new ConsumerRuntime.Settings(options.prefetchBytes(), options.partitionBytesMax(), outOfRange));
         this.warnings = new ConsumerWarnings(session);
         this.questions = new OffsetQuestions(session, requestTimeoutMs);
-        this.group = groupId == null ? null : new ConsumerGroup(session, this, groupId, options, requestTimeoutMs);
+        this.assigned = new AssignedPartitions(runtime, reset);
+        this.group = groupId == null ? null : new GroupParticipant(session, assigned, this::signalStep, groupId, options, requestTimeoutMs);
         this.groupName = groupId == null ? "" : groupId;
-        this.feed = new RecordFeed(runtime, options, assigned, group);
+        this.manual = new ManualAssignment(session, questions, assigned, group);
+        this.feed = new RecordFeed(runtime, options, assigned.byName(), group);
     }
 
     /** Joins the group, which shares the partitions of these topics among its members. They need not exist yet. */
@@ -120,12 +107,13 @@ public final class Consumer implements AutoCloseable {
 
     /** The same, and tells the listener which partitions come and go. */
     public Consumer subscribe(Collection<String> topics, RebalanceListener listener) {
-        return subscribe(Subscription.toTopics(topics), listener);
+        return subscribe(TopicSelection.toTopics(topics), listener);
     }
 
     /**
-     * Joins the group for all topics, also later ones, whose whole name matches. The brokers read the expression, by RE2's
-     * syntax, which is that of Java without what needs backtracking; flags of the pattern are not sent.
+     * Joins the group for all topics, also later ones, whose whole name matches. The brokers read the expression, by
+     * RE2's syntax, which is that of Java without the features that need backtracking; flags of the pattern are not
+     * sent.
      */
     public Consumer subscribe(Pattern pattern) {
         return subscribe(pattern, null);
@@ -133,21 +121,21 @@ public final class Consumer implements AutoCloseable {
 
     /** The same, and tells the listener which partitions come and go. */
     public Consumer subscribe(Pattern pattern, RebalanceListener listener) {
-        return subscribe(Subscription.toPattern(pattern.pattern()), listener);
+        return subscribe(TopicSelection.toPattern(pattern.pattern()), listener);
     }
 
     /**
-     * Joins the group for these topics and for all, also later ones, whose whole name matches the expression, which is in
-     * RE2's syntax as it stands; members with {@link GroupProtocol#CLASSIC} read it themselves, by Java's.
+     * Joins the group for these topics and for all, also later ones, whose whole name matches the expression, which is
+     * in RE2's syntax as it stands; members with {@link GroupProtocol#CLASSIC} read it themselves, by Java's.
      */
     public Consumer subscribe(Collection<String> topics, String expression, RebalanceListener listener) {
-        return subscribe(new Subscription(List.copyOf(topics), expression), listener);
+        return subscribe(new TopicSelection(List.copyOf(topics), expression), listener);
     }
 
-    private Consumer subscribe(Subscription subscription, RebalanceListener listener) {
+    private Consumer subscribe(TopicSelection subscription, RebalanceListener listener) {
         enter();
         try {
-            if (!group().isSubscribed() && !assigned.isEmpty()) {
+            if (!group().isSubscribed() && !assigned.byName().isEmpty()) {
                 throw new IllegalStateException("partitions were assigned; unsubscribe first");
             }
             group.subscribe(subscription, listener);
@@ -157,7 +145,9 @@ public final class Consumer implements AutoCloseable {
         }
     }
 
-    /** Leaves the group, after a commit and {@link RebalanceListener#onRevoked}; without a group: reads nothing more. */
+    /**
+     * Leaves the group, after a commit and {@link RebalanceListener#onRevoked}; without a group: reads nothing more.
+     */
     public void unsubscribe() {
         enter();
         try {
@@ -165,9 +155,8 @@ public final class Consumer implements AutoCloseable {
                 group.unsubscribe(requestTimeoutMs);
             }
         } finally {
-            Set.copyOf(assigned.keySet()).forEach(this::end);
-            whole = Map.of();
-            beginnings.unsubscribed();
+            assigned.names().forEach(assigned::end);
+            manual.clear();
             leave();
         }
     }
@@ -178,9 +167,9 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Reads these partitions and no others from now on. Those read before keep their positions; new ones start at the
-     * offset that the group has committed, without a group or such an offset as {@link ConsumerOptions#offsetReset} says,
-     * unless the application seeks. Throws {@link LograftException} for an unknown topic or partition, and
+     * Reads these partitions and no others from now on. Partitions read before keep their positions; new ones start at
+     * the offset that the group has committed, without a group or such an offset as {@link ConsumerOptions#offsetReset}
+     * says, unless the application seeks. Throws {@link LograftException} for an unknown topic or partition, and
      * IllegalStateException for a member of a group.
      */
     public void assign(Collection<TopicPartition> partitions) {
@@ -189,71 +178,23 @@ public final class Consumer implements AutoCloseable {
             if (group != null && group.isSubscribed()) {
                 throw new IllegalStateException("the group assigns partitions; unsubscribe first");
             }
-            partitions.forEach(questions::checkExists);
-            whole = Map.of();
-            for (TopicPartition old : List.copyOf(assigned.keySet())) {
-                if (!partitions.contains(old) || assigned.get(old).failure() != null) {
-                    end(old);
-                }
-            }
-            Set<TopicPartition> added = new LinkedHashSet<>(partitions);
-            added.removeAll(assigned.keySet());
-            GroupRuntime.Progress progress =
-                    group == null || added.isEmpty() ? GroupRuntime.Progress.NONE : group.progress();
-            added.forEach(partition -> begin(partition, progress));
+            manual.assign(partitions);
         } finally {
             leave();
         }
     }
 
-    private void begin(TopicPartition partition, GroupRuntime.Progress progress) {
-        ClusterView.Topic topic = questions.awaitTopic(partition.topic());
-        beginnings.began(topic);
-        PartitionId id = new PartitionId(topic.id(), partition.partition());
-        CommitPoint committed = progress.points().get(id);
-        // An application may leave partitions out on purpose, so the commits count only for one that came later.
-        long oldestMs = progress.oldestMs().getOrDefault(topic.id(), Beginnings.NEVER);
-        long sinceMs = topic.isAddedAfter(id.partition(), oldestMs) ? oldestMs : Beginnings.NEVER;
-        if (group != null && committed == null && isFromNowOn()) {
-            group.awaitStart(id);
-        }
-        begin(partition, committed, beginnings.of(partition.topic(), id, sinceMs), offset -> {
-            if (group != null) {
-                group.foundStart(id, offset);
-            }
-        });
-    }
-
     /**
      * Reads all partitions of these topics, besides those assigned already, without a group that shares them. As {@link
-     * #assign(Collection)}, which ends it; but partitions that are added to the topics later come by themselves, and are
-     * read from their start.
+     * #assign(Collection)}, which ends it; but partitions that are added to the topics later come by themselves, and
+     * are read from their start.
      */
     public void assignTopics(Collection<String> topics) {
-        Set<TopicPartition> all = new LinkedHashSet<>(assigned.keySet());
+        Set<TopicPartition> all = new LinkedHashSet<>(assigned.byName().keySet());
         topics.forEach(topic -> all.addAll(partitionsOf(topic)));
         assign(all);
-        Map<String, TopicId> ids = new LinkedHashMap<>();
-        topics.forEach(topic -> ids.put(topic, questions.awaitTopic(topic).id()));
-        whole = ids;
-        runtime.watch(Set.copyOf(topics), feed::stepCame);
-    }
-
-    /** Begins with partitions that have come to topics that are read as a whole. */
-    private void beginAdded() {
-        whole.forEach((name, id) -> {
-            ClusterView.Topic topic = session.metadata().view().topics().get(name);
-            int count = topic == null || !topic.id().equals(id)
-                    ? 0
-                    : topic.partitions().size();
-            for (int i = count - 1; i >= 0 && !assigned.containsKey(new TopicPartition(name, i)); i--) {
-                TopicPartition partition = new TopicPartition(name, i);
-                begin(partition, GroupRuntime.Progress.NONE);
-                if (reset == null) {
-                    assigned.get(partition).seek(io.lograft.client.core.fetch.OffsetReset.EARLIEST);
-                }
-            }
-        });
+        manual.follow(topics);
+        runtime.watch(Set.copyOf(topics), feed::signalStep);
     }
 
     /** The same for partitions that are written out. */
@@ -261,37 +202,9 @@ public final class Consumer implements AutoCloseable {
         assign(List.of(partitions));
     }
 
-    /** True where only what is written from now on is wanted. */
-    boolean isFromNowOn() {
-        return reset == io.lograft.client.core.fetch.OffsetReset.LATEST;
-    }
-
-    /**
-     * Reads on in a partition at an offset; where that is null, as the options say.
-     *
-     * @param fromNowOn where to begin if only what is written from now on is wanted
-     * @param begins is then told where that is, or {@link ConsumerPartition#UNKNOWN} where the application seeks before
-     */
-    void begin(TopicPartition partition, CommitPoint committed, LogPlace fromNowOn, LongConsumer begins) {
-        ConsumerPartition added = new ConsumerPartition(partition, runtime, ++begun << 32);
-        assigned.put(partition, added);
-        if (committed != null) {
-            added.goOnAt(committed.offset(), committed.leaderEpoch());
-        } else if (isFromNowOn()) {
-            added.beginAt(fromNowOn, begins);
-        } else if (reset != null) {
-            added.seek(reset);
-        }
-    }
-
-    void end(TopicPartition partition) {
-        assigned.remove(partition);
-        runtime.remove(partition);
-    }
-
-    /** What is read now. */
+    /** The partitions that are read now. */
     public Set<TopicPartition> assignment() {
-        return Set.copyOf(assigned.keySet());
+        return assigned.names();
     }
 
     /** Goes on at this offset. Throws IllegalArgumentException for a partition that is not assigned. */
@@ -301,7 +214,7 @@ public final class Consumer implements AutoCloseable {
             if (offset < 0) {
                 throw new IllegalArgumentException("offset " + offset + " is negative");
             }
-            of(partition).seek(offset);
+            assigned.of(partition).seek(offset);
         } finally {
             leave();
         }
@@ -309,19 +222,19 @@ public final class Consumer implements AutoCloseable {
 
     /** Goes on at the oldest record; without partitions: in all of them. */
     public void seekToBeginning(TopicPartition... partitions) {
-        seekToEnd(partitions, io.lograft.client.core.fetch.OffsetReset.EARLIEST);
+        seekAll(partitions, LogEdge.EARLIEST);
     }
 
     /** Goes on behind the newest committed record as of now; without partitions: in all of them. */
     public void seekToEnd(TopicPartition... partitions) {
-        seekToEnd(partitions, io.lograft.client.core.fetch.OffsetReset.LATEST);
+        seekAll(partitions, LogEdge.LATEST);
     }
 
-    private void seekToEnd(TopicPartition[] partitions, io.lograft.client.core.fetch.OffsetReset end) {
+    private void seekAll(TopicPartition[] partitions, LogEdge end) {
         enter();
         try {
-            for (TopicPartition partition : partitions.length == 0 ? assigned.keySet() : List.of(partitions)) {
-                of(partition).seek(end);
+            for (TopicPartition partition : partitions.length == 0 ? assigned.byName().keySet() : List.of(partitions)) {
+                assigned.of(partition).seek(end);
             }
         } finally {
             leave();
@@ -335,14 +248,14 @@ public final class Consumer implements AutoCloseable {
     public long position(TopicPartition partition) {
         enter();
         try {
-            ConsumerPartition of = of(partition);
-            if (of.position() == ConsumerPartition.UNKNOWN) {
-                if (of.pendingPlace() == null) {
-                    throw noPosition(partition);
+            ConsumerPartition read = assigned.of(partition);
+            if (read.position() == ConsumerPartition.UNKNOWN) {
+                if (read.pendingPlace() == null) {
+                    throw AssignedPartitions.noPosition(partition);
                 }
-                of.settleAt(questions.find(partition, of.pendingPlace()));
+                read.settleAt(questions.find(partition, read.pendingPlace()));
             }
-            return of.position();
+            return read.position();
         } finally {
             leave();
         }
@@ -352,7 +265,7 @@ public final class Consumer implements AutoCloseable {
     public void pause(Collection<TopicPartition> partitions) {
         enter();
         try {
-            partitions.forEach(partition -> of(partition).pause());
+            partitions.forEach(partition -> assigned.of(partition).pause());
         } finally {
             leave();
         }
@@ -362,19 +275,19 @@ public final class Consumer implements AutoCloseable {
     public void resume(Collection<TopicPartition> partitions) {
         enter();
         try {
-            partitions.forEach(partition -> of(partition).resume());
+            partitions.forEach(partition -> assigned.of(partition).resume());
         } finally {
             leave();
         }
     }
 
     /**
-     * The next records, in offset order per partition; waits up to {@code timeout} for the first one. Empty when the time
-     * is over or {@link #wakeup} was called. Throws {@link LograftException} where the application has to decide:
+     * The next records, in offset order per partition; waits up to {@code timeout} for the first one. Empty when the
+     * time is over or {@link #wakeup} was called. Throws {@link LograftException} where the application has to decide:
      * OFFSET_OUT_OF_RANGE with {@link OffsetReset#ERROR}, LOG_TRUNCATED, CORRUPT_BATCH, UNKNOWN_TOPIC. The partition's
-     * position stays, and other partitions can still be polled. After UNKNOWN_TOPIC, each poll that would return nothing
-     * throws again, until the partition is assigned anew, or a seek tells where to begin in the topic that has its name
-     * now.
+     * position stays, and other partitions can still be polled. After UNKNOWN_TOPIC, each poll that would return
+     * nothing throws again, until the partition is assigned again, or a seek tells where to begin in the topic that has
+     * its name now.
      */
     public List<ConsumerRecord> poll(Duration timeout) {
         return poll(timeout, Integer.MAX_VALUE);
@@ -406,7 +319,7 @@ public final class Consumer implements AutoCloseable {
             return;
         }
         long durationNs = System.nanoTime() - startNs;
-        observedLag = assigned.values().stream()
+        observedLag = assigned.byName().values().stream()
                 .mapToLong(partition -> partition.lag().orElse(0))
                 .sum();
         session.observers().tell(observer -> observer.polled(groupName, recordCount, sizeBytes, durationNs));
@@ -422,15 +335,16 @@ public final class Consumer implements AutoCloseable {
 
     /**
      * The records one by one, by polls as they are needed; waits for more until the consumer is closed or its thread
-     * interrupted. A {@link #commit()} in between counts all that was polled; commit what was handled instead.
+     * interrupted. A {@link #commit()} in between counts all that was polled; commit the offsets of the handled records
+     * instead.
      */
     public Iterable<ConsumerRecord> records() {
         return () -> new RecordIterator(this);
     }
 
     /**
-     * Hands the records to one subscriber, as many as it asks for, on a daemon thread of its own, which is the consumer's
-     * thread from the subscription on. Cancelling closes the consumer; closing it completes the subscriber.
+     * Hands the records to one subscriber, as many as it asks for, on a daemon thread of its own, which is the
+     * consumer's thread from the subscription on. Cancelling closes the consumer; closing it completes the subscriber.
      */
     public Flow.Publisher<ConsumerRecord> publisher() {
         return new RecordPublisher(this);
@@ -440,13 +354,9 @@ public final class Consumer implements AutoCloseable {
         if (group != null) {
             group.serve();
         }
-        beginAdded();
-        warnings.look(assigned.keySet(), group);
-        for (Map.Entry<TopicPartition, ConsumerPartition> entry : assigned.entrySet()) {
-            if (entry.getValue().isUnpositioned()) {
-                throw noPosition(entry.getKey());
-            }
-        }
+        manual.beginAdded();
+        warnings.check(assigned.byName().keySet(), group);
+        assigned.requirePositions();
     }
 
     /** Makes a poll that waits, or else the next one, return. May be called from any thread. */
@@ -455,8 +365,8 @@ public final class Consumer implements AutoCloseable {
     }
 
     /** Makes a poll that waits look after the group. */
-    void stepCame() {
-        feed.stepCame();
+    private void signalStep() {
+        feed.signalStep();
     }
 
     /** Commits how far {@link #poll} got in all partitions, and waits; a failure is a {@link LograftException}. */
@@ -487,8 +397,8 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Like {@link #commit(Map)} without waiting. The future fails with {@link LograftException}; what depends on it runs on
-     * the client's network thread, and must not block.
+     * Like {@link #commit(Map)} without waiting. The future fails with {@link LograftException}; dependent stages run
+     * on the client's network thread, and must not block.
      */
     public CompletableFuture<Void> commitAsync(Map<TopicPartition, OffsetAndMetadata> offsets) {
         enter();
@@ -503,7 +413,7 @@ public final class Consumer implements AutoCloseable {
         }
     }
 
-    /** What the group has committed; nothing for partitions in which it has not. Asks the coordinator. */
+    /** The group's committed offsets; partitions without one are left out. Asks the coordinator. */
     public Map<TopicPartition, OffsetAndMetadata> committed(Set<TopicPartition> partitions) {
         enter();
         try {
@@ -515,27 +425,27 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Records between the position and the newest high watermark that came with data, but for those that are deleted; empty
-     * while either is unknown.
+     * Records between the position and the newest high watermark that came with data, but for those that are deleted;
+     * empty while either is unknown.
      */
     public OptionalLong lag(TopicPartition partition) {
         enter();
         try {
-            return of(partition).lag();
+            return assigned.of(partition).lag();
         } finally {
             leave();
         }
     }
 
     /**
-     * How far {@link #poll} got in the partitions that are read: for each the offset of the next record. Does not wait, and
-     * leaves out those whose position is not known yet.
+     * How far {@link #poll} got in the partitions that are read: for each the offset of the next record. Does not wait,
+     * and leaves out those whose position is not known yet.
      */
     public Map<TopicPartition, OffsetAndMetadata> positions() {
-        return ConsumerPartition.positions(assigned);
+        return assigned.positions();
     }
 
-    private ConsumerGroup group() {
+    private GroupParticipant group() {
         if (group == null) {
             throw new IllegalStateException("the consumer was made without a group");
         }
@@ -572,8 +482,9 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Commits (see {@link ConsumerOptions#autoCommit}), leaves the group, and ends the sessions. Called while another thread
-     * is in {@link #poll}, wakes that up first; where it does not come back within a second, nothing is committed.
+     * Commits (see {@link ConsumerOptions#autoCommit}), leaves the group, and ends the sessions. Called while another
+     * thread is in {@link #poll}, wakes that up first; where it does not come back within a second, nothing is
+     * committed.
      */
     @Override
     public void close() {
@@ -596,19 +507,6 @@ public final class Consumer implements AutoCloseable {
                 guard.leave();
             }
         }
-    }
-
-    private static LograftException noPosition(TopicPartition partition) {
-        return new LograftException(
-                ErrorCode.OFFSET_OUT_OF_RANGE, "partition " + partition + " has no position: seek first");
-    }
-
-    private ConsumerPartition of(TopicPartition partition) {
-        ConsumerPartition found = assigned.get(partition);
-        if (found == null) {
-            throw new IllegalArgumentException("partition " + partition + " is not assigned");
-        }
-        return found;
     }
 
     private void enter() {

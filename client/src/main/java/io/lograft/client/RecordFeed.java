@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns what the runtime fetched into records, for partitions that are still read where they were when it was asked for.
- * Owned by: the consumer's thread, but for {@link #wakeUp} and {@link #stepCame}.
+ * Decodes fetched chunks into records, unless their partition has had a seek or has been unassigned since. Owned by:
+ * the consumer's thread, but for {@link #wakeUp} and {@link #signalStep}.
  */
 final class RecordFeed {
     private static final Logger LOG = LoggerFactory.getLogger(Consumer.class);
@@ -28,7 +28,7 @@ final class RecordFeed {
     private final Map<TopicPartition, ConsumerPartition> assigned;
     private final Map<Integer, Long> consumedBytes = new HashMap<>();
     /** Null without a group. */
-    private final ConsumerGroup group;
+    private final GroupParticipant group;
 
     /** A wake-up waits among the chunks; another one would say no more. */
     private final AtomicBoolean isWakeUpQueued = new AtomicBoolean();
@@ -40,7 +40,7 @@ final class RecordFeed {
             ConsumerRuntime runtime,
             ConsumerOptions options,
             Map<TopicPartition, ConsumerPartition> assigned,
-            ConsumerGroup group) {
+            GroupParticipant group) {
         this.runtime = runtime;
         this.options = options;
         this.assigned = assigned;
@@ -55,7 +55,7 @@ final class RecordFeed {
     }
 
     /** Makes a poll that waits see to its duties. */
-    void stepCame() {
+    void signalStep() {
         runtime.chunks().add(signal(STEP));
     }
 
@@ -122,7 +122,7 @@ final class RecordFeed {
                 long quietNs = group == null ? leftNs : group.quietNs();
                 chunk = runtime.chunks()
                         .poll(
-                                Math.min(leftNs, Math.min(quietNs, ConsumerWarnings.LOOK_EVERY_NS)),
+                                Math.min(leftNs, Math.min(quietNs, ConsumerWarnings.CHECK_EVERY_NS)),
                                 TimeUnit.NANOSECONDS);
             }
             boolean isOver = chunk == null && deadlineNs - System.nanoTime() <= 0;

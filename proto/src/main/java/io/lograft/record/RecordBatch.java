@@ -11,6 +11,8 @@ import java.util.zip.CRC32C;
 public final class RecordBatch {
 
     private final ByteBuffer buffer;
+    /** Null until it is asked for, and after each write through this view. */
+    private BatchHeader header;
 
     private RecordBatch(ByteBuffer buffer) {
         this.buffer = buffer;
@@ -38,9 +40,14 @@ public final class RecordBatch {
         return at(ByteBuffer.wrap(bytes), 0);
     }
 
-    /** The fixed part, decoded anew at each call. */
+    /**
+     * The fixed part, decoded once. Writes through this view show in it; later writes directly to the buffer do not.
+     */
     public BatchHeader header() {
-        return BatchHeader.read(buffer, 0);
+        if (header == null) {
+            header = BatchHeader.read(buffer, 0);
+        }
+        return header;
     }
 
     public int sizeBytes() {
@@ -73,7 +80,7 @@ public final class RecordBatch {
         return buffer.duplicate();
     }
 
-    /** The records, read forward; {@code decompressedBytesMax} bounds what compressed ones may expand to. */
+    /** The records, read forward; {@code decompressedBytesMax} bounds their decompressed size. */
     public RecordCursor records(int decompressedBytesMax) {
         return RecordCursor.over(this, decompressedBytesMax);
     }
@@ -99,11 +106,12 @@ public final class RecordBatch {
     public void assign(long baseOffset, int leaderEpoch) {
         buffer.putLong(BatchHeader.BASE_OFFSET_POSITION, baseOffset);
         buffer.putInt(BatchHeader.LEADER_EPOCH_POSITION, leaderEpoch);
+        header = null;
     }
 
     /**
-     * Puts into the header what the records tell, where a client did not: the greatest timestamp, and that an epoch or a
-     * sequence without a producer says nothing. The checksum changes with it.
+     * Corrects a client's header: sets the greatest timestamp of the records, and clears epoch and sequence if there is
+     * no producer. The checksum changes with it.
      */
     void correct(long maxTimestampMs) {
         buffer.putLong(BatchHeader.MAX_TIMESTAMP_POSITION, maxTimestampMs);
@@ -111,12 +119,13 @@ public final class RecordBatch {
             buffer.putShort(BatchHeader.PRODUCER_EPOCH_POSITION, (short) -1);
             buffer.putInt(BatchHeader.BASE_SEQUENCE_POSITION, -1);
         }
-        buffer.putInt(BatchHeader.CRC_POSITION, crcOfContent());
+        renewCrc();
     }
 
     /**
-     * Takes out of the header what means something only in the cluster in which the batch was written: its producer with the
-     * sequences, and that it was part of a transaction. The checksum changes with it, the records do not.
+     * Takes out of the header the fields that mean something only in the cluster in which the batch was written: its
+     * producer with the sequences, and that it was part of a transaction. The checksum changes with it, the records do
+     * not.
      */
     public void forgetProducer() {
         short attributes = buffer.getShort(BatchHeader.ATTRIBUTES_POSITION);
@@ -124,7 +133,7 @@ public final class RecordBatch {
         buffer.putLong(BatchHeader.PRODUCER_ID_POSITION, -1);
         buffer.putShort(BatchHeader.PRODUCER_EPOCH_POSITION, (short) -1);
         buffer.putInt(BatchHeader.BASE_SEQUENCE_POSITION, -1);
-        buffer.putInt(BatchHeader.CRC_POSITION, crcOfContent());
+        renewCrc();
     }
 
     /** Gives all records the time of their appending, in milliseconds since the epoch, and renews the checksum. */
@@ -132,6 +141,11 @@ public final class RecordBatch {
         short attributes = buffer.getShort(BatchHeader.ATTRIBUTES_POSITION);
         buffer.putShort(BatchHeader.ATTRIBUTES_POSITION, (short) (attributes | BatchHeader.LOG_APPEND_TIME_ATTRIBUTE));
         buffer.putLong(BatchHeader.MAX_TIMESTAMP_POSITION, appendTimeMs);
+        renewCrc();
+    }
+
+    private void renewCrc() {
         buffer.putInt(BatchHeader.CRC_POSITION, crcOfContent());
+        header = null;
     }
 }

@@ -12,18 +12,15 @@ public final class Failures {
 
     /** One failure. */
     public static Failure of(ErrorCode code, String message) {
-        return Failure.newBuilder()
-                .setCode(ErrorCodes.toProto(code))
-                .setMessage(message)
-                .build();
+        return ErrorCodes.failure(code, message);
     }
 
-    /** What the controller refused. */
+    /** A refusal by the controller. */
     public static Failure of(CommandReply refusal) {
         return of(refusal.error(), refusal.message());
     }
 
-    /** What the caller may not do. */
+    /** A refusal for lack of a right. */
     public static Failure of(Refusal refusal) {
         return of(refusal.code(), refusal.message());
     }

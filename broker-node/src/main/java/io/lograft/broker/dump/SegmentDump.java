@@ -17,23 +17,23 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Shows or checks one segment file. What does not fit at the end of the segment that is appended to is read again before it
- * is told, since a broker may be writing it, and is then a torn tail and no damage, unless it had been flushed or sound
- * batches follow it. For one log.
+ * Shows or checks one segment file. Bad bytes at the end of the active segment are read again before they are reported,
+ * since a broker may be writing them. They count as a torn tail and not as damage, unless they had been flushed or
+ * sound batches follow. For one log.
  */
 final class SegmentDump {
     private static final int ATTEMPTS = 3;
 
     private final DumpOutput out;
     private final DumpOptions options;
-    private final Surroundings surroundings;
+    private final PartitionContext surroundings;
     private final LogChecks checks;
     private String path;
     private long base;
     private Frame suspect;
     private boolean isTorn;
 
-    SegmentDump(DumpOutput out, Surroundings surroundings, LogChecks checks) {
+    SegmentDump(DumpOutput out, PartitionContext surroundings, LogChecks checks) {
         this.out = out;
         this.options = out.options();
         this.surroundings = surroundings;
@@ -141,7 +141,7 @@ final class SegmentDump {
 
     private void frame(Frame frame, Optional<IndexChecks> indexes) throws IOException {
         if (suspect != null && frame.isValid()) {
-            tellChecksum(suspect, false);
+            reportBadChecksum(suspect, false);
             suspect = null;
         }
         boolean isShown = options.isInRange(frame.baseOffset(), frame.lastOffset());
@@ -153,7 +153,7 @@ final class SegmentDump {
             if (surroundings.mayBeTorn(base, frame.baseOffset())) {
                 suspect = suspect == null ? frame : suspect;
             } else {
-                tellChecksum(frame, false);
+                reportBadChecksum(frame, false);
             }
             return;
         }
@@ -175,7 +175,7 @@ final class SegmentDump {
         }
     }
 
-    private void tellChecksum(Frame frame, boolean mayBeTorn) {
+    private void reportBadChecksum(Frame frame, boolean mayBeTorn) {
         String text = "the checksum of the batch of " + frame.sizeBytes() + " bytes does not match";
         if (mayBeTorn) {
             isTorn = true;
@@ -268,7 +268,7 @@ final class SegmentDump {
 
     private void end(ReadOnlyFile file, SegmentFrames frames, long nextOffset) throws IOException {
         if (suspect != null) {
-            tellChecksum(suspect, true);
+            reportBadChecksum(suspect, true);
         }
         if (frames.damage() == null) {
             return;

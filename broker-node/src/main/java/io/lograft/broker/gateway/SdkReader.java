@@ -38,13 +38,13 @@ final class SdkReader implements RecordReader {
     private static final long PREFETCH_BYTES_MAX = 1 << 20;
     private static final int POLL_RECORDS_MAX = 1_000;
     private static final long FIRST_OFFSET = 0;
-    /** Beyond the time to release: what the broker itself may need for a rebalance. */
+    /** Added to the time to release, for the broker's own part of a rebalance. */
     private static final int REBALANCE_MARGIN_MS = 10_000;
 
     private final SubscribeRequest.Start start;
     private final Consumer consumer;
     private final Runnable closed;
-    /** What the client has been told that it reads, where it has no group. */
+    /** The partitions announced to a client without a group. */
     private final Set<TopicPartition> told = new HashSet<>();
     /** Null with a group. */
     private Partitions listener;
@@ -109,7 +109,7 @@ final class SdkReader implements RecordReader {
         return offsets;
     }
 
-    /** Says at once what is wrong with the expression; the coordinator would when the member joins. */
+    /** Refuses a bad expression at once; the coordinator would do so only when the member joins. */
     static void checkPattern(SubscribeRequest.Start start) {
         try {
             Pattern.compile(start.getTopicPattern());
@@ -159,13 +159,13 @@ final class SdkReader implements RecordReader {
             records.add(PlainRecords.fromSdk(record));
         }
         if (listener != null) {
-            tellAdded();
+            announceAddedPartitions();
         }
         return records;
     }
 
     /** The topics of the client may have got partitions, which the consumer reads, too. */
-    private void tellAdded() {
+    private void announceAddedPartitions() {
         Map<TopicPartition, Long> added = new TreeMap<>();
         for (TopicPartition partition : consumer.assignment()) {
             if (told.add(partition)) {
@@ -197,15 +197,9 @@ final class SdkReader implements RecordReader {
     private static Failure toProto(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause instanceof LograftException known) {
-            return Failure.newBuilder()
-                    .setCode(ErrorCodes.toProto(known.code()))
-                    .setMessage(known.reason())
-                    .build();
+            return ErrorCodes.failure(known.code(), known.reason());
         }
-        return Failure.newBuilder()
-                .setCode(ErrorCodes.toProto(ErrorCode.INTERNAL))
-                .setMessage(cause.toString())
-                .build();
+        return ErrorCodes.failure(ErrorCode.INTERNAL, cause.toString());
     }
 
     @Override

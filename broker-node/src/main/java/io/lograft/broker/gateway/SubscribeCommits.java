@@ -16,20 +16,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * The commits of one Subscribe stream that are under way, answered in their order. At most so many; one more waits for the
- * oldest. Owned by: the stream's thread.
+ * The commits of one Subscribe stream that are under way, answered in their order. At the limit a new commit waits for
+ * the oldest. Owned by: the stream's thread.
  */
 final class SubscribeCommits {
     private static final int UNDER_WAY_MAX = 64;
     private static final long WAIT_MS_MAX = 9_000;
-    private static final Failure NOTHING_HEARD = failure(
+    private static final Failure NO_ANSWER = ErrorCodes.failure(
             ErrorCode.REQUEST_TIMED_OUT, "the coordinator did not answer the commit for " + WAIT_MS_MAX + " ms");
 
     private final SubscribeSession session;
     private final RecordReader reader;
     private final ArrayDeque<Commit> underWay = new ArrayDeque<>();
 
-    /** One commit: what becomes of it, and what was wrong with some of its positions before it was sent. */
+    /** One commit with its outcome, and the positions that were refused before it was sent. */
     private record Commit(
             List<SubscribeRequest.Position> positions,
             Map<SubscribeRequest.Position, Failure> refused,
@@ -51,7 +51,7 @@ final class SubscribeCommits {
         for (SubscribeRequest.Position position : asked.getPositionsList()) {
             String fault = SubscribeChecks.fault(position);
             if (fault != null) {
-                refused.put(position, failure(ErrorCode.INVALID_REQUEST, fault));
+                refused.put(position, ErrorCodes.failure(ErrorCode.INVALID_REQUEST, fault));
                 continue;
             }
             TopicPartition partition = new TopicPartition(position.getTopic(), position.getPartition());
@@ -60,7 +60,7 @@ final class SubscribeCommits {
             } else {
                 refused.put(
                         position,
-                        failure(ErrorCode.ILLEGAL_GENERATION, "partition " + partition + " is not this stream's"));
+                        ErrorCodes.failure(ErrorCode.ILLEGAL_GENERATION, "partition " + partition + " is not this stream's"));
             }
         }
         CompletableFuture<Failure> outcome =
@@ -98,14 +98,7 @@ final class SubscribeCommits {
 
     private static void await(Commit commit) {
         commit.outcome()
-                .completeOnTimeout(NOTHING_HEARD, WAIT_MS_MAX, TimeUnit.MILLISECONDS)
+                .completeOnTimeout(NO_ANSWER, WAIT_MS_MAX, TimeUnit.MILLISECONDS)
                 .join();
-    }
-
-    private static Failure failure(ErrorCode code, String message) {
-        return Failure.newBuilder()
-                .setCode(ErrorCodes.toProto(code))
-                .setMessage(message)
-                .build();
     }
 }

@@ -1,15 +1,12 @@
 package io.lograft.broker.log;
 
 import io.lograft.broker.log.compact.BatchCleaner;
-import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.compact.KeyHasher;
 import io.lograft.broker.log.compact.OffsetMap;
 import io.lograft.broker.log.compact.SegmentGroups;
 import io.lograft.broker.log.compact.SegmentShape;
-import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.log.io.Deletion;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.DecodedRecord;
@@ -19,38 +16,37 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
- * One compaction of one log: takes note of the newest offset of each key in the dirty part, as far as memory goes, and
- * writes the closed segments anew without what is superseded. Made on the partition's loop by {@link
- * PartitionLog#beginCompaction}, {@link #run} on a thread that may block. What is written takes its place on the loop again
- * ({@link PartitionLog#replace}), one group of segments after the other, the oldest first. For one use.
+ * One compaction of one log: maps the newest offset of each key in the dirty part, as far as memory goes, and rewrites
+ * the closed segments without superseded records. Made on the partition's loop by {@link PartitionLog#beginCompaction},
+ * {@link #run} on a thread that may block. The new segments are swapped in on the loop ({@link PartitionLog#replace}),
+ * one group of segments after the other, the oldest first. For one use.
  *
- * <p>Memory: the map of offsets, one buffer for what is written, one for what is read, and one batch with its records.
+ * <p>Memory: the map of offsets, a write buffer, a read buffer, and one batch with its records.
  */
 public final class Compaction {
     private static final int OPAQUE_ATTRIBUTES = BatchHeader.TRANSACTIONAL_ATTRIBUTE | BatchHeader.CONTROL_ATTRIBUTE;
 
     /**
-     * What it works with.
+     * The resources of a compaction.
      *
      * @param mapBytesMax size of the map of offsets at most
-     * @param bufferBytes size of the buffer for what is written
+     * @param bufferBytes size of the write buffer
      */
     public record Means(long mapBytesMax, int bufferBytes, Host host, KeyHasher hasher) {}
 
-    /** What the compaction asks of its surroundings. */
+    /** Throttles a compaction, and connects it with the partition's loop. */
     public interface Host {
         /** Bytes were read or written; pauses as long as it has to. False if the compaction is to be given up. */
         boolean moved(long bytes);
 
-        /** Has a replacement made on the partition's loop ({@link PartitionLog#replace}), and waits for it. */
+        /** Runs a replacement on the partition's loop ({@link PartitionLog#replace}), and waits for it. */
         boolean replace(Replacement replacement) throws IOException;
     }
 
     /**
-     * What came of it.
+     * The outcome of a compaction.
      *
      * @param isDone false if it was given up
      * @param cleanedTo up to where the log is compacted now
@@ -66,14 +62,14 @@ public final class Compaction {
             long recordsKept,
             long opaqueBatches) {}
 
-    /** A closed segment, and what was to be seen of it when the compaction began. */
+    /** A closed segment, and its view from when the compaction began. */
     record Source(Segment segment, Segment.View view) {
         SegmentShape shape() {
             return shapeOf(view);
         }
     }
 
-    /** What the loop tells of the log. */
+    /** The state of the log when the compaction begins, taken on the loop. */
     record Input(
             PartitionFiles files,
             LogConfig config,
@@ -105,6 +101,14 @@ public final class Compaction {
             this.tombstonesGoneBelow = tombstonesGoneBelow;
         }
 
+        List<Segment> old() {
+            return old;
+        }
+
+        long tombstonesGoneBelow() {
+            return tombstonesGoneBelow;
+        }
+
         /**
          * Gives the files their names. The first rename, once durable, is the point of no return: whatever comes then,
          * {@link PartitionFiles#deleteLeftovers} finishes it.
@@ -121,104 +125,6 @@ public final class Compaction {
             files.store().rename(swap, files.path(base, PartitionFiles.LOG_SUFFIX));
             files.nameIndexes(base, PartitionFiles.CLEANED_SUFFIX);
             return opened(files, base, old.getLast().nextOffset(), nowMs, indexIntervalBytes);
-        }
-    }
-
-    /** What a log knows of its compactions. Owned by the partition loop. */
-    static final class Ledger {
-        private final PartitionFiles files;
-        private CompactionCheckpoint checkpoint;
-        private long nextHorizonMs;
-        private long truncationsBefore;
-        /** Names given to a compacted segment are not durable yet. */
-        private boolean isUnsettled;
-
-        /** A damaged checkpoint may have said anything: then no follower that lacks something can be sure. */
-        Ledger(PartitionFiles files, long logEndOffset) throws IOException {
-            this.files = files;
-            this.checkpoint =
-                    files.readCompaction().orElse(CompactionCheckpoint.NOTHING.withTombstonesGoneBelow(logEndOffset));
-            // Compacted logs of the first version do not say it: the next run finds out.
-            this.nextHorizonMs = checkpoint.cleanedTo() == 0 ? Long.MAX_VALUE : files.readTombstoneHorizon();
-        }
-
-        Optional<CompactionPolicy.Plan> plan(
-                List<Segment.View> sealed, long stableEnd, CleanupConfig cleanup, long nowMs) {
-            if (!cleanup.compacts()) {
-                return Optional.empty();
-            }
-            List<SegmentShape> shapes = sealed.stream().map(Compaction::shapeOf).toList();
-            return Optional.of(
-                    CompactionPolicy.plan(shapes, stableEnd, checkpoint.cleanedTo(), cleanup.compaction(), nowMs)
-                            .orOnceTombstonesMayGo(nextHorizonMs, nowMs));
-        }
-
-        /** False, and nothing changes, unless the segments to be replaced are still there. */
-        boolean place(Replacement replacement, List<Segment> segments, List<Deletion> discarded, long nowMs)
-                throws IOException {
-            List<Segment> old = replacement.old;
-            int first = segments.indexOf(old.getFirst());
-            int end = first + old.size();
-            if (first < 0
-                    || end >= segments.size()
-                    || !segments.subList(first, end).equals(old)) {
-                return false;
-            }
-            // That tombstones are gone has to be known before they are.
-            remember(checkpoint.withTombstonesGoneBelow(replacement.tombstonesGoneBelow));
-            Segment placed = replacement.takePlace(nowMs);
-            placed.lastAppendAt(old.getLast().retained().lastAppendMs());
-            isUnsettled = true;
-            for (Segment segment : old) {
-                discarded.add(() -> segment.deleteDiscarded(PartitionFiles.REPLACED_SUFFIX));
-            }
-            segments.subList(first, end).clear();
-            segments.add(first, placed);
-            return true;
-        }
-
-        /** A compaction begins; so many truncations came before. */
-        void begin(long truncations) {
-            truncationsBefore = truncations;
-        }
-
-        /** It came to its end; where the log was truncated meanwhile it may have to be done again. */
-        void compacted(Result result, long truncations) throws IOException {
-            if (result.nextHorizonMs() != nextHorizonMs || checkpoint.cleanedTo() == 0) {
-                files.writeTombstoneHorizon(result.nextHorizonMs());
-                nextHorizonMs = result.nextHorizonMs();
-            }
-            long cleanedTo = result.cleanedTo();
-            remember(checkpoint.cleanedTo(truncations == truncationsBefore ? cleanedTo : 0));
-        }
-
-        CompactionCheckpoint checkpoint() {
-            return checkpoint;
-        }
-
-        /** To be called before other segments come or go: until then a recovery may still put a compacted one in place. */
-        void settle() throws IOException {
-            if (isUnsettled) {
-                files.store().syncDirectory(files.directory());
-                isUnsettled = false;
-            }
-        }
-
-        void beginTruncation(long endOffset) throws IOException {
-            beginTruncation(endOffset, 0);
-        }
-
-        /** The log will end here, and go on with batches of a leader that has lost tombstones below an offset. */
-        void beginTruncation(long endOffset, long tombstonesGoneBelow) throws IOException {
-            settle();
-            remember(checkpoint.truncatedTo(endOffset).withTombstonesGoneBelow(tombstonesGoneBelow));
-        }
-
-        private void remember(CompactionCheckpoint next) throws IOException {
-            if (!next.equals(checkpoint)) {
-                files.writeCompaction(next);
-                checkpoint = next;
-            }
         }
     }
 
@@ -269,8 +175,8 @@ public final class Compaction {
     }
 
     /**
-     * Does it. Nothing of the log has changed where it was given up or failed, but for groups of segments that were
-     * replaced before.
+     * Runs the compaction. Nothing of the log has changed where it was given up or failed, but for groups of segments
+     * that were replaced before.
      *
      * @throws java.nio.channels.ClosedChannelException if a segment left the log meanwhile
      * @throws CorruptLogException if a segment is damaged
@@ -278,7 +184,7 @@ public final class Compaction {
     public Result run() throws IOException {
         long dirtyOffsets = input.plan().end() - input.plan().dirtyFrom();
         OffsetMap newest = new OffsetMap(Math.min(means.mapBytesMax(), OffsetMap.bytesFor(dirtyOffsets)));
-        long end = takeNote(newest);
+        long end = mapKeys(newest);
         BatchCleaner cleaner = new BatchCleaner(
                 new BatchCleaner.Terms(newest, end, input.headers(), hasher, input.nowMs(), input.deleteHorizonMs()));
         List<Source> concerned = input.sources().stream()
@@ -306,7 +212,7 @@ public final class Compaction {
     }
 
     /** Fills the map; returns the offset up to where it has all keys. */
-    private long takeNote(OffsetMap newest) throws IOException {
+    private long mapKeys(OffsetMap newest) throws IOException {
         long from = input.plan().dirtyFrom();
         for (Source source : input.sources()) {
             if (source.view().nextOffset() <= from) {
@@ -318,7 +224,7 @@ public final class Compaction {
             scanner = new BatchScanner(
                     source.view().log(), position, source.view().sizeBytes(), -1);
             while (!isGivenUp && scanner.nextVerified()) {
-                long full = takeNote(newest, scanner.header(), scanner.bytes(), from);
+                long full = mapKeys(newest, scanner.header(), scanner.bytes(), from);
                 if (full >= 0) {
                     return full;
                 }
@@ -332,7 +238,7 @@ public final class Compaction {
     }
 
     /** Returns the offset of the first record that there is no room for; -1 if all have some. */
-    private long takeNote(OffsetMap newest, BatchHeader header, ByteBuffer bytes, long from) {
+    private long mapKeys(OffsetMap newest, BatchHeader header, ByteBuffer bytes, long from) {
         if ((header.attributes() & OPAQUE_ATTRIBUTES) != 0 || header.recordCount() == 0) {
             return -1;
         }

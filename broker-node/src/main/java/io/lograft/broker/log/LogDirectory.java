@@ -1,7 +1,6 @@
 package io.lograft.broker.log;
 
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.log.io.CheckpointFile;
 import io.lograft.broker.log.io.DeletedTrees;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.FileStore;
@@ -12,44 +11,37 @@ import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Properties;
 import java.util.SequencedMap;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 
 /**
- * One log directory of the broker, locked by this process. Used by one thread at a time, except for
- * {@link #openPartition}, which several threads may call for different partitions before the first
- * {@link #checkpoint}; the logs in it belong to their loops. The order of a start: {@link #open}, compare
- * {@link #identity}, {@link #lastStop}; {@link #beginWriting}; {@link #openPartition} for each of {@link #partitions};
- * {@link #lossesTold} once nobody counts on what was lost. The order of a clean stop: close each log cleanly,
- * {@link #checkpoint} their last values, {@link #closeCleanly}.
+ * One log directory of the broker, locked by this process. Used by one thread at a time, except for {@link
+ * #openPartition}, which several threads may call for different partitions before the first {@link #checkpoint}; the
+ * logs in it belong to their loops. The order of a start: {@link #open}, compare {@link #identity}, {@link #lastStop};
+ * {@link #beginWriting}; {@link #openPartition} for each of {@link #partitions}; {@link #lossesTold} once the cluster
+ * no longer counts on lost records. The order of a clean stop: close each log cleanly, {@link #checkpoint} their last
+ * values, {@link #closeCleanly}.
  *
- * <p>A process may die before it has told what its directory lacks. So nothing that shows a later one how the directory
- * was found is overwritten before {@link #lossesTold}: neither the boot id after an unclean stop of the machine, nor the
- * missing mark of a clean stop.
+ * <p>A process may die before it has reported its directory's losses. So nothing that shows a later one how the
+ * directory was found is overwritten before {@link #lossesTold}: neither the boot id after an unclean stop of the
+ * machine, nor the missing mark of a clean stop.
  */
 public final class LogDirectory implements AutoCloseable {
 
-    /** Whose directory it is, from {@code meta.properties}. */
+    /** The ids of the directory and its owner, from {@code meta.properties}. */
     public record Identity(String clusterId, String directoryId, int brokerId, long brokerEpoch) {}
 
-    /** How the last process left it: whether cleanly, and whether the machine has not been started anew since. */
+    /** Whether the last process stopped cleanly, and whether the machine has run without a reboot since. */
     public record LastStop(boolean isClean, boolean isSameBoot) {}
 
     /**
-     * All below is on the disk with the side files, as of so many truncations of the log: a truncation that comes before
-     * it is written makes it count for less.
+     * The offset below which records and side files are on the disk, with the log's count of truncations at that time.
+     * A truncation before the point is written lowers it.
      */
     public record RecoveryPoint(long offset, long truncations) {}
 
@@ -62,12 +54,10 @@ public final class LogDirectory implements AutoCloseable {
         }
     }
 
-    /** What is checkpointed of a partition. */
+    /** The checkpointed offsets of a partition. */
     public record Checkpoint(RecoveryPoint recoveryPoint, long highWatermark, long logStartOffset) {}
 
     private static final String LOCK = ".lock";
-    private static final String META = "meta.properties";
-    private static final String CRC_KEY = "crc=";
     private static final String CLEAN = ".clean-shutdown";
     private static final String BOOT_ID = "boot-id";
     private static final String FAILED_BOOT_ID = "failed-boot-id";
@@ -91,12 +81,12 @@ public final class LogDirectory implements AutoCloseable {
         this.store = store;
         this.lock = lock;
         this.bootId = bootId;
-        if (!bootId.isEmpty() && bootId.equals(readText(FAILED_BOOT_ID))) {
+        if (!bootId.isEmpty() && bootId.equals(WholeFile.readText(store, FAILED_BOOT_ID))) {
             throw new IOException(store + ": an fsync failed since the machine was started; it is not to be trusted"
                     + " before the next start of the machine (remove " + FAILED_BOOT_ID + " to override)");
         }
-        this.identity = readIdentity();
-        this.lastStop = new LastStop(store.exists(CLEAN), !bootId.isEmpty() && bootId.equals(readText(BOOT_ID)));
+        this.identity = IdentityFile.read(store);
+        this.lastStop = new LastStop(store.exists(CLEAN), !bootId.isEmpty() && bootId.equals(WholeFile.readText(store, BOOT_ID)));
         this.recoveryPoints = OffsetTable.read(store, RECOVERY_POINTS);
         this.highWatermarks = OffsetTable.read(store, HIGH_WATERMARKS);
         this.logStarts = OffsetTable.read(store, LOG_STARTS);
@@ -129,56 +119,6 @@ public final class LogDirectory implements AutoCloseable {
         return lock.isEmpty();
     }
 
-    private String readText(String name) throws IOException {
-        return store.exists(name) ? new String(WholeFile.read(store, name), StandardCharsets.UTF_8).strip() : "";
-    }
-
-    private void writeText(String name, String text) throws IOException {
-        WholeFile.replace(store, name, (text + "\n").getBytes(StandardCharsets.UTF_8));
-    }
-
-    private Optional<Identity> readIdentity() throws IOException {
-        if (!store.exists(META)) {
-            return Optional.empty();
-        }
-        String text = readText(META);
-        Properties fields = new Properties();
-        fields.load(new StringReader(text));
-        try {
-            requireChecksum(text, fields);
-            return Optional.of(new Identity(
-                    required(fields, "cluster.id"),
-                    required(fields, "directory.id"),
-                    Integer.parseInt(required(fields, "broker.id")),
-                    Long.parseLong(required(fields, "broker.epoch"))));
-        } catch (IllegalArgumentException damaged) {
-            throw new IOException(store + "/" + META + " is damaged: " + damaged.getMessage(), damaged);
-        }
-    }
-
-    /** Files of the first version have none. */
-    private static void requireChecksum(String text, Properties fields) {
-        int end = text.lastIndexOf(CRC_KEY);
-        boolean isOld = end < 0 && "1".equals(fields.getProperty("version"));
-        if (!isOld && (end < 0 || !text.substring(end).equals(crcLine(text.substring(0, end))))) {
-            throw new IllegalArgumentException("its checksum does not match");
-        }
-    }
-
-    private static String crcLine(String text) {
-        CRC32C crc = new CRC32C();
-        crc.update(text.getBytes(StandardCharsets.UTF_8));
-        return String.format(Locale.ROOT, "%s%08x", CRC_KEY, crc.getValue());
-    }
-
-    private static String required(Properties fields, String key) {
-        String value = fields.getProperty(key);
-        if (value == null || value.isEmpty()) {
-            throw new IllegalArgumentException(key + " is missing");
-        }
-        return value;
-    }
-
     /** Empty for a directory that has never been formatted. */
     public Optional<Identity> identity() {
         return identity;
@@ -186,10 +126,7 @@ public final class LogDirectory implements AutoCloseable {
 
     /** Records the identity durably: the first time, and when the broker's epoch is new. */
     public void recordIdentity(Identity newIdentity) throws IOException {
-        String text = "version=2\ncluster.id=" + newIdentity.clusterId() + "\ndirectory.id="
-                + newIdentity.directoryId() + "\nbroker.id=" + newIdentity.brokerId() + "\nbroker.epoch="
-                + newIdentity.brokerEpoch() + "\n";
-        writeText(META, text + crcLine(text));
+        IdentityFile.write(store, newIdentity);
         identity = Optional.of(newIdentity);
     }
 
@@ -201,7 +138,7 @@ public final class LogDirectory implements AutoCloseable {
     public void beginWriting() throws IOException {
         isLossKnown = identity.isEmpty() || lastStop.isClean() || lastStop.isSameBoot();
         if (isLossKnown) {
-            writeText(BOOT_ID, bootId);
+            WholeFile.replaceText(store, BOOT_ID, bootId);
         }
         store.delete(CLEAN);
         for (String name : store.list("")) {
@@ -213,12 +150,12 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * To be called once nobody counts on what this directory may have lost by the time that it was opened: a later start
-     * need not find that out again.
+     * To be called once the cluster no longer counts on records that this directory may have lost before it was opened:
+     * a later start need not find that out again.
      */
     public void lossesTold() throws IOException {
         if (!isLossKnown) {
-            writeText(BOOT_ID, bootId);
+            WholeFile.replaceText(store, BOOT_ID, bootId);
             isLossKnown = true;
         }
     }
@@ -228,7 +165,7 @@ public final class LogDirectory implements AutoCloseable {
      *
      * @param topics their topic ids
      * @param damaged those without a topic id, as that file is missing or damaged: these are lost
-     * @param shut those that cannot be looked into, and why; what is in them may be in order
+     * @param shut those that cannot be looked into, and why; their files may be in order
      */
     public record Inventory(
             SequencedMap<TopicPartition, TopicId> topics,
@@ -254,12 +191,12 @@ public final class LogDirectory implements AutoCloseable {
         return found;
     }
 
-    /** Those of {@link #inventory} that have a topic id. */
+    /** The partitions of {@link #inventory} that have a topic id. */
     public SequencedMap<TopicPartition, TopicId> partitions() throws IOException {
         return inventory().topics();
     }
 
-    /** Whose a partition's directory is; empty where it does not say so. */
+    /** The topic id in a partition's directory; empty if it is missing or damaged. */
     public Optional<TopicId> topicOf(TopicPartition name) throws IOException {
         return new PartitionFiles(store, name.toString()).readMetadata().map(PartitionFiles.Metadata::topicId);
     }
@@ -323,7 +260,7 @@ public final class LogDirectory implements AutoCloseable {
         PartitionFiles files = new PartitionFiles(store, unfinished);
         PartitionFiles.Metadata metadata = new PartitionFiles.Metadata(topicId, mode);
         files.writeFirstMetadata(metadata);
-        // What is checkpointed under this name, if anything, is of a log that is gone.
+        // A checkpoint under this name belongs to a log that is gone.
         boolean isNameUsed = recoveryPoints.mayHave(name) || highWatermarks.mayHave(name) || logStarts.mayHave(name);
         if (isNameUsed) {
             files.writeTruncationPoint(0);
@@ -336,12 +273,12 @@ public final class LogDirectory implements AutoCloseable {
         return new PartitionLog(name, renamed, config, LogRecovery.empty(renamed, metadata, isNameUsed));
     }
 
-    /** True for a file of a partition that its next opening deletes, and somebody may be deleting now. */
+    /** True for a file of a partition that its next opening deletes, and another thread may be deleting now. */
     public static boolean isLeftover(String file) {
         return PartitionFiles.isLeftover(file);
     }
 
-    /** The disk itself, for what is done to whole files. */
+    /** The disk itself, for operations on whole files. */
     public FileStore store() {
         return store;
     }
@@ -357,8 +294,8 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * The high watermark that was checkpointed last, as far as it is of the log that is there now: not beyond what that
-     * was truncated to since, nor of a log that had the name before. 0 if there is none.
+     * The high watermark that was checkpointed last, as far as it is of the log that is there now: not beyond a later
+     * truncation, nor of a log that had the name before. 0 if there is none.
      */
     public long checkpointedHighWatermark(TopicPartition name) throws IOException {
         long checkpointed = highWatermarks.offset(name);
@@ -367,8 +304,8 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Takes a partition out, durably; its log must be closed or abandoned. Its files are left to {@link DeletedTrees}: to
-     * delete them may take long.
+     * Takes a partition out, durably; its log must be closed or abandoned. Its files are left to {@link DeletedTrees}:
+     * to delete them may take long.
      */
     public void deletePartition(TopicPartition name, TopicId topicId) throws IOException {
         new DeletedTrees(store).giveAway(name.toString(), name.topic(), "-" + name.partition() + "." + topicId);
@@ -385,7 +322,7 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Writes the checkpoints of these partitions, durably; partitions not named keep what they had. Afterwards each log
+     * Writes the checkpoints of these partitions, durably; partitions not named keep their values. Afterwards each log
      * is to be told ({@link PartitionLog#recorded}).
      */
     public void checkpoint(Map<TopicPartition, Checkpoint> partitions) throws IOException {
@@ -403,7 +340,7 @@ public final class LogDirectory implements AutoCloseable {
     public void markFailed() {
         hasFailed = true;
         try {
-            writeText(FAILED_BOOT_ID, bootId);
+            WholeFile.replaceText(store, FAILED_BOOT_ID, bootId);
         } catch (IOException alsoFails) {
             // The disk takes nothing any more; the missing mark of a clean stop has to do.
             return;
@@ -411,13 +348,13 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Writes the mark of a clean stop and unlocks; every log must have been closed cleanly, before its checkpoint. There
-     * is no mark as long as a loss is not told: what the next start would trust might be what has lost records.
+     * Writes the mark of a clean stop and unlocks; every log must have been closed cleanly, before its checkpoint. No
+     * mark is written while a loss is unreported: the next start would trust logs that may have lost records.
      */
     public void closeCleanly() throws IOException {
         Check.that(!hasFailed, store + " has failed and cannot be closed cleanly");
         if (isLossKnown) {
-            writeText(CLEAN, bootId);
+            WholeFile.replaceText(store, CLEAN, bootId);
         }
         lock.close();
     }
@@ -436,80 +373,5 @@ public final class LogDirectory implements AutoCloseable {
     @Override
     public String toString() {
         return store.toString();
-    }
-
-    /** One checkpoint file: a number for each partition, 0 where it has none. */
-    private static final class OffsetTable {
-        private final String path;
-        private final Map<TopicPartition, Long> offsets = new TreeMap<>();
-        /** What the file may still have, although it is not in the table any more. */
-        private final Set<TopicPartition> removed = new HashSet<>();
-
-        private boolean isChanged;
-
-        private OffsetTable(String path) {
-            this.path = path;
-        }
-
-        /** A file with a line that is no entry is damaged, and as good as missing. */
-        static OffsetTable read(FileStore store, String path) throws IOException {
-            OffsetTable table = new OffsetTable(path);
-            for (String line : CheckpointFile.read(store, path).orElse(List.of())) {
-                if (!table.take(line)) {
-                    table.offsets.clear();
-                    break;
-                }
-            }
-            return table;
-        }
-
-        private boolean take(String line) {
-            String[] fields = line.split(" ", -1);
-            if (fields.length != 3) {
-                return false;
-            }
-            try {
-                offsets.put(new TopicPartition(fields[0], Integer.parseInt(fields[1])), Long.parseLong(fields[2]));
-                return true;
-            } catch (IllegalArgumentException damaged) {
-                return false;
-            }
-        }
-
-        long offset(TopicPartition name) {
-            return offset(name, 0);
-        }
-
-        long offset(TopicPartition name, long unknown) {
-            return offsets.getOrDefault(name, unknown);
-        }
-
-        void put(TopicPartition name, long offset) {
-            Long before = offsets.put(name, offset);
-            isChanged |= before == null || before != offset;
-        }
-
-        void remove(TopicPartition name) {
-            if (offsets.remove(name) != null) {
-                isChanged = true;
-                removed.add(name);
-            }
-        }
-
-        /** True if the table or its file has something under this name, or may have. */
-        boolean mayHave(TopicPartition name) {
-            return offsets.containsKey(name) || removed.contains(name);
-        }
-
-        void writeIfChanged(FileStore store) throws IOException {
-            if (!isChanged) {
-                return;
-            }
-            List<String> lines = new ArrayList<>(offsets.size());
-            offsets.forEach((name, offset) -> lines.add(name.topic() + " " + name.partition() + " " + offset));
-            CheckpointFile.replace(store, path, lines);
-            removed.clear();
-            isChanged = false;
-        }
     }
 }

@@ -1,6 +1,6 @@
 package io.lograft.broker.service;
 
-import io.lograft.broker.group.GroupDescription;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.runtime.CoordinatorRuntime;
@@ -29,7 +29,7 @@ public final class GroupCoordination {
         this.barrier = barrier;
     }
 
-    /** Who coordinates a group now, or why nobody does. */
+    /** The coordinator of a group, or why there is none. */
     public sealed interface Coordinator {
         record Found(BrokerId broker) implements Coordinator {}
 
@@ -76,13 +76,13 @@ public final class GroupCoordination {
     }
 
     /** All groups that are coordinated here; fails where not all can be told now. */
-    public CompletableFuture<List<GroupDescription>> list() {
+    public CompletableFuture<List<GroupOverview>> list() {
         return coordinators.list();
     }
 
     /**
-     * What a group has committed. After a barrier: a deposed coordinator that does not know it yet would show what the group
-     * had before.
+     * The committed offsets of a group. After a barrier: a deposed coordinator that does not know it yet would show
+     * outdated offsets.
      */
     public CompletableFuture<GroupReply> fetchOffsets(GroupRequest.FetchOffsets request, CompletableFuture<Void> gone) {
         return barrier.pass()

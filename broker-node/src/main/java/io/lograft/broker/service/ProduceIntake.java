@@ -16,21 +16,23 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.record.BatchFault;
 import io.lograft.record.BatchHeader;
+import io.lograft.record.BatchVerdict;
 import io.lograft.record.SentSequences;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Takes the batches of one client into the partitions that this broker leads. They are checked here; compressed ones on a
- * loop of their own, as that takes long. Batches keep their order: where one is being checked, the next ones wait behind it.
+ * Takes the batches of one client into the partitions that this broker leads. They are checked here; compressed ones on
+ * a loop of their own, as that takes long. Batches keep their order: where one is being checked, the next ones wait
+ * behind it.
  *
  * <p>{@link #accept} is for one thread at a time.
  */
 public final class ProduceIntake {
 
     /**
-     * What all intakes of a broker share.
+     * The parts that all intakes of a broker share.
      *
      * @param codecs where batches are decompressed and compressed; each client has one of the loops
      */
@@ -41,7 +43,7 @@ public final class ProduceIntake {
      *
      * @param bytes the batch, which the partition takes over
      * @param clientLeaderEpoch the leader epoch that the client knows, -1 for no check
-     * @param sequences what the client said of its sequences beside the batch
+     * @param sequences those that the client sent beside the batch
      */
     public record Batch(
             PartitionId partition,
@@ -78,7 +80,7 @@ public final class ProduceIntake {
         this.answers = answers;
     }
 
-    /** Has the batch appended, or refuses it; the reply comes once, on any thread. */
+    /** Hands the batch to its partition, or refuses it; the reply comes once, on any thread. */
     public void accept(Batch batch, ProduceWork.Reply reply) {
         Optional<PartitionRuntime> found = partitions.find(batch.partition());
         if (found.isEmpty()) {
@@ -99,21 +101,21 @@ public final class ProduceIntake {
             return;
         }
         ProduceCheck check = partition.produceCheck();
-        Optional<BatchFault> fault = check.checkFrame(batch.bytes());
-        if (fault.isPresent()) {
+        BatchVerdict frame = check.checkFrame(batch.bytes());
+        if (frame.fault().isPresent()) {
             rewinds.refusedUnread(batch.partition());
-            refuse(reply, partition, fault.get());
+            refuse(reply, partition, frame.fault().get());
             return;
         }
         long arrivedNs = System.nanoTime();
-        BatchHeader header = BatchHeader.read(batch.bytes(), batch.bytes().position());
+        BatchHeader header = frame.batch().header();
         Batch placed = rewinds.isRewind(batch.partition(), header) ? batch.asOldestPending() : batch;
         if (!isForCodec(check.isCostly(header))) {
-            append(placed, partition, check, arrivedNs, reply);
+            append(placed, partition, finish(check, frame), arrivedNs, reply);
             return;
         }
         boolean isTaken = codec.tryExecute(() -> {
-            append(placed, partition, check, arrivedNs, reply);
+            append(placed, partition, finish(check, frame), arrivedNs, reply);
             leftCodec();
             answers.flush();
         });
@@ -134,17 +136,19 @@ public final class ProduceIntake {
         codecBatches--;
     }
 
+    private BatchVerdict finish(ProduceCheck check, BatchVerdict frame) {
+        return check.finish(frame.batch(), codec.clock().wallMs());
+    }
+
     private void append(
-            Batch batch, PartitionRuntime partition, ProduceCheck check, long arrivedNs, ProduceWork.Reply reply) {
-        ProduceCheck.Verdict verdict = check.finish(batch.bytes(), codec.clock().wallMs());
+            Batch batch, PartitionRuntime partition, BatchVerdict verdict, long arrivedNs, ProduceWork.Reply reply) {
         if (verdict.fault().isPresent()) {
             refuse(reply, partition, verdict.fault().get());
             return;
         }
-        ByteBuffer bytes = verdict.batch();
         ProduceWork work = new ProduceWork(
-                bytes,
-                BatchHeader.read(bytes, bytes.position()),
+                verdict.batch().bytes(),
+                verdict.batch().header(),
                 batch.acks(),
                 arrivedNs,
                 batch.timeoutMs(),

@@ -23,14 +23,14 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 
 /**
- * Runs a command line of one of Kafka's tools by our own commands. Exit status 0 or 1, as Kafka has it; a failure is one line on
- * standard error.
+ * Runs a command line of one of Kafka's tools by our own commands. Exit status 0 or 1, as Kafka has it; a failure is
+ * one line on standard error.
  */
 public final class KafkaTools {
     private static final int DONE = 0;
     private static final int FAILED = 1;
 
-    private static final SortedMap<String, BiFunction<List<String>, Surroundings, Translation>> TOOLS =
+    private static final SortedMap<String, BiFunction<List<String>, ToolLookups, Translation>> TOOLS =
             new TreeMap<>(Map.ofEntries(
                     Map.entry("kafka-topics", TopicTools::topics),
                     Map.entry("kafka-configs", TopicTools::configs),
@@ -83,8 +83,8 @@ public final class KafkaTools {
         return TOOLS.keySet();
     }
 
-    /** What a command line is here; throws {@link WrongToolUsageException}. */
-    static Translation translate(String tool, List<String> arguments, Surroundings surroundings) {
+    /** Translates a command line; throws {@link WrongToolUsageException}. */
+    static Translation translate(String tool, List<String> arguments, ToolLookups surroundings) {
         if (tool.equals("kafka-run-class") && !arguments.isEmpty()) {
             String className = arguments.get(0);
             String named = CLASSES.getOrDefault(className.substring(className.lastIndexOf('.') + 1), className);
@@ -144,8 +144,8 @@ public final class KafkaTools {
 
     private int run(Step step, Shape.Whole shape) {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
-        ByteArrayOutputStream said = new ByteArrayOutputStream();
-        PrintStream notes = step.areFailuresShown() ? new PrintStream(said, true, StandardCharsets.UTF_8) : err;
+        ByteArrayOutputStream captured = new ByteArrayOutputStream();
+        PrintStream notes = step.areFailuresShown() ? new PrintStream(captured, true, StandardCharsets.UTF_8) : err;
         int status = status(Main.run(words(step), environment, printed, notes));
         String output = printed.toString(StandardCharsets.UTF_8);
         boolean isShown = !output.isEmpty() || status == DONE;
@@ -153,12 +153,12 @@ public final class KafkaTools {
             out.print(shape.print().apply(output));
             err.print(shape.aside().apply(output));
         } else {
-            err.print(said.toString(StandardCharsets.UTF_8));
+            err.print(captured.toString(StandardCharsets.UTF_8));
         }
         return isShown && step.areFailuresShown() ? DONE : status;
     }
 
-    /** The files beside it are used in its place, so whatever else it said would be passed over. */
+    /** The files beside it are used in its place, so any edit of it would be passed over. */
     private static void checkUnchanged(Path settings) {
         try {
             if (!Files.readString(settings)
@@ -181,13 +181,13 @@ public final class KafkaTools {
         return ofCommand == DONE ? DONE : FAILED;
     }
 
-    /** The command that asked has said why. */
+    /** The look-up failed, and its command has printed the reason. */
     private static final class FailedLookupException extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
 
     /** Asks the cluster, and reads files. */
-    private final class Lookups implements Surroundings {
+    private final class Lookups implements ToolLookups {
         @Override
         public List<String> topics(ToolLine line) {
             return names(line.command("topic", "list"), "name");

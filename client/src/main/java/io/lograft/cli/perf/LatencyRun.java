@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Sends records at a fixed rate to all partitions in turn, on the caller's thread, and reads them at the topic's end, on a
- * thread of its own. Used once.
+ * Sends records at a fixed rate to all partitions in turn, on the caller's thread, and reads them at the topic's end,
+ * on a thread of its own. Used once.
  */
 final class LatencyRun {
     private static final Duration POLL = Duration.ofMillis(100);
@@ -29,11 +29,11 @@ final class LatencyRun {
     private volatile RuntimeException readFailure;
 
     /**
-     * What is sent.
+     * The records to send, and their rate.
      *
      * @param warmUpRecords records sent first, which do not count
      * @param records records sent after these
-     * @param arrivalMax an acknowledged record that has not arrived after so long is missing
+     * @param arrivalMax an acknowledged record that has not arrived after this time is missing
      */
     record Load(
             String topic,
@@ -58,8 +58,8 @@ final class LatencyRun {
     }
 
     /**
-     * Sends all records, and waits until each one failed, or was acknowledged and arrived or is missing. Throws what
-     * reading threw, where it could not go on.
+     * Sends all records, and waits until each one failed, or was acknowledged and arrived or is missing. Rethrows a
+     * failure that stopped the reader.
      */
     void run(PerfProgress progress) throws InterruptedException {
         int runId = ThreadLocalRandom.current().nextInt();
@@ -77,7 +77,7 @@ final class LatencyRun {
             sendAll(runId, progress);
             producer.flush();
             while (!ledger.isSettled(System.nanoTime())) {
-                lookAgainLater(progress);
+                pauseAndCheck(progress);
             }
             progress.show(ledger.acknowledgedCount(), System.nanoTime());
         } finally {
@@ -94,10 +94,10 @@ final class LatencyRun {
             payload.write(runId, number, value);
             ProduceRun.awaitNs(ledger.dueNs(number), System.nanoTime());
             while (!ledger.hasRoom(System.nanoTime())) {
-                lookAgainLater(progress);
+                pauseAndCheck(progress);
             }
             send(value);
-            lookAround(progress);
+            checkProgress(progress);
         }
     }
 
@@ -113,12 +113,12 @@ final class LatencyRun {
         });
     }
 
-    private void lookAgainLater(PerfProgress progress) {
+    private void pauseAndCheck(PerfProgress progress) {
         LockSupport.parkNanos(LOOK_AGAIN_NS);
-        lookAround(progress);
+        checkProgress(progress);
     }
 
-    private void lookAround(PerfProgress progress) {
+    private void checkProgress(PerfProgress progress) {
         if (readFailure != null) {
             throw readFailure;
         }
@@ -142,7 +142,7 @@ final class LatencyRun {
         }
     }
 
-    /** What became of the records, after the run. */
+    /** The outcomes of the records, after the run. */
     LatencyLedger ledger() {
         return ledger;
     }

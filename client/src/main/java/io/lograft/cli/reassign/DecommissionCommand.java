@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"", "Example:", "  lograft broker decommission 4 --throttle 50000000"})
 public final class DecommissionCommand extends ReassignVerb {
-    /** Of plans: one is enough where nobody makes topics meanwhile, and no other broker fails. */
+    /** The most plans that are made; one is enough unless topics are created meanwhile or another broker fails. */
     private static final int ROUNDS_MAX = 20;
 
     @Parameters(paramLabel = "ID", description = "Id of the broker.")
@@ -70,9 +70,9 @@ public final class DecommissionCommand extends ReassignVerb {
         moveAway(context, admin, options);
         if (!leaving(admin.describeCluster()).isFenced()) {
             admin.drainBroker(brokerId);
-            moveAway(context, admin, options); // What was made on it before it drained.
+            moveAway(context, admin, options); // Replicas may have been made on the broker before it drained.
         }
-        tell(context, admin.describeCluster());
+        printResult(context, admin.describeCluster());
         return DONE;
     }
 
@@ -93,10 +93,10 @@ public final class DecommissionCommand extends ReassignVerb {
                 DecommissionPlan plan = checked(cluster, topics);
                 if (!plan.targets().isEmpty()) {
                     begin(admin, plan, options);
-                } else if (topics.stream().allMatch(this::isRidOfIt)) {
+                } else if (topics.stream().allMatch(this::hasNoReplicaOnBroker)) {
                     return;
                 }
-                progress.show(Moves.underWay(admin, partition -> isOnIt(topics, partition)), cluster);
+                progress.show(Moves.underWay(admin, partition -> hasReplicaOnBroker(topics, partition)), cluster);
                 checkTime(startNs, topics);
             }
         }
@@ -136,7 +136,7 @@ public final class DecommissionCommand extends ReassignVerb {
         return new CliFailure("UNSAFE_CHANGE", before + why);
     }
 
-    /** Partitions of the broker that nobody leads, as it is stopped and has the only copy, say. */
+    /** Partitions of the broker that have no leader, as it is stopped and has the only copy, say. */
     private List<TopicPartition> leaderless(List<TopicDescription> topics) {
         List<TopicPartition> found = new ArrayList<>();
         for (TopicDescription topic : topics) {
@@ -147,7 +147,9 @@ public final class DecommissionCommand extends ReassignVerb {
         return found;
     }
 
-    /** Refusals end the command only before it has changed anything; the next rounds plan with what there is then. */
+    /**
+     * Refusals end the command only before it has changed anything; the next rounds plan from the state at their time.
+     */
     private void begin(Admin admin, DecommissionPlan plan, ReassignmentOptions options) {
         if (rounds == ROUNDS_MAX) {
             throw new CliFailure(
@@ -178,12 +180,12 @@ public final class DecommissionCommand extends ReassignVerb {
                 .findFirst();
     }
 
-    private boolean isRidOfIt(TopicDescription topic) {
+    private boolean hasNoReplicaOnBroker(TopicDescription topic) {
         return topic.partitions().stream()
                 .noneMatch(partition -> partition.replicas().contains(brokerId));
     }
 
-    private boolean isOnIt(List<TopicDescription> topics, TopicPartition asked) {
+    private boolean hasReplicaOnBroker(List<TopicDescription> topics, TopicPartition asked) {
         return topics.stream()
                 .filter(topic -> topic.name().equals(asked.topic()))
                 .flatMap(topic -> topic.partitions().stream())
@@ -205,7 +207,7 @@ public final class DecommissionCommand extends ReassignVerb {
         }
     }
 
-    private void tell(CliContext context, ClusterDescription cluster) {
+    private void printResult(CliContext context, ClusterDescription cluster) {
         ClusterDescription.Broker broker = leaving(cluster);
         List<String> steps = new ArrayList<>();
         if (broker.isVoter()) {

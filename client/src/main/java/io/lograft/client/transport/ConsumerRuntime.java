@@ -3,7 +3,7 @@ package io.lograft.client.transport;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
 import io.lograft.client.core.fetch.FetchCredit;
-import io.lograft.client.core.fetch.OffsetReset;
+import io.lograft.client.core.fetch.LogEdge;
 import io.lograft.client.core.fetch.PartitionReader;
 import io.lograft.client.core.fetch.ReaderEffect;
 import io.lograft.client.core.fetch.ReaderEvent;
@@ -15,7 +15,6 @@ import io.lograft.proto.v1.FetchPosition;
 import io.lograft.proto.v1.FetchRemoval;
 import io.lograft.proto.v1.FetchedPartition;
 import io.lograft.record.BatchReader;
-import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.WireBytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -30,9 +29,9 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * Runs the readers of one consumer's partitions: keeps a fetch session with each leader's broker, and fills a queue that
- * the application's thread empties. The queue is bounded by the credit that was granted. Public methods may be called
- * from any thread; the rest runs on the client loop.
+ * Runs the readers of one consumer's partitions: keeps a fetch session with each leader's broker, and fills a queue
+ * that the application's thread empties. The queue is bounded by the credit that was granted. Public methods may be
+ * called from any thread; the rest runs on the client loop.
  */
 public final class ConsumerRuntime {
     private static final long LOOK_UP_MS = 10_000;
@@ -61,11 +60,11 @@ public final class ConsumerRuntime {
     /**
      * How a consumer works.
      *
-     * @param prefetchBytes what may be on its way or wait for the application, over all brokers
+     * @param prefetchBytes the bytes that may be on its way or wait for the application, over all brokers
      * @param maxPartitionBytes greatest size of one partition's data in one answer
      * @param outOfRange where to go from an offset that does not exist; null: report it
      */
-    public record Settings(long prefetchBytes, int maxPartitionBytes, OffsetReset outOfRange) {}
+    public record Settings(long prefetchBytes, int maxPartitionBytes, LogEdge outOfRange) {}
 
     /** One partition being read. */
     private static final class Lane {
@@ -81,12 +80,12 @@ public final class ConsumerRuntime {
         private long generation;
         private LongConsumer onPositioned = offset -> {};
 
-        private Lane(TopicPartition partition, OffsetReset outOfRange, long firstNumber) {
+        private Lane(TopicPartition partition, LogEdge outOfRange, long firstNumber) {
             this.partition = partition;
             this.reader = new PartitionReader(outOfRange, firstNumber);
         }
 
-        private void tellPosition(long offset) {
+        private void reportPosition(long offset) {
             LongConsumer told = onPositioned;
             onPositioned = at -> {};
             told.accept(offset);
@@ -104,17 +103,17 @@ public final class ConsumerRuntime {
         metadata.start();
     }
 
-    /** What was read, in order per partition. */
+    /** The fetched chunks, in order per partition. */
     public BlockingQueue<FetchedChunk> chunks() {
         return chunks;
     }
 
-    /** The newest high watermark heard of, -1 for none. */
+    /** The newest high watermark received, -1 for none. */
     public long highWatermark(TopicPartition partition) {
         return highWatermarks.getOrDefault(partition, -1L);
     }
 
-    /** The newest log start heard of, 0 for none. */
+    /** The newest log start received, 0 for none. */
     public long logStart(TopicPartition partition) {
         return logStarts.getOrDefault(partition, 0L);
     }
@@ -139,7 +138,7 @@ public final class ConsumerRuntime {
             if (!isClosed) {
                 Lane former = lanes.get(partition);
                 if (former != null && former.isGone) {
-                    // What the application asks for now is meant for the topic that has the name now.
+                    // The application's request is meant for the topic that has the name now.
                     lanes.remove(partition);
                     byId.values().remove(former);
                 }
@@ -227,9 +226,7 @@ public final class ConsumerRuntime {
             metadata.hint(lane.topicId, lane.partition.partition(), message.getLeaderHint());
         }
         if (message.hasFailure()) {
-            Failure failure = new Failure(
-                    ErrorCodes.fromProto(message.getFailure().getCode()),
-                    message.getFailure().getMessage());
+            Failure failure = WireFailures.read(message.getFailure());
             step(lane, new ReaderEvent.Refused(message.getNumber(), failure));
             return;
         }
@@ -286,13 +283,13 @@ public final class ConsumerRuntime {
         ClusterView view = metadata.view();
         if (lane.seenView != view && !view.isEmpty()) {
             lane.seenView = view;
-            seeLeader(lane, view, nowMs, effects);
+            updateLeader(lane, view, nowMs, effects);
         }
         lane.reader.on(event, nowMs, effects);
         effects.forEach(effect -> execute(lane, effect, nowMs));
     }
 
-    private void seeLeader(Lane lane, ClusterView view, long nowMs, List<ReaderEffect> effects) {
+    private void updateLeader(Lane lane, ClusterView view, long nowMs, List<ReaderEffect> effects) {
         ClusterView.Topic topic = view.topics().get(lane.partition.topic());
         boolean isKnown =
                 topic != null && lane.partition.partition() < topic.partitions().size();
@@ -326,7 +323,7 @@ public final class ConsumerRuntime {
             lookUp(lane, lookUp);
         } else if (effect instanceof ReaderEffect.Positioned positioned) {
             chunks.add(new FetchedChunk(lane.partition, lane.generation, null, -1, positioned.offset(), null));
-            lane.tellPosition(positioned.offset());
+            lane.reportPosition(positioned.offset());
         } else if (effect instanceof ReaderEffect.Report report) {
             report(lane, report.failure());
         } else if (effect instanceof ReaderEffect.WakeAt wakeAt) {
@@ -361,8 +358,8 @@ public final class ConsumerRuntime {
     private void lookUp(Lane lane, ReaderEffect.LookUp lookUp) {
         offsets.find(lane.partition, lookUp.place(), LOOK_UP_MS).thenAccept(reply -> {
             if (lane.isRemoved && reply.failure() == null) {
-                // It begins there all the same, whoever reads it next.
-                lane.tellPosition(reply.answer());
+                // The group begins there all the same, whichever member reads the partition next.
+                lane.reportPosition(reply.answer());
             }
             if (isClosed || lane.reader.number() != lookUp.number()) {
                 return;
@@ -372,7 +369,7 @@ public final class ConsumerRuntime {
                 flushStreams();
             } else {
                 ErrorCode code = reply.failure().code();
-                // What may pass is no decision of the application's.
+                // A passing failure is not reported to the application.
                 if (!code.isRetriable() || code == ErrorCode.UNKNOWN_TOPIC || code == ErrorCode.UNKNOWN_PARTITION) {
                     report(lane, reply.failure());
                 }

@@ -4,12 +4,12 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Status;
-import io.lograft.client.core.BrokerAddress;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
 import io.lograft.client.core.MetadataCache;
-import io.lograft.client.core.Patience;
+import io.lograft.client.core.MetadataDeadline;
 import io.lograft.client.core.RetryPolicy;
+import io.lograft.client.core.ServerAddress;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.DescribeClusterRequest;
@@ -58,7 +58,7 @@ public final class Metadata {
     private volatile Failure outage;
 
     private record Waiter(
-            Predicate<ClusterView> isEnough, Patience patience, CompletableFuture<Calls.Reply<ClusterView>> done) {}
+            Predicate<ClusterView> isEnough, MetadataDeadline deadline, CompletableFuture<Calls.Reply<ClusterView>> done) {}
 
     Metadata(ClientLoop loop, Connections connections) {
         this.loop = loop;
@@ -70,7 +70,7 @@ public final class Metadata {
         return view;
     }
 
-    /** Starts watching, if nobody did. */
+    /** Starts watching, unless that has begun. */
     public void start() {
         loop.execute(() -> {
             if (!isStarted && !isClosed) {
@@ -80,7 +80,9 @@ public final class Metadata {
         });
     }
 
-    /** Completes with the first view for which the test holds, or the failure that stood in the way for so long. */
+    /**
+     * Completes with the first view for which the test holds, or the failure that stood in the way until the timeout.
+     */
     public CompletableFuture<Calls.Reply<ClusterView>> await(Predicate<ClusterView> isEnough, long timeoutMs) {
         return await(isEnough, timeoutMs, timeoutMs);
     }
@@ -95,9 +97,9 @@ public final class Metadata {
                 done.complete(new Calls.Reply<>(view, null));
                 return;
             }
-            Waiter waiter = new Waiter(isEnough, new Patience(timeoutMs, timeoutMsMax, ClientLoop.nowMs()), done);
+            Waiter waiter = new Waiter(isEnough, new MetadataDeadline(timeoutMs, timeoutMsMax, ClientLoop.nowMs()), done);
             waiters.add(waiter);
-            look(waiter);
+            checkDeadline(waiter);
         });
         return done;
     }
@@ -107,11 +109,11 @@ public final class Metadata {
         return Optional.ofNullable(outage);
     }
 
-    private void look(Waiter waiter) {
+    private void checkDeadline(Waiter waiter) {
         boolean isAnswered = watch != null && watch.hasAnswered;
-        long leftMs = isClosed ? 0 : waiter.patience().leftMs(isAnswered, ClientLoop.nowMs());
+        long leftMs = isClosed ? 0 : waiter.deadline().leftMs(isAnswered, ClientLoop.nowMs());
         if (leftMs > 0 && waiters.contains(waiter)) {
-            loop.schedule(() -> look(waiter), leftMs);
+            loop.schedule(() -> checkDeadline(waiter), leftMs);
             return;
         }
         waiters.remove(waiter);
@@ -133,7 +135,7 @@ public final class Metadata {
         listeners.remove(listener);
     }
 
-    /** Uses at once what a broker said about a leader. */
+    /** Applies a broker's leader hint at once. */
     void hint(TopicId topic, int partition, LeaderHint hint) {
         if (cache.applyHint(topic, partition, WireMetadata.leader(hint), hint.getLeaderEpoch())) {
             publish();
@@ -150,7 +152,7 @@ public final class Metadata {
         if (other != null) {
             other.cancel("it gave no answer in time");
         }
-        BrokerAddress address = nextAddress();
+        ServerAddress address = nextAddress();
         if (address.equals(watch.address)) {
             address = nextAddress();
         }
@@ -179,8 +181,8 @@ public final class Metadata {
         watch.open();
     }
 
-    private BrokerAddress nextAddress() {
-        List<BrokerAddress> candidates = connections.candidates();
+    private ServerAddress nextAddress() {
+        List<ServerAddress> candidates = connections.candidates();
         return candidates.get(attempts++ % candidates.size());
     }
 
@@ -230,12 +232,12 @@ public final class Metadata {
 
     /** One watch stream to one broker. */
     private final class Watch extends ClientCall.Listener<WatchMetadataResponse> {
-        private final BrokerAddress address;
+        private final ServerAddress address;
         private final Channel channel;
         private final ClientCall<WatchMetadataRequest, WatchMetadataResponse> call;
         private boolean hasAnswered;
 
-        private Watch(BrokerAddress address) {
+        private Watch(ServerAddress address) {
             this.address = address;
             this.channel = connections.channelAt(address);
             this.call = channel.newCall(MetadataServiceGrpc.getWatchMetadataMethod(), CallOptions.DEFAULT);
@@ -316,7 +318,7 @@ public final class Metadata {
             onWatchEnded(this, Calls.failure(status.asRuntimeException(trailers)));
         }
 
-        /** Learns who answers here, and finds out when nobody does any more. */
+        /** Learns which broker answers here, and notices when it stops answering. */
         private void probe() {
             if (!isInUse()) {
                 return;

@@ -3,8 +3,8 @@ package io.lograft.client.transport;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
 import io.lograft.client.core.RetryPolicy;
+import io.lograft.client.core.fetch.LogEdge;
 import io.lograft.client.core.fetch.LogPlace;
-import io.lograft.client.core.fetch.OffsetReset;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
@@ -13,7 +13,6 @@ import io.lograft.proto.v1.ListOffsetsResponse;
 import io.lograft.proto.v1.MetadataServiceGrpc;
 import io.lograft.proto.v1.OffsetAnswer;
 import io.lograft.proto.v1.OffsetQuery;
-import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.WireBytes;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,7 +37,7 @@ public final class OffsetLookup {
         this.connections = connections;
     }
 
-    /** What is asked about a partition: one of its ends, a time, or the age of a record. */
+    /** A question about a partition: one of its ends, a time, or the age of a record. */
     public sealed interface Question permits Earliest, Latest, AtOrAfter, MaxTimestamp, AgeOf, LastOf {}
 
     /** The log start offset. */
@@ -67,7 +66,7 @@ public final class OffsetLookup {
      */
     public record Answer(long offset, long timestampMs, int leaderEpoch, long ageMs, long sequence) {}
 
-    /** What was found: for each partition an answer, or why there is none. */
+    /** For each partition an answer, or why there is none. */
     public record Answers(Map<TopicPartition, Answer> found, Map<TopicPartition, Failure> missing) {}
 
     /** Answers for all partitions, or the failure that stood in the way. */
@@ -79,20 +78,22 @@ public final class OffsetLookup {
                 : Calls.Reply.failed(lookup.lastFailure));
     }
 
-    /** The same, where one partition without a leader, or without a topic, is no reason to tell nothing of the others. */
+    /**
+     * The same, where one partition without a leader, or without a topic, is no reason to tell nothing of the others.
+     */
     public CompletableFuture<Answers> askEach(Map<TopicPartition, Question> questions, long timeoutMs) {
         return start(questions, timeoutMs, true).done;
     }
 
     /** The offset of a place in the log of one partition, or the failure that stood in the way. */
     public CompletableFuture<Calls.Reply<Long>> find(TopicPartition partition, LogPlace place, long timeoutMs) {
-        Question end = place.end() == OffsetReset.EARLIEST ? new Earliest() : new Latest();
+        Question end = place.end() == LogEdge.EARLIEST ? new Earliest() : new Latest();
         long deadlineMs = ClientLoop.nowMs() + timeoutMs;
         return offset(partition, end, timeoutMs).thenCompose(atEnd -> {
             if (atEnd.failure() != null || !place.isByTime()) {
                 return CompletableFuture.completedFuture(atEnd);
             }
-            // Asked after the end: what is written in between lies behind either answer.
+            // Asked after the end: a record written in between lies behind either answer.
             long leftMs = Math.max(1, deadlineMs - ClientLoop.nowMs());
             return offset(partition, new AtOrAfter(place.sinceMs()), leftMs)
                     .thenApply(byTime -> byTime.failure() == null && byTime.answer() < 0 ? atEnd : byTime);
@@ -235,9 +236,7 @@ public final class OffsetLookup {
             if (answer.hasFailure()) {
                 failed(
                         partition,
-                        new Failure(
-                                ErrorCodes.fromProto(answer.getFailure().getCode()),
-                                answer.getFailure().getMessage()));
+                        WireFailures.read(answer.getFailure()));
             } else {
                 answers.put(
                         partition,
@@ -269,7 +268,7 @@ public final class OffsetLookup {
                     : !lastFailure.code().isRetriable();
         }
 
-        /** What does not exist according to metadata is not waited for. */
+        /** A topic or partition that does not exist according to metadata is not waited for. */
         private boolean isFinal(Failure failure) {
             return failure != null
                     && (failure.code() == ErrorCode.UNKNOWN_TOPIC

@@ -5,14 +5,12 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Status;
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.produce.ProducerBatch;
 import io.lograft.proto.v1.ProduceBatch;
 import io.lograft.proto.v1.ProduceRequest;
 import io.lograft.proto.v1.ProduceResponse;
 import io.lograft.proto.v1.ProduceResult;
 import io.lograft.proto.v1.ProduceServiceGrpc;
-import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.WireBytes;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -21,8 +19,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The stream of batches to one broker. What is added goes out at {@link #flush}, several batches to a message, as far
- * as flow control lets it. Owned by: client loop.
+ * The stream of batches to one broker. Added batches go out at {@link #flush}, several batches to a message, as far as
+ * flow control lets it. Owned by: client loop.
  */
 final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
     private static final int MESSAGE_BYTES_TARGET = 1 << 20;
@@ -79,7 +77,7 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
         outbox.add(request.build());
     }
 
-    /** Sends what was added, as far as the stream takes it now; the rest follows by itself. */
+    /** Sends the added batches, as far as the stream takes them now; the rest follows by itself. */
     void flush() {
         while (!isClosed && !outbox.isEmpty() && call.isReady()) {
             ProduceRequest.Builder request = ProduceRequest.newBuilder();
@@ -97,7 +95,7 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
         }
     }
 
-    /** Sends what was added, then ends the sending side; the broker ends the stream once it has all of it. */
+    /** Sends the added batches, then ends the sending side; the broker ends the stream once it has all of them. */
     void finish() {
         isFinishing = true;
         flush();
@@ -124,9 +122,7 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
             if (answered != null) {
                 runtime.onResult(answered, result);
             } else {
-                runtime.onUnawaited(new Failure(
-                        ErrorCodes.fromProto(result.getFailure().getCode()),
-                        result.getFailure().getMessage()));
+                runtime.onUnawaited(WireFailures.read(result.getFailure()));
             }
         }
         if (response.getThrottled()) {

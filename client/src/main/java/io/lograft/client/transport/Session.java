@@ -1,13 +1,12 @@
 package io.lograft.client.transport;
 
 import io.grpc.ManagedChannel;
-import io.lograft.client.core.BrokerAddress;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
+import io.lograft.client.core.ServerAddress;
 import io.lograft.proto.v1.DescribeTopicsRequest;
 import io.lograft.proto.v1.DescribeTopicsResponse;
 import io.lograft.proto.v1.MetadataServiceGrpc;
-import io.lograft.wire.ErrorCodes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -29,8 +28,10 @@ public final class Session implements AutoCloseable {
     private final LogTransfers transfers;
     private final boolean isEncrypted;
 
-    /** A session with the cluster that these brokers belong to; one live one is enough, which has to be found in time. */
-    public Session(List<BrokerAddress> bootstrap, long connectTimeoutMs, ChannelSecurity security) {
+    /**
+     * A session with the cluster that these brokers belong to; one live one is enough, which has to be found in time.
+     */
+    public Session(List<ServerAddress> bootstrap, long connectTimeoutMs, ChannelSecurity security) {
         isEncrypted = security.isEncrypted();
         connections = new Connections(loop, bootstrap, security);
         metadata = new Metadata(loop, connections);
@@ -69,8 +70,8 @@ public final class Session implements AutoCloseable {
     }
 
     /**
-     * Waits for a topic as {@link Metadata#await} does. Metadata leave out what a user may not see, so it is asked for by
-     * name too; a denial ends the wait, with an empty view.
+     * Waits for a topic as {@link Metadata#await} does. Metadata leave out a topic that a user may not see, so it is
+     * asked for by name too; a denial ends the wait, with an empty view.
      */
     public CompletableFuture<Calls.Reply<ClusterView>> awaitTopic(String topic, long timeoutMs, long timeoutMsMax) {
         CompletableFuture<Calls.Reply<ClusterView>> known =
@@ -93,9 +94,7 @@ public final class Session implements AutoCloseable {
     private static Failure refusal(DescribeTopicsResponse answer) {
         return answer.getTopicsList().stream()
                 .filter(told -> told.hasFailure())
-                .map(told -> new Failure(
-                        ErrorCodes.fromProto(told.getFailure().getCode()),
-                        told.getFailure().getMessage()))
+                .map(told -> WireFailures.read(told.getFailure()))
                 .findFirst()
                 .orElse(null);
     }
@@ -117,7 +116,7 @@ public final class Session implements AutoCloseable {
         return new ConsumerRuntime(loop, metadata, connections, offsets, settings);
     }
 
-    /** Ends all calls and the thread. Whatever still waits fails. */
+    /** Ends all calls and the thread. Pending calls fail. */
     @Override
     public void close() {
         CompletableFuture<List<ManagedChannel>> ended = new CompletableFuture<>();

@@ -5,20 +5,26 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** One way to compress the records of a batch. Stateless, for any thread. */
+/** One way to compress the records of a batch. A codec without levels has level 0 only. Stateless, for any thread. */
 @Immutable
 public interface Codec {
 
     /** The least level, the fastest. */
-    int levelMin();
+    default int levelMin() {
+        return 0;
+    }
 
     /** The greatest level, the densest. */
-    int levelMax();
+    default int levelMax() {
+        return 0;
+    }
 
     /** The level where none is asked for. */
-    int levelDefault();
+    default int levelDefault() {
+        return 0;
+    }
 
-    /** Writes the compressed form of {@code size} bytes from {@code position} behind what the sink has. */
+    /** Writes the compressed form of {@code size} bytes from {@code position} to the end of the sink. */
     void compress(byte[] bytes, int position, int size, int level, ByteArrayOutputStream sink) throws IOException;
 
     /**

@@ -22,18 +22,21 @@ import java.util.stream.Stream;
 
 /** Gives a topic that was made while brokers were down the replicas that it would have got, by reassignments. */
 public final class MissingReplicas {
-    /** Of one command; the next one goes on. */
+    /** The limit for one command; the next one continues. */
     private static final int PARTITIONS_MAX = 1_000;
 
     private MissingReplicas() {}
 
-    /** What a new topic with so many replicas lacks. A number that somebody asked for is never too low. */
+    /**
+     * The growth that a new topic with this many replicas still needs. A number that the client asked for is never too
+     * low.
+     */
     static TopicGrowth of(ClusterImage image, MetadataCommand.CreateTopic command, int replicaCount) {
         int usual =
                 Math.min(command.defaults().replicationFactor(), image.brokers().size());
         boolean isShort = command.replicationFactor() == 0 && replicaCount < usual;
         return isShort && image.metadataVersion() >= MetadataVersion.TOPIC_GROWTH
-                ? TopicGrowth.NONE.wanting(usual)
+                ? TopicGrowth.NONE.withWantedReplicas(usual)
                 : TopicGrowth.NONE;
     }
 
@@ -51,7 +54,7 @@ public final class MissingReplicas {
                 continue;
             }
             if (topic.partitions().stream().allMatch(partition -> partition.wantedReplicaCount() >= wanted)) {
-                records.add(topic.withGrowth(topic.growth().wanting(0)).toRecord());
+                records.add(topic.withGrowth(topic.growth().withWantedReplicas(0)).toRecord());
             }
             topic.partitions().stream()
                     .filter(partition ->
@@ -80,7 +83,7 @@ public final class MissingReplicas {
                         .orElse(partition.replicas().size());
                 if (topic.growth().wantedReplicaCount() > 0
                         && count < image.partition(partition.id()).orElseThrow().wantedReplicaCount()) {
-                    topics.add(topic.withGrowth(topic.growth().wanting(0)).toRecord());
+                    topics.add(topic.withGrowth(topic.growth().withWantedReplicas(0)).toRecord());
                 }
             }
         }

@@ -1,5 +1,6 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.model.SettingValue;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -7,16 +8,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A configuration, and what its reader should be told of it.
+ * A configuration, with notes for the operator.
  *
  * @param changes settings that differ from their defaults, by key; none of them is a secret
- * @param notes a line each for what was taken in another way than it is written, or passed over
+ * @param notes a line for each setting that was taken in another way than it is written, or passed over
  * @param settings all that there are, by key
  */
 public record ConfigReading(
-        BrokerConfig config, SortedMap<String, String> changes, List<String> notes, Map<String, Setting> settings) {
-    /** A value as it is written, and where. */
-    public record Setting(String text, String origin) {}
+        BrokerConfig config, SortedMap<String, String> changes, List<String> notes, Map<String, SettingValue> settings) {
 
     public ConfigReading {
         changes = Collections.unmodifiableSortedMap(new TreeMap<>(changes));

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The keys about security. Those that Kafka has too have its names. */
+/** The keys about security. Keys that Kafka has too are named as there. */
 final class SecurityKeys {
     static final ConfigKey<Path> DIRECTORY = new ConfigKey<>("security.dir", null, "a directory", Path::of);
     static final ConfigKey<SecurityMode> MODE =
@@ -35,18 +35,18 @@ final class SecurityKeys {
 
     private SecurityKeys() {}
 
-    /** What the keys say together. */
-    static SecurityConfig read(ConfigLoader settings, boolean isPlaintextMeant) throws ConfigException {
+    /** Builds the configuration from all these keys. */
+    static SecurityConfig read(ConfigValues settings, boolean isPlaintextMeant) throws ConfigException {
         Optional<Path> directory = settings.optional(DIRECTORY);
-        Optional<SecurityMode> said = settings.optional(MODE);
-        SecurityMode mode = said.orElse(directory.isPresent() ? SecurityMode.REQUIRED : SecurityMode.OPEN);
+        Optional<SecurityMode> configured = settings.optional(MODE);
+        SecurityMode mode = configured.orElse(directory.isPresent() ? SecurityMode.REQUIRED : SecurityMode.OPEN);
         settings.require(
                 (mode == SecurityMode.OPEN) == directory.isEmpty(),
                 MODE,
                 "open without security.dir; optional or required with a security.dir from \"lograft security init\"");
         return new SecurityConfig(
                 mode,
-                said.isPresent() || directory.isPresent(),
+                configured.isPresent() || directory.isPresent(),
                 isPlaintextMeant,
                 directory,
                 settings.value(SUPER_USERS),
@@ -54,7 +54,7 @@ final class SecurityKeys {
                 tokens(settings));
     }
 
-    private static Optional<Tokens.Settings> tokens(ConfigLoader settings) throws ConfigException {
+    private static Optional<Tokens.Settings> tokens(ConfigValues settings) throws ConfigException {
         Optional<URL> keys = settings.optional(TOKEN_KEYS);
         if (keys.isEmpty()) {
             return Optional.empty();
@@ -83,7 +83,7 @@ final class SecurityKeys {
         return Stream.of(text.split(" *; *")).map(Names::user).collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Whoever can change the keys on their way can sign in as anybody. */
+    /** An attacker who can change the keys in transit can sign in as any user. */
     private static URL url(String text) {
         try {
             URL url = URI.create(text).toURL();

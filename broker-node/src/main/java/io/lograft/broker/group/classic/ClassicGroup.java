@@ -2,8 +2,8 @@ package io.lograft.broker.group.classic;
 
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupContext;
-import io.lograft.broker.group.GroupDescription;
 import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
@@ -16,13 +16,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A group of which one member assigns. Subscriptions and assignments are bytes that nobody has to understand here. {@link
- * Rebalance} has the table of states.
+ * A group of which one member assigns. Subscriptions and assignments are opaque bytes here. {@link Rebalance} has the
+ * table of states.
  *
- * <p>Only generations are written, when their leader has assigned. A coordinator that takes over knows the last one, and
- * gives each of its members a whole session to be heard of; who had joined a later one that was never assigned is told
- * that its generation is not the group's, and joins again. So two coordinators may use the same number for different
- * attempts, but only one of these ever gets an assignment.
+ * <p>Only generations are written, when their leader has assigned. A coordinator that takes over knows the last one,
+ * and gives each of its members a whole session to make contact. A member that had joined a later one that was never
+ * assigned is told that its generation is not the group's, and joins again. So two coordinators may use the same number
+ * for different attempts, but only one of these ever gets an assignment.
  *
  * <p>Owned by: the shard's loop.
  */
@@ -30,10 +30,10 @@ public final class ClassicGroup implements Group {
     private final String groupId;
     private final ClassicMembers members;
     private final Rebalance rebalance;
-    private final Generations generations;
+    private final GenerationCheck generationCheck;
     private final JoinHandler joinHandler;
     private final SyncHandler syncHandler;
-    private final HeartbeatHandler heartbeatHandler;
+    private final ClassicHeartbeatHandler heartbeatHandler;
     private final LeaveHandler leaveHandler;
 
     /** Without members. */
@@ -41,10 +41,10 @@ public final class ClassicGroup implements Group {
         this.groupId = groupId;
         this.members = new ClassicMembers(groupId);
         this.rebalance = new Rebalance(groupId, members);
-        this.generations = new Generations(groupId, members, rebalance);
+        this.generationCheck = new GenerationCheck(groupId, members, rebalance);
         this.joinHandler = new JoinHandler(members, rebalance);
-        this.syncHandler = new SyncHandler(members, rebalance, generations);
-        this.heartbeatHandler = new HeartbeatHandler(members, rebalance, generations);
+        this.syncHandler = new SyncHandler(members, rebalance, generationCheck);
+        this.heartbeatHandler = new ClassicHeartbeatHandler(members, rebalance, generationCheck);
         this.leaveHandler = new LeaveHandler(members, rebalance);
     }
 
@@ -84,8 +84,8 @@ public final class ClassicGroup implements Group {
     }
 
     /**
-     * Whoever waited by a connection that broke does not count as joined any more. A live client asks again at once; of a
-     * new member it never learnt the id, so that nobody will ever speak for that one.
+     * A member that waited on a connection that broke does not count as joined any more. A live client asks again at
+     * once; but a new member's client never learnt its id, so that id will never be used.
      */
     @Override
     public void abandoned(long requestId, GroupContext context) {
@@ -99,21 +99,21 @@ public final class ClassicGroup implements Group {
         });
     }
 
-    /** While members join, nobody else has got their partitions yet, so that they may commit what they have read. */
+    /** While members join their partitions are not reassigned yet, so they may still commit. */
     @Override
     public Optional<GroupReply.Refused> refusalToCommit(CommitOffsets request, GroupContext context) {
-        Optional<GroupReply.Refused> refusal = generations.refusal(request.member());
+        Optional<GroupReply.Refused> refusal = generationCheck.refusal(request.member());
         if (refusal.isPresent()) {
             return refusal;
         }
         if (rebalance.state() == ClassicState.COMPLETING) {
-            return Optional.of(generations.isBeginning());
+            return Optional.of(generationCheck.isBeginning());
         }
-        members.find(request.member().memberId()).orElseThrow().heardOf(context.nowMs());
+        members.find(request.member().memberId()).orElseThrow().recordContact(context.nowMs());
         return Optional.empty();
     }
 
-    /** Nobody here knows which partitions a member has. */
+    /** The coordinator does not know which partitions a member has. */
     @Override
     public Optional<GroupReply.Refused> refusalToCommit(CommitOffsets request, OffsetCommit offset) {
         return Optional.empty();
@@ -169,10 +169,10 @@ public final class ClassicGroup implements Group {
     }
 
     @Override
-    public GroupDescription describe() {
-        List<GroupDescription.Member> described =
+    public GroupOverview describe() {
+        List<GroupOverview.Member> described =
                 members.all().stream().map(this::describe).toList();
-        return new GroupDescription(
+        return new GroupOverview(
                 groupId,
                 kind(),
                 rebalance.state().toString(),
@@ -182,8 +182,8 @@ public final class ClassicGroup implements Group {
                 described);
     }
 
-    private GroupDescription.Member describe(ClassicMember member) {
-        return new GroupDescription.Member(
+    private GroupOverview.Member describe(ClassicMember member) {
+        return new GroupOverview.Member(
                 member.identity(),
                 rebalance.generationId(),
                 member.joinedAtMs(),

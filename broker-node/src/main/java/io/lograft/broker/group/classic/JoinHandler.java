@@ -61,7 +61,7 @@ final class JoinHandler {
     /** A join names no generation; so any is newer than a member that this coordinator has only read of. */
     private Optional<Refused> refusal(MemberIdentity identity) {
         return members.findStatic(identity.instanceId())
-                        .filter(holder -> !holder.isHeardOfHere())
+                        .filter(holder -> !holder.hasMadeContact())
                         .isPresent()
                 ? members.refusalOfNewer(identity.memberId(), identity.instanceId())
                 : members.refusal(identity.memberId(), identity.instanceId());
@@ -82,7 +82,7 @@ final class JoinHandler {
 
     private void joinAgain(long requestId, Join request, ClassicMember member, GroupContext context) {
         boolean isToldThePresent = mayKeepGeneration(member, request)
-                // The leader joins again when it wants to assign anew: it alone watches the topics.
+                // The leader joins again when it wants to reassign: it alone watches the topics.
                 && (rebalance.state() == ClassicState.COMPLETING || !members.leads(member));
         rebalance.isFor(request.protocolType());
         member.offers(resolved(request.timeouts(), context.settings()), request.protocols());
@@ -91,7 +91,7 @@ final class JoinHandler {
             return;
         }
         member.giveUpWaiting(context);
-        member.heardOf(context.nowMs());
+        member.recordContact(context.nowMs());
         if (rebalance.state() == ClassicState.COMPLETING) {
             member.expectSync();
         }
@@ -105,7 +105,7 @@ final class JoinHandler {
 
     /**
      * A static member came back without its member id: another process under the same instance id. The former one is
-     * fenced. If it offers the same, nobody else has to hear of it: it takes over the assignment.
+     * fenced. If the new member offers the same, it takes over the assignment without a rebalance.
      */
     private void replace(long requestId, Join request, ClassicMember former, GroupContext context) {
         boolean takesOver = rebalance.state() == ClassicState.STABLE
@@ -122,7 +122,7 @@ final class JoinHandler {
             await(requestId, member, context);
             return;
         }
-        member.heardOf(context.nowMs());
+        member.recordContact(context.nowMs());
         // Written, so that another coordinator too knows the new member and not the former one.
         rebalance.assign(generation, context);
         Joined joined = rebalance.joined(member);

@@ -3,8 +3,8 @@ package io.lograft.broker.group.consumer;
 import io.lograft.broker.group.Bytes;
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupContext;
-import io.lograft.broker.group.GroupDescription;
 import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupRecord.HeldPartition;
 import io.lograft.broker.group.GroupReply.Refused;
@@ -24,11 +24,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A group in which the coordinator assigns. What is in the package comment holds; this class hands requests, records and
- * time to those who decide.
+ * A group in which the coordinator assigns. The package comment describes the protocol; this class hands requests,
+ * records and time to the classes that decide.
  *
  * <pre>
- * Empty ──a member joins──▶ Reconciling ──everybody has its target──▶ Stable
+ * Empty ──a member joins──▶ Reconciling ──all reach their targets───▶ Stable
  *   ▲                          ▲                                        │
  *   │                          └── members, subscriptions or topics ────┘
  *   └──── the last member leaves or expires, from either of both
@@ -37,17 +37,17 @@ import java.util.stream.Stream;
  * <p>Owned by: the shard's loop.
  */
 public final class ConsumerGroup implements Group {
-    /** How long a member whose connection broke has to be heard of. */
+    /** How long a member whose connection broke has to make contact. */
     static final long CONNECTION_GRACE_MS = 1_000;
 
     private final String groupId;
-    private final Membership membership;
+    private final MemberAssignments membership;
     private final HeartbeatHandler heartbeats;
 
-    /** Has no members yet. */
+    /** Creates a group without members. */
     public ConsumerGroup(String groupId) {
         this.groupId = groupId;
-        membership = new Membership(groupId);
+        membership = new MemberAssignments(groupId);
         heartbeats = new HeartbeatHandler(groupId, membership);
     }
 
@@ -76,14 +76,14 @@ public final class ConsumerGroup implements Group {
     }
 
     /**
-     * A member whose long poll breaks off died, as a rule; a live one asks again at once. So it has only a moment left to
-     * be heard of, however long its session is. A static one keeps its session, which it is there for, and whoever joins
-     * with its instance id meanwhile takes its place.
+     * A member whose long poll breaks off died, as a rule; a live one asks again at once. So it has only a moment left
+     * to make contact, however long its session is. A static one keeps its session, which it is there for, and a member
+     * that joins with its instance id meanwhile takes its place.
      */
     @Override
     public void abandoned(long requestId, GroupContext context) {
         for (Member member : membership.members().view()) {
-            Session session = member.session();
+            MemberSession session = member.session();
             if (session.waiting().filter(wait -> wait.requestId() == requestId).isPresent()) {
                 session.connectionLost();
                 if (!member.state().identity().isStatic()) {
@@ -135,13 +135,13 @@ public final class ConsumerGroup implements Group {
         switch (record) {
             case GroupRecord.ConsumerGroup group -> membership.replay(group);
             case GroupRecord.ConsumerMember member -> membership.replay(member);
-            case GroupRecord.ClassicGroup other -> throw notOurs(other);
-            case GroupRecord.Offset other -> throw notOurs(other);
-            case GroupRecord.GroupRemoved other -> throw notOurs(other);
+            case GroupRecord.ClassicGroup other -> throw wrongKind(other);
+            case GroupRecord.Offset other -> throw wrongKind(other);
+            case GroupRecord.GroupRemoved other -> throw wrongKind(other);
         }
     }
 
-    private static IllegalArgumentException notOurs(GroupRecord record) {
+    private static IllegalArgumentException wrongKind(GroupRecord record) {
         return new IllegalArgumentException(
                 "not a record of this kind of group: " + record.getClass().getSimpleName());
     }
@@ -196,8 +196,8 @@ public final class ConsumerGroup implements Group {
     }
 
     @Override
-    public GroupDescription describe() {
-        return new GroupDescription(
+    public GroupOverview describe() {
+        return new GroupOverview(
                 groupId,
                 kind(),
                 state(),
@@ -214,13 +214,13 @@ public final class ConsumerGroup implements Group {
         return membership.isSettled() ? "Stable" : "Reconciling";
     }
 
-    private GroupDescription.Member describe(Member member) {
+    private GroupOverview.Member describe(Member member) {
         GroupRecord.ConsumerMemberState state = member.state();
         List<HeldPartition> owned = Stream.concat(
                         state.holdings().assigned().stream(), state.holdings().revoking().stream())
                 .sorted(Comparator.comparing(HeldPartition::partition))
                 .toList();
-        return new GroupDescription.Member(
+        return new GroupOverview.Member(
                 state.identity(),
                 state.memberEpoch(),
                 state.joinedAtMs(),

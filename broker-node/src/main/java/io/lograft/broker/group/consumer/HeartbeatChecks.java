@@ -7,11 +7,11 @@ import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.Subscription;
 import io.lograft.broker.group.Timeouts;
 import io.lograft.broker.group.TopicPattern;
-import io.lograft.broker.group.assign.Assignor;
+import io.lograft.broker.group.assign.CoordinatorAssignor;
 import io.lograft.model.ErrorCode;
 import java.util.Optional;
 
-/** What is wrong with a heartbeat, whoever sends it. */
+/** The checks of a heartbeat that do not depend on the member's state. */
 final class HeartbeatChecks {
     static final int TOPICS_MAX = 10_000;
     static final int TOPIC_CHARACTERS_MAX = 200_000;
@@ -86,9 +86,9 @@ final class HeartbeatChecks {
             return invalid("the names of all topics have " + characters + " characters together, at most "
                     + TOPIC_CHARACTERS_MAX + " are allowed");
         }
-        if (Assignor.named(subscription.assignor()).isEmpty()) {
+        if (CoordinatorAssignor.named(subscription.assignor()).isEmpty()) {
             return invalid("no assignor '" + shortened(subscription.assignor()) + "'; there are "
-                    + Assignor.ALL.stream().map(Assignor::name).toList());
+                    + CoordinatorAssignor.ALL.stream().map(CoordinatorAssignor::name).toList());
         }
         return TopicPattern.mistake(subscription.pattern())
                 .map(mistake -> new Refused(ErrorCode.INVALID_REQUEST, mistake));

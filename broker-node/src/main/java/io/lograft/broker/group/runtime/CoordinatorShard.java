@@ -1,7 +1,7 @@
 package io.lograft.broker.group.runtime;
 
-import io.lograft.broker.group.GroupDescription;
 import io.lograft.broker.group.GroupEffect;
+import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupShard;
@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The groups of one partition of {@code __consumer_offsets}, while this broker leads it. Loads the partition as far as
  * it reached when this leadership was seen, once all of that is committed; then decides. Answers wait until everything
- * that was decided before them is committed. Where the outcome of an append is not known, the shard forgets what it
- * decided and loads anew.
+ * that was decided before them is committed. Where the outcome of an append is not known, the shard drops its state and
+ * reloads.
  *
  * <p>Owned by: its group loop, but for {@link #viewChanged}.
  */
@@ -58,7 +58,7 @@ final class CoordinatorShard {
     private int epoch = -1;
     private GroupLogReader reader;
     private GroupShard core;
-    /** The newest topics that were heard of while loading; null: none. */
+    /** The newest topics that arrived while loading; null: none. */
     private TopicCatalog newerTopics;
 
     private long lastRequestId;
@@ -77,10 +77,10 @@ final class CoordinatorShard {
 
     /** The partition may have another leader or high watermark. Any thread. */
     void viewChanged() {
-        loop.execute(this::look);
+        loop.execute(this::checkPartition);
     }
 
-    private void look() {
+    private void checkPartition() {
         ReadView view = partition.view();
         if (!view.isLeader()) {
             if (state != State.FOLLOWING) {
@@ -95,7 +95,7 @@ final class CoordinatorShard {
         }
     }
 
-    /** Forgets what was decided; nothing that waits was promised to anybody. */
+    /** Drops the shard's state; no uncommitted decision was answered yet. */
     private void stop(ErrorCode code, String message) {
         state = State.FOLLOWING;
         core = null;
@@ -125,7 +125,7 @@ final class CoordinatorShard {
 
     private void load() {
         try {
-            switch (reader.readOn()) {
+            switch (reader.readNext()) {
                 case MORE -> loop.execute(this::loadMore);
                 case WAITING -> LOG.debug("{}: loading waits for the high watermark", partition.name());
                 case DONE -> loaded();
@@ -134,7 +134,7 @@ final class CoordinatorShard {
             partition.readFailed(failed);
             LOG.error("{}: the groups cannot be loaded: {}", partition.name(), failed.toString());
             stop(ErrorCode.COORDINATOR_NOT_AVAILABLE, partition.name() + ": " + failed.getMessage());
-            loop.schedule(RELOAD_AFTER_FAILURE_MS, this::look);
+            loop.schedule(RELOAD_AFTER_FAILURE_MS, this::checkPartition);
         }
     }
 
@@ -199,7 +199,7 @@ final class CoordinatorShard {
 
     /**
      * As {@link #handle}, for an answer that must not come from an earlier leadership than this one: refused where the
-     * shard has not seen it yet, and might show what the group had before.
+     * shard has not seen it yet, and might show outdated offsets.
      */
     void handleAsOf(int leaderEpoch, GroupRequest request, CompletableFuture<Void> gone, Consumer<GroupReply> reply) {
         if (state == State.FOLLOWING || epoch < leaderEpoch) {
@@ -220,7 +220,7 @@ final class CoordinatorShard {
     }
 
     /** The groups here; none where another broker leads by now. Waits until the shard is loaded. */
-    void list(Consumer<Collection<GroupDescription>> reply) {
+    void list(Consumer<Collection<GroupOverview>> reply) {
         if (state == State.LOADING && whenLoaded.size() < REQUESTS_MAX) {
             whenLoaded.add(() -> list(reply));
         } else {
@@ -228,7 +228,7 @@ final class CoordinatorShard {
         }
     }
 
-    /** Of the groups that are coordinated here now; none while they are being loaded. */
+    /** The standings of the groups that are coordinated here now; none while they are being loaded. */
     Collection<GroupStanding> standings() {
         return state == State.ACTIVE ? core.standings() : List.of();
     }
@@ -301,8 +301,8 @@ final class CoordinatorShard {
     }
 
     /**
-     * Nothing can be written now. What was decided stands, and is written later; but who waits would give up soon, and not
-     * know why. All of them ask again.
+     * Nothing can be written now. The decisions stand, and are written later; but waiting clients would soon time out
+     * without learning why. All of them ask again.
      */
     private void refuseWaiting(ErrorCode code, String message) {
         GroupReply refused = new GroupReply.Refused(
@@ -316,7 +316,7 @@ final class CoordinatorShard {
     private void batchInDoubt(ErrorCode code, String message) {
         LOG.warn("{}: what was decided about groups may be lost, loading anew: {}", partition.name(), message);
         stop(ErrorCode.COORDINATOR_NOT_AVAILABLE, partition.name() + ": " + message);
-        loop.schedule(RELOAD_AFTER_MS, this::look);
+        loop.schedule(RELOAD_AFTER_MS, this::checkPartition);
     }
 
     private GroupShard.Clocks now() {

@@ -26,7 +26,7 @@ final class GroupLogReader {
     enum Progress {
         /** There is more to be read at once. */
         MORE,
-        /** What comes next is not committed yet. */
+        /** The next records are not committed yet. */
         WAITING,
         DONE
     }
@@ -38,7 +38,7 @@ final class GroupLogReader {
     }
 
     /** Reads the next piece; may wait for the disk. */
-    Progress readOn() throws IOException {
+    Progress readNext() throws IOException {
         long committed = partition.view().highWatermark();
         if (nextOffset < 0) {
             nextOffset = partition.view().logStartOffset();

@@ -9,14 +9,15 @@ import java.nio.file.Path;
 import java.util.Set;
 
 /**
- * What the headers of a copy's batches tell.
+ * A summary of a copy, from its batch headers.
  *
  * @param endOffset the next offset that Kafka would have given
  * @param recordCount without those that mean nothing; compressed sets of formats 0 and 1 count as one
- * @param damage the first of it, null where the copy is whole as far as headers tell; the next segment was looked at again
+ * @param damage the first of it, null where the copy is whole as far as headers tell; the next segment was looked at
+ *     again
  */
 public record LogSummary(
-        LogCopy copy, long endOffset, long recordCount, TransactionFates transactions, DamagedLogException damage) {
+        LogCopy copy, long endOffset, long recordCount, TransactionOutcomes transactions, DamagedLogException damage) {
     private static final int WINDOW_BYTES = 4 << 10;
 
     /**
@@ -44,7 +45,7 @@ public record LogSummary(
     }
 
     private static final class Scan {
-        private final TransactionFates transactions = new TransactionFates();
+        private final TransactionOutcomes transactions = new TransactionOutcomes();
         private final long logStart;
         private long endOffset;
         private long recordCount;
@@ -55,7 +56,7 @@ public record LogSummary(
 
         private void segment(Path segment) throws IOException {
             endOffset = Math.max(endOffset, LogCopy.baseOffset(segment));
-            try (SegmentFrames frames = new SegmentFrames(segment, LogCopy.baseOffset(segment), WINDOW_BYTES)) {
+            try (KafkaSegmentFrames frames = new KafkaSegmentFrames(segment, LogCopy.baseOffset(segment), WINDOW_BYTES)) {
                 while (frames.advance()) {
                     if (frames.isOldFormat()) {
                         recordCount++;
@@ -67,7 +68,7 @@ public record LogSummary(
             }
         }
 
-        private void take(SegmentFrames frames) throws IOException {
+        private void take(KafkaSegmentFrames frames) throws IOException {
             BatchHeader header = frames.header();
             if (header.isControl()) {
                 if (header.recordCount() > 0) {
@@ -83,7 +84,7 @@ public record LogSummary(
         }
 
         /** The marker's key has a version and a type, 1 for a commit. */
-        private static boolean isCommit(SegmentFrames frames) throws IOException {
+        private static boolean isCommit(KafkaSegmentFrames frames) throws IOException {
             RecordBatch batch = RecordBatch.at(frames.bytes(), 0);
             RecordCursor records = batch.records();
             if (!batch.verifyCrc() || !records.advance() || records.record().keySizeBytes() < 2 * Short.BYTES) {

@@ -4,7 +4,6 @@ import io.lograft.client.assign.Assignor;
 import io.lograft.client.assign.MemberSubscription;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
-import io.lograft.client.core.RetryPolicy;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -21,8 +20,8 @@ import java.util.TreeSet;
 
 /**
  * A member of a group of the classic protocol, in which one of the members assigns. When the group rebalances, it gives
- * all partitions up before it joins again; with cooperative assignors only it reads on instead, gives up what the new
- * assignment takes from it, and then joins once more, so that others get that.
+ * all partitions up before it joins again; with cooperative assignors only it reads on instead, gives up the partitions
+ * that the new assignment takes from it, and then joins once more, so that others get them.
  *
  * <pre>
  * OUT       not subscribed, or failed
@@ -35,28 +34,12 @@ import java.util.TreeSet;
  *
  * <p>Owned by: client loop.
  */
-public final class ClassicMembership implements Membership {
-    private static final int LEAVE_ATTEMPTS_MAX = 5;
+public final class ClassicMembership extends MemberLifecycle {
 
-    private enum State {
-        OUT,
-        JOINING,
-        SYNCING,
-        STABLE,
-        LEAVING,
-        STALE
-    }
-
-    private final MembershipConfig config;
-    private final PollPatience patience;
     private final List<Assignor> assignors;
     private final boolean isCooperative;
     private final long heartbeatMs;
-    private State state = State.OUT;
-    /** Where to go once it has left. */
-    private State afterLeaving = State.OUT;
 
-    private Subscription subscription;
     private ClusterView view = ClusterView.EMPTY;
     private String memberId = "";
     private int generation = NO_EPOCH;
@@ -65,45 +48,39 @@ public final class ClassicMembership implements Membership {
     private final Set<PartitionId> givingUp = new TreeSet<>();
     /** Assigned, but not known to the metadata yet. */
     private final Set<TopicPartition> unknown = new TreeSet<>();
-    /** What it told of at its last join, and lost by the answer. */
+    /** Partitions that the last join claimed, and that its answer showed to be lost. */
     private Set<TopicPartition> lostByJoining = Set.of();
     /** Joins again as soon as all is given up. */
     private boolean isJoinDue;
-    /** What it told at its last join. */
+    /** The topics named in the last join. */
     private Set<String> joinedTopics = Set.of();
-    /** As the leader: what the topics of all members looked like when it assigned; else null. */
-    private Map<String, Seen> assignedTopics;
+    /** As the leader: the shapes of all members' topics when it assigned; else null. */
+    private Map<String, TopicShape> assignedTopics;
 
     private Set<String> groupTopics = Set.of();
-    private Question question = Question.NONE;
-    /** What to bring to the coordinator with the sync. */
+    private AssignmentQuery question = AssignmentQuery.NONE;
+    /** The assignments that the sync sends to the coordinator. */
     private Map<String, List<TopicPartition>> assignments = Map.of();
 
-    private long number;
-    private boolean isInFlight;
-    private long sendDueMs;
-    private int failures;
-
     /** Which partitions were assigned, which a leader has to ask that did not assign its generation itself. */
-    private enum Question {
+    private enum AssignmentQuery {
         NONE,
         /** Comes next. */
         DUE,
-        ON_ITS_WAY,
-        /** Comes again after a heartbeat, which tells what is wrong. */
+        IN_FLIGHT,
+        /** Comes again after a heartbeat, which reveals the cause. */
         FAILED
     }
 
-    /** What of a topic decides about its assignment. */
-    private record Seen(TopicId id, int partitionCount) {}
+    /** The properties of a topic that its assignment depends on. */
+    private record TopicShape(TopicId id, int partitionCount) {}
 
     /** Makes a member that has not joined; it offers the assignors in this order. */
     public ClassicMembership(MembershipConfig config, List<Assignor> assignors, long heartbeatMs) {
+        super(config);
         if (assignors.isEmpty()) {
             throw new IllegalArgumentException("a member of the classic protocol needs an assignor");
         }
-        this.config = config;
-        this.patience = new PollPatience(config.maxPollIntervalMs());
         this.assignors = List.copyOf(assignors);
         this.isCooperative = assignors.stream().allMatch(Assignor::isCooperative);
         this.heartbeatMs = heartbeatMs;
@@ -120,140 +97,69 @@ public final class ClassicMembership implements Membership {
     }
 
     @Override
-    public boolean isStale() {
-        return state == State.STALE || (state == State.LEAVING && afterLeaving == State.STALE);
-    }
-
-    @Override
-    public long dueMs(long nowMs) {
-        long dueMs = isInFlight || state == State.OUT || state == State.STALE ? Long.MAX_VALUE : sendDueMs;
-        if (isMember()) {
-            dueMs = Math.min(dueMs, patience.endMs(nowMs));
-        }
-        return dueMs;
-    }
-
-    @Override
-    public void on(GroupEvent event, long nowMs, List<GroupEffect> effects) {
-        if (event instanceof GroupEvent.Subscribed subscribed) {
-            onSubscribed(subscribed.subscription(), nowMs, effects);
-        } else if (event instanceof GroupEvent.Unsubscribed) {
-            onUnsubscribed(nowMs, effects);
-        } else if (event instanceof GroupEvent.Joined joined) {
+    void onProtocolEvent(MemberEvent event, long nowMs, List<MemberEffect> effects) {
+        if (event instanceof MemberEvent.Joined joined) {
             onJoined(joined, nowMs, effects);
-        } else if (event instanceof GroupEvent.Synced synced) {
+        } else if (event instanceof MemberEvent.Synced synced) {
             onSynced(synced, nowMs, effects);
-        } else if (event instanceof GroupEvent.Heard heard) {
-            onHeard(heard, nowMs, effects);
-        } else if (event instanceof GroupEvent.Described described) {
+        } else if (event instanceof MemberEvent.Accepted accepted) {
+            onAccepted(accepted, nowMs, effects);
+        } else if (event instanceof MemberEvent.Described described) {
             onDescribed(described, nowMs, effects);
-        } else if (event instanceof GroupEvent.Refused refused) {
+        } else if (event instanceof MemberEvent.Refused refused) {
             onRefused(refused, nowMs, effects);
-        } else if (event instanceof GroupEvent.GaveUp gaveUp) {
+        } else if (event instanceof MemberEvent.GaveUp gaveUp) {
             onGaveUp(gaveUp, nowMs);
-        } else if (event instanceof GroupEvent.ViewChanged changed) {
+        } else if (event instanceof MemberEvent.ViewChanged changed) {
             view = changed.view();
             assignKnown(effects);
             rejoinIfOutdated(nowMs, effects);
-        } else if (event instanceof GroupEvent.PollsAgain) {
-            onPollsAgain(nowMs);
-        } else if (event instanceof GroupEvent.Tick tick) {
-            onTick(tick, nowMs, effects);
         }
-        sendIfDue(nowMs, effects);
     }
 
-    private boolean isMember() {
-        return state == State.JOINING || state == State.SYNCING || state == State.STABLE;
-    }
-
-    private void onSubscribed(Subscription wanted, long nowMs, List<GroupEffect> effects) {
-        subscription = wanted;
-        if (state == State.LEAVING) {
-            afterLeaving = State.JOINING;
-        } else if (state == State.STABLE) {
+    @Override
+    void onResubscribed(long nowMs, List<MemberEffect> effects) {
+        // In the other states the subscription is compared once the member is stable.
+        if (state == State.STABLE) {
             rejoin(nowMs, effects);
-        } else if (!isMember()) {
-            joinAnew(nowMs);
-        } // Else: looked at once it is stable.
-    }
-
-    private void onUnsubscribed(long nowMs, List<GroupEffect> effects) {
-        if (isMember()) {
-            leave(State.OUT, nowMs, effects);
-        } else if (state == State.LEAVING) {
-            afterLeaving = State.OUT;
-        } else {
-            state = State.OUT;
-            effects.add(GroupEffect.Left.INSTANCE);
         }
     }
 
-    private void onPollsAgain(long nowMs) {
-        if (state == State.STALE) {
-            joinAnew(nowMs);
-        } else if (isStale()) {
-            afterLeaving = State.JOINING;
-        }
-    }
-
-    private void onTick(GroupEvent.Tick tick, long nowMs, List<GroupEffect> effects) {
-        patience.note(tick);
-        if (patience.isOver(nowMs) && isMember()) {
-            loseAll(effects);
-            leave(State.STALE, nowMs, effects);
-        }
-    }
-
-    private void joinAnew(long nowMs) {
-        patience.reset();
-        failures = 0;
-        join(nowMs);
-    }
-
-    private void join(long nowMs) {
+    @Override
+    void join(long nowMs) {
         state = State.JOINING;
         isJoinDue = false;
-        sendAnew(nowMs);
+        requests.sendNow(nowMs);
     }
 
     /** A static member leaves nothing: its place is kept until its session is over. */
-    private void leave(State after, long nowMs, List<GroupEffect> effects) {
+    @Override
+    void leave(long nowMs, List<MemberEffect> effects) {
         boolean isJoining = state == State.JOINING && memberId.isEmpty();
         forgetAssignment();
         generation = NO_EPOCH;
-        failures = 0;
-        afterLeaving = after;
         state = State.LEAVING;
         if (config.isStatic()) {
             left(nowMs, effects);
         } else if (!isJoining) {
-            sendAnew(nowMs);
+            requests.sendNow(nowMs);
         } // Else: the coordinator is about to tell the id to leave with.
     }
 
-    private void left(long nowMs, List<GroupEffect> effects) {
-        isInFlight = false;
+    private void left(long nowMs, List<MemberEffect> effects) {
         memberId = "";
-        if (afterLeaving == State.JOINING) {
-            joinAnew(nowMs);
-            return;
-        }
-        state = afterLeaving;
-        if (state == State.OUT) {
-            effects.add(GroupEffect.Left.INSTANCE);
-        }
+        finishLeaving(nowMs, effects);
     }
 
     // ---- joining
 
-    private void onJoined(GroupEvent.Joined joined, long nowMs, List<GroupEffect> effects) {
-        if (joined.number() != number || !isInFlight) {
+    private void onJoined(MemberEvent.Joined joined, long nowMs, List<MemberEffect> effects) {
+        if (!requests.awaits(joined.number())) {
             return;
         }
         memberId = joined.memberId();
-        failures = 0;
-        sendAnew(nowMs);
+        requests.resetBackoff();
+        requests.sendNow(nowMs);
         if (state == State.JOINING) {
             boolean hasMissedOne = joined.generation() != generation && joined.generation() != generation + 1;
             // Its partitions may have had another reader in that generation.
@@ -264,7 +170,7 @@ public final class ClassicMembership implements Membership {
             generation = joined.generation();
             state = State.SYNCING;
             assignedTopics = null;
-            question = Question.NONE;
+            question = AssignmentQuery.NONE;
             assignments = Map.of();
             if (joined.leaderId().equals(memberId)) {
                 assign(joined);
@@ -273,41 +179,41 @@ public final class ClassicMembership implements Membership {
     }
 
     /** As the leader. */
-    private void assign(GroupEvent.Joined joined) {
+    private void assign(MemberEvent.Joined joined) {
         groupTopics = new TreeSet<>();
         joined.members().values().forEach(member -> groupTopics.addAll(member.topics()));
         if (joined.skipsAssignment()) {
-            question = Question.DUE;
+            question = AssignmentQuery.DUE;
             return;
         }
-        assignedTopics = seen(groupTopics);
+        assignedTopics = shapesOf(groupTopics);
         Map<String, Integer> counts = new HashMap<>();
         assignedTopics.forEach((topic, seen) -> counts.put(topic, seen.partitionCount()));
         assignments = assignors.stream()
                 .filter(assignor -> assignor.name().equals(joined.assignor()))
                 .findFirst()
                 .map(assignor -> assignor.assign(counts, joined.members()))
-                .orElse(Map.of()); // Cannot be: only what all members offer is chosen.
+                .orElse(Map.of()); // Cannot be: only an assignor that all members offer is chosen.
     }
 
-    private Map<String, Seen> seen(Set<String> topics) {
-        Map<String, Seen> seen = new TreeMap<>();
+    private Map<String, TopicShape> shapesOf(Set<String> topics) {
+        Map<String, TopicShape> seen = new TreeMap<>();
         for (String topic : topics) {
             view.topic(topic)
                     .ifPresent(found -> seen.put(
-                            topic, new Seen(found.id(), found.partitions().size())));
+                            topic, new TopicShape(found.id(), found.partitions().size())));
         }
         return seen;
     }
 
-    private void onSynced(GroupEvent.Synced synced, long nowMs, List<GroupEffect> effects) {
-        if (synced.number() != number || !isInFlight || state != State.SYNCING) {
+    private void onSynced(MemberEvent.Synced synced, long nowMs, List<MemberEffect> effects) {
+        if (!requests.awaits(synced.number()) || state != State.SYNCING) {
             return;
         }
         state = State.STABLE;
-        isInFlight = false;
-        failures = 0;
-        sendDueMs = question == Question.DUE ? nowMs : nowMs + heartbeatMs;
+        requests.stopWaiting();
+        requests.resetBackoff();
+        requests.sendAt(question == AssignmentQuery.DUE ? nowMs : nowMs + heartbeatMs);
         unknown.clear();
         unknown.addAll(synced.partitions());
         Set<PartitionId> kept = new HashSet<>();
@@ -317,7 +223,7 @@ public final class ClassicMembership implements Membership {
         Set<PartitionId> revoked = new TreeSet<>(owned.values());
         revoked.removeAll(kept);
         revoke(revoked, effects);
-        // The others get what it has told of and is not to have once it joins without that.
+        // Partitions that this member claimed but does not keep reach other members only after it rejoins without them.
         isJoinDue = !revoked.isEmpty() || !synced.partitions().containsAll(lostByJoining);
         lostByJoining = Set.of();
         assignKnown(effects);
@@ -325,16 +231,16 @@ public final class ClassicMembership implements Membership {
         rejoinIfOutdated(nowMs, effects);
     }
 
-    private void revoke(Set<PartitionId> partitions, List<GroupEffect> effects) {
+    private void revoke(Set<PartitionId> partitions, List<MemberEffect> effects) {
         Set<PartitionId> fresh = new TreeSet<>(partitions);
         fresh.removeAll(givingUp);
         givingUp.addAll(fresh);
         if (!fresh.isEmpty()) {
-            effects.add(new GroupEffect.Revoke(stay, fresh));
+            effects.add(new MemberEffect.Revoke(stay, fresh));
         }
     }
 
-    private void assignKnown(List<GroupEffect> effects) {
+    private void assignKnown(List<MemberEffect> effects) {
         Set<PartitionId> added = new TreeSet<>();
         for (TopicPartition partition : List.copyOf(unknown)) {
             Optional<PartitionId> id = idOf(partition);
@@ -347,7 +253,7 @@ public final class ClassicMembership implements Membership {
             }
         }
         if (!added.isEmpty()) {
-            effects.add(new GroupEffect.Assign(stay, added));
+            effects.add(new MemberEffect.Assign(stay, added));
         }
     }
 
@@ -369,18 +275,18 @@ public final class ClassicMembership implements Membership {
         return topics;
     }
 
-    private void rejoinIfOutdated(long nowMs, List<GroupEffect> effects) {
+    private void rejoinIfOutdated(long nowMs, List<MemberEffect> effects) {
         boolean isOutdated = state == State.STABLE
                 && !isJoinDue
                 && (!topics().equals(joinedTopics)
-                        || (assignedTopics != null && !seen(groupTopics).equals(assignedTopics)));
+                        || (assignedTopics != null && !shapesOf(groupTopics).equals(assignedTopics)));
         if (isOutdated) {
             rejoin(nowMs, effects);
         }
     }
 
     /** The group rebalances, or has to. */
-    private void rejoin(long nowMs, List<GroupEffect> effects) {
+    private void rejoin(long nowMs, List<MemberEffect> effects) {
         isJoinDue = true;
         Set<String> topics = topics();
         Set<PartitionId> going = new TreeSet<>();
@@ -399,7 +305,7 @@ public final class ClassicMembership implements Membership {
         }
     }
 
-    private void onGaveUp(GroupEvent.GaveUp gaveUp, long nowMs) {
+    private void onGaveUp(MemberEvent.GaveUp gaveUp, long nowMs) {
         if (gaveUp.stay() != stay) {
             return;
         }
@@ -408,69 +314,69 @@ public final class ClassicMembership implements Membership {
         joinIfReady(nowMs);
     }
 
-    private void onHeard(GroupEvent.Heard heard, long nowMs, List<GroupEffect> effects) {
-        if (heard.number() != number || !isInFlight) {
+    private void onAccepted(MemberEvent.Accepted accepted, long nowMs, List<MemberEffect> effects) {
+        if (!requests.awaits(accepted.number())) {
             return;
         }
-        isInFlight = false;
-        failures = 0;
-        sendDueMs = nowMs + heartbeatMs;
-        question = question == Question.FAILED ? Question.DUE : question;
+        requests.stopWaiting();
+        requests.resetBackoff();
+        requests.sendAt(nowMs + heartbeatMs);
+        question = question == AssignmentQuery.FAILED ? AssignmentQuery.DUE : question;
         if (state == State.LEAVING) {
             left(nowMs, effects);
         }
     }
 
     /**
-     * The leader that was here before may have died before the topics changed, so what they look like now says nothing of
+     * The leader that was here before may have died before the topics changed, so their present shape says nothing of
      * the assignment.
      */
-    private void onDescribed(GroupEvent.Described described, long nowMs, List<GroupEffect> effects) {
-        if (described.number() != number || !isInFlight) {
+    private void onDescribed(MemberEvent.Described described, long nowMs, List<MemberEffect> effects) {
+        if (!requests.awaits(described.number())) {
             return;
         }
-        question = Question.NONE;
-        failures = 0;
-        sendAnew(nowMs);
+        question = AssignmentQuery.NONE;
+        requests.resetBackoff();
+        requests.sendNow(nowMs);
         Map<String, Integer> counts = new HashMap<>();
         new TreeSet<>(described.partitions()).forEach(partition -> counts.merge(partition.topic(), 1, Integer::sum));
-        assignedTopics = seen(groupTopics);
-        assignedTopics.replaceAll((topic, seen) -> new Seen(seen.id(), counts.getOrDefault(topic, 0)));
+        assignedTopics = shapesOf(groupTopics);
+        assignedTopics.replaceAll((topic, seen) -> new TopicShape(seen.id(), counts.getOrDefault(topic, 0)));
         rejoinIfOutdated(nowMs, effects);
     }
 
-    private void onRefused(GroupEvent.Refused refused, long nowMs, List<GroupEffect> effects) {
-        if (refused.number() != number || !isInFlight) {
+    private void onRefused(MemberEvent.Refused refused, long nowMs, List<MemberEffect> effects) {
+        if (!requests.awaits(refused.number())) {
             return;
         }
-        isInFlight = false;
-        if (question == Question.ON_ITS_WAY) {
-            question = Question.FAILED;
-            sendDueMs = nowMs;
+        requests.stopWaiting();
+        if (question == AssignmentQuery.IN_FLIGHT) {
+            question = AssignmentQuery.FAILED;
+            requests.sendAt(nowMs);
             return;
         }
         ErrorCode code = refused.failure().code();
         if (state == State.LEAVING) {
-            if (code.isRetriable() && !memberId.isEmpty() && failures + 1 < LEAVE_ATTEMPTS_MAX) {
-                backOff(nowMs);
+            if (code.isRetriable() && !memberId.isEmpty() && requests.mayRetryLeave()) {
+                requests.backOff(nowMs);
             } else {
                 left(nowMs, effects);
             }
         } else if (code == ErrorCode.REBALANCE_IN_PROGRESS && state == State.STABLE) {
-            sendDueMs = nowMs + heartbeatMs;
+            requests.sendAt(nowMs + heartbeatMs);
             rejoin(nowMs, effects);
         } else if (code == ErrorCode.REBALANCE_IN_PROGRESS && state == State.SYNCING) {
             join(nowMs);
         } else if (code == ErrorCode.UNKNOWN_MEMBER || code == ErrorCode.ILLEGAL_GENERATION) {
             expelled(code, nowMs, effects);
         } else if (code.isRetriable()) {
-            backOff(nowMs);
+            requests.backOff(nowMs);
         } else {
             fail(refused.failure(), effects);
         }
     }
 
-    private void expelled(ErrorCode code, long nowMs, List<GroupEffect> effects) {
+    private void expelled(ErrorCode code, long nowMs, List<MemberEffect> effects) {
         boolean isRepeated = state == State.JOINING;
         if (code == ErrorCode.UNKNOWN_MEMBER) {
             memberId = "";
@@ -478,20 +384,21 @@ public final class ClassicMembership implements Membership {
         loseAll(effects);
         join(nowMs);
         if (isRepeated) {
-            backOff(nowMs);
+            requests.backOff(nowMs);
         }
     }
 
-    private void fail(Failure failure, List<GroupEffect> effects) {
+    private void fail(Failure failure, List<MemberEffect> effects) {
         loseAll(effects);
         state = State.OUT;
         memberId = "";
-        effects.add(new GroupEffect.Fail(failure));
+        effects.add(new MemberEffect.Fail(failure));
     }
 
-    private void loseAll(List<GroupEffect> effects) {
+    @Override
+    void loseAll(List<MemberEffect> effects) {
         if (!owned.isEmpty()) {
-            effects.add(new GroupEffect.Lose(new TreeSet<>(owned.values())));
+            effects.add(new MemberEffect.Lose(new TreeSet<>(owned.values())));
         }
         generation = NO_EPOCH;
         forgetAssignment();
@@ -504,38 +411,22 @@ public final class ClassicMembership implements Membership {
         unknown.clear();
         isJoinDue = false;
         assignedTopics = null;
-        question = Question.NONE;
+        question = AssignmentQuery.NONE;
     }
 
     // ---- sending
 
-    private void backOff(long nowMs) {
-        failures++;
-        sendDueMs = nowMs + RetryPolicy.REQUESTS.delayMs(failures);
-    }
-
-    /** What is on its way, if anything, does not say any more how things are. */
-    private void sendAnew(long nowMs) {
-        isInFlight = false;
-        sendDueMs = nowMs;
-    }
-
-    private void sendIfDue(long nowMs, List<GroupEffect> effects) {
-        boolean isTalking = state != State.OUT && state != State.STALE;
-        if (!isTalking || isInFlight || nowMs < sendDueMs) {
-            return;
-        }
-        number++;
-        isInFlight = true;
+    @Override
+    MemberEffect nextRequest(long number, long nowMs) {
         ClassicCall call = switch (state) {
             case JOINING -> joinCall();
             case SYNCING -> new ClassicCall.Sync(generation, memberId, assignments);
             case LEAVING -> new ClassicCall.Leave(memberId);
             default ->
-                question == Question.DUE ? new ClassicCall.Describe() : new ClassicCall.Heartbeat(generation, memberId);
+                question == AssignmentQuery.DUE ? new ClassicCall.Describe() : new ClassicCall.Heartbeat(generation, memberId);
         };
-        question = call instanceof ClassicCall.Describe ? Question.ON_ITS_WAY : question;
-        effects.add(new GroupEffect.Call(number, call));
+        question = call instanceof ClassicCall.Describe ? AssignmentQuery.IN_FLIGHT : question;
+        return new MemberEffect.Call(number, call);
     }
 
     private ClassicCall.Join joinCall() {

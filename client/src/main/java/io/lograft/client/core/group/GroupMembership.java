@@ -1,7 +1,6 @@
 package io.lograft.client.core.group;
 
 import io.lograft.client.core.Failure;
-import io.lograft.client.core.RetryPolicy;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.util.List;
@@ -9,7 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A member of a group whose coordinator assigns. It says in each heartbeat all about itself, and lets the coordinator
+ * A member of a group whose coordinator assigns. It sends its whole state in each heartbeat, and lets the coordinator
  * keep the answer until there is something new. Partitions that it is asked to give up it keeps naming until the
  * application has stopped to read them; the others are read on meanwhile.
  *
@@ -24,7 +23,7 @@ import java.util.TreeSet;
  *
  * <p>Owned by: client loop.
  */
-public final class GroupMembership implements Membership {
+public final class GroupMembership extends MemberLifecycle {
     /** Epoch of the heartbeat that joins. */
     public static final int JOIN = NO_EPOCH;
     /** Epoch of the heartbeat that leaves. */
@@ -33,45 +32,23 @@ public final class GroupMembership implements Membership {
     public static final int LEAVE_FOR_A_WHILE = -2;
 
     private static final long INTERVAL_MS_BEFORE_THE_FIRST_ANSWER = 3_000;
-    private static final int LEAVE_ATTEMPTS_MAX = 5;
     /** A coordinator that does not keep an answer although nothing is new is asked again no sooner than this. */
     private static final long QUIET_MS = 200;
 
-    private enum State {
-        OUT,
-        JOINING,
-        STABLE,
-        REVOKING,
-        LEAVING,
-        STALE
-    }
-
-    private final MembershipConfig config;
-    private final PollPatience patience;
-    private State state = State.OUT;
-    /** Where to go once it has left. */
-    private State afterLeaving = State.OUT;
-
-    private Subscription subscription;
     private int epoch;
     private long stay;
-    /** What the application reads, or has not given up completely. */
+    /** The partitions that the application reads, or has not given up completely. */
     private final Set<PartitionId> owned = new TreeSet<>();
-    /** Those of them that it was asked to give up. */
+    /** The owned partitions that the application was asked to give up. */
     private final Set<PartitionId> givingUp = new TreeSet<>();
 
-    private long number;
     private long answeredNumber;
-    private boolean isInFlight;
     private long sentMs;
-    private long sendDueMs;
     private long intervalMs = INTERVAL_MS_BEFORE_THE_FIRST_ANSWER;
-    private int failures;
 
     /** Makes a member that has not joined. */
     public GroupMembership(MembershipConfig config) {
-        this.config = config;
-        this.patience = new PollPatience(config.maxPollIntervalMs());
+        super(config);
     }
 
     @Override
@@ -85,132 +62,62 @@ public final class GroupMembership implements Membership {
     }
 
     @Override
-    public boolean isStale() {
-        return state == State.STALE || (state == State.LEAVING && afterLeaving == State.STALE);
-    }
-
-    @Override
-    public long dueMs(long nowMs) {
-        long dueMs = isInFlight || state == State.OUT || state == State.STALE ? Long.MAX_VALUE : sendDueMs;
-        if (isMember()) {
-            dueMs = Math.min(dueMs, patience.endMs(nowMs));
-        }
-        return dueMs;
-    }
-
-    @Override
-    public void on(GroupEvent event, long nowMs, List<GroupEffect> effects) {
-        if (event instanceof GroupEvent.Subscribed subscribed) {
-            onSubscribed(subscribed.subscription(), nowMs);
-        } else if (event instanceof GroupEvent.Unsubscribed) {
-            onUnsubscribed(nowMs, effects);
-        } else if (event instanceof GroupEvent.Answered answered) {
+    void onProtocolEvent(MemberEvent event, long nowMs, List<MemberEffect> effects) {
+        if (event instanceof MemberEvent.Answered answered) {
             onAnswered(answered, nowMs, effects);
-        } else if (event instanceof GroupEvent.Refused refused) {
+        } else if (event instanceof MemberEvent.Refused refused) {
             onRefused(refused, nowMs, effects);
-        } else if (event instanceof GroupEvent.GaveUp gaveUp) {
+        } else if (event instanceof MemberEvent.GaveUp gaveUp) {
             onGaveUp(gaveUp, nowMs);
-        } else if (event instanceof GroupEvent.PollsAgain) {
-            onPollsAgain(nowMs);
-        } else if (event instanceof GroupEvent.Tick tick) {
-            onTick(tick, nowMs, effects);
-        }
-        sendIfDue(nowMs, effects);
-    }
-
-    private boolean isMember() {
-        return state == State.JOINING || state == State.STABLE || state == State.REVOKING;
-    }
-
-    private void onSubscribed(Subscription wanted, long nowMs) {
-        subscription = wanted;
-        if (state == State.LEAVING) {
-            afterLeaving = State.JOINING;
-        } else if (isMember()) {
-            sendAnew(nowMs);
-        } else {
-            join(nowMs);
         }
     }
 
-    private void onUnsubscribed(long nowMs, List<GroupEffect> effects) {
-        if (isMember()) {
-            leave(State.OUT, nowMs);
-        } else if (state == State.LEAVING) {
-            afterLeaving = State.OUT;
-        } else {
-            state = State.OUT;
-            effects.add(GroupEffect.Left.INSTANCE);
-        }
+    @Override
+    void onResubscribed(long nowMs, List<MemberEffect> effects) {
+        requests.sendNow(nowMs);
     }
 
-    private void onPollsAgain(long nowMs) {
-        if (state == State.STALE) {
-            join(nowMs);
-        } else if (state == State.LEAVING && afterLeaving == State.STALE) {
-            afterLeaving = State.JOINING;
-        }
-    }
-
-    private void onTick(GroupEvent.Tick tick, long nowMs, List<GroupEffect> effects) {
-        patience.note(tick);
-        if (patience.isOver(nowMs) && isMember()) {
-            loseAll(effects);
-            leave(State.STALE, nowMs);
-        }
-    }
-
-    private void join(long nowMs) {
+    @Override
+    void join(long nowMs) {
         state = State.JOINING;
         epoch = JOIN;
         stay++;
-        answeredNumber = number; // What was sent in the stay before counts no more.
-        failures = 0;
-        patience.reset();
-        sendAnew(nowMs);
+        answeredNumber = requests.newestNumber(); // Answers from the previous stay are out of date.
+        requests.sendNow(nowMs);
     }
 
-    private void leave(State after, long nowMs) {
+    @Override
+    void leave(long nowMs, List<MemberEffect> effects) {
         state = State.LEAVING;
-        afterLeaving = after;
         epoch = config.isStatic() ? LEAVE_FOR_A_WHILE : LEAVE;
         owned.clear();
         givingUp.clear();
-        failures = 0;
-        sendAnew(nowMs);
+        requests.sendNow(nowMs);
     }
 
-    private void onAnswered(GroupEvent.Answered answer, long nowMs, List<GroupEffect> effects) {
+    private void onAnswered(MemberEvent.Answered answer, long nowMs, List<MemberEffect> effects) {
         if (answer.number() <= answeredNumber) {
             return;
         }
         if (state == State.LEAVING) {
-            if (answer.number() == number) {
-                left(nowMs, effects);
+            if (answer.number() == requests.newestNumber()) {
+                finishLeaving(nowMs, effects);
             }
         } else if (isMember()) {
             answeredNumber = answer.number();
-            isInFlight &= answer.number() != number;
-            failures = 0;
+            if (requests.awaits(answer.number())) {
+                requests.stopWaiting();
+            }
+            requests.resetBackoff();
             intervalMs = Math.max(1, answer.intervalMs());
             take(answer, nowMs, effects);
         }
     }
 
-    private void left(long nowMs, List<GroupEffect> effects) {
-        isInFlight = false;
-        if (afterLeaving == State.JOINING) {
-            join(nowMs);
-            return;
-        }
-        state = afterLeaving;
-        if (state == State.OUT) {
-            effects.add(GroupEffect.Left.INSTANCE);
-        }
-    }
-
-    /** The answer may be that to an earlier heartbeat than the newest; it is what the coordinator knew then. */
-    private void take(GroupEvent.Answered answer, long nowMs, List<GroupEffect> effects) {
+    /**
+     * The answer may be that to an earlier heartbeat than the newest; it shows the coordinator's state at that time.
+     */
+    private void take(MemberEvent.Answered answer, long nowMs, List<MemberEffect> effects) {
         Set<PartitionId> added = new TreeSet<>(answer.assignment());
         added.removeAll(owned);
         Set<PartitionId> revoked = new TreeSet<>(owned);
@@ -223,19 +130,19 @@ public final class GroupMembership implements Membership {
         givingUp.addAll(revoked);
         state = givingUp.isEmpty() ? State.STABLE : State.REVOKING;
         if (!revoked.isEmpty()) {
-            effects.add(new GroupEffect.Revoke(stay, revoked));
+            effects.add(new MemberEffect.Revoke(stay, revoked));
         }
         if (!added.isEmpty()) {
-            effects.add(new GroupEffect.Assign(stay, added));
+            effects.add(new MemberEffect.Assign(stay, added));
         }
         if (state == State.REVOKING) {
-            sendDueMs = nowMs + intervalMs;
+            requests.sendAt(nowMs + intervalMs);
         } else {
-            sendDueMs = isNew || wasJoining ? nowMs : Math.max(nowMs, sentMs + Math.min(QUIET_MS, intervalMs));
+            requests.sendAt(isNew || wasJoining ? nowMs : Math.max(nowMs, sentMs + Math.min(QUIET_MS, intervalMs)));
         }
     }
 
-    private void onGaveUp(GroupEvent.GaveUp gaveUp, long nowMs) {
+    private void onGaveUp(MemberEvent.GaveUp gaveUp, long nowMs) {
         if (gaveUp.stay() != stay || !isMember()) {
             return;
         }
@@ -243,36 +150,36 @@ public final class GroupMembership implements Membership {
         givingUp.removeAll(gaveUp.partitions());
         if (state == State.REVOKING && givingUp.isEmpty()) {
             state = State.STABLE;
-            sendAnew(nowMs);
+            requests.sendNow(nowMs);
         }
     }
 
-    private void onRefused(GroupEvent.Refused refused, long nowMs, List<GroupEffect> effects) {
-        if (refused.number() != number || !isInFlight) {
+    private void onRefused(MemberEvent.Refused refused, long nowMs, List<MemberEffect> effects) {
+        if (!requests.awaits(refused.number())) {
             return;
         }
-        isInFlight = false;
+        requests.stopWaiting();
         Failure failure = refused.failure();
         if (state == State.LEAVING) {
-            if (failure.code().isRetriable() && failures + 1 < LEAVE_ATTEMPTS_MAX) {
-                backOff(nowMs);
+            if (failure.code().isRetriable() && requests.mayRetryLeave()) {
+                requests.backOff(nowMs);
             } else {
-                left(nowMs, effects);
+                finishLeaving(nowMs, effects);
             }
         } else if (isExpelled(failure.code())) {
             boolean isRepeated = state == State.JOINING;
             loseAll(effects);
             if (isRepeated) {
-                backOff(nowMs);
+                requests.backOff(nowMs);
             } else {
-                join(nowMs);
+                joinFromOutside(nowMs);
             }
         } else if (failure.code().isRetriable()) {
-            backOff(nowMs);
+            requests.backOff(nowMs);
         } else {
             loseAll(effects);
             state = State.OUT;
-            effects.add(new GroupEffect.Fail(failure));
+            effects.add(new MemberEffect.Fail(failure));
         }
     }
 
@@ -280,34 +187,19 @@ public final class GroupMembership implements Membership {
         return code == ErrorCode.UNKNOWN_MEMBER || code == ErrorCode.ILLEGAL_GENERATION;
     }
 
-    private void loseAll(List<GroupEffect> effects) {
+    @Override
+    void loseAll(List<MemberEffect> effects) {
         if (!owned.isEmpty()) {
-            effects.add(new GroupEffect.Lose(owned));
+            effects.add(new MemberEffect.Lose(owned));
         }
         owned.clear();
         givingUp.clear();
     }
 
-    private void backOff(long nowMs) {
-        failures++;
-        sendDueMs = nowMs + RetryPolicy.REQUESTS.delayMs(failures);
-    }
-
-    /** The heartbeat on its way, if any, does not say any more how things are. */
-    private void sendAnew(long nowMs) {
-        isInFlight = false;
-        sendDueMs = nowMs;
-    }
-
-    private void sendIfDue(long nowMs, List<GroupEffect> effects) {
-        boolean isTalking = state != State.OUT && state != State.STALE;
-        if (!isTalking || isInFlight || nowMs < sendDueMs) {
-            return;
-        }
-        number++;
-        isInFlight = true;
+    @Override
+    MemberEffect nextRequest(long number, long nowMs) {
         sentMs = nowMs;
         long waitMs = state == State.STABLE ? intervalMs : 0;
-        effects.add(new GroupEffect.Send(number, epoch, subscription, owned, waitMs));
+        return new MemberEffect.Send(number, epoch, subscription, owned, waitMs);
     }
 }

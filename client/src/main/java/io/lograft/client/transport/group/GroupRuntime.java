@@ -3,16 +3,16 @@ package io.lograft.client.transport.group;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
 import io.lograft.client.core.RetryPolicy;
-import io.lograft.client.core.group.Arrivals;
-import io.lograft.client.core.group.Beginnings;
 import io.lograft.client.core.group.ClassicMembership;
 import io.lograft.client.core.group.CommitPoint;
-import io.lograft.client.core.group.GroupEffect;
-import io.lograft.client.core.group.GroupEvent;
 import io.lograft.client.core.group.GroupMembership;
+import io.lograft.client.core.group.MemberEffect;
+import io.lograft.client.core.group.MemberEvent;
 import io.lograft.client.core.group.Membership;
 import io.lograft.client.core.group.MembershipConfig;
-import io.lograft.client.core.group.Subscription;
+import io.lograft.client.core.group.PendingAssignments;
+import io.lograft.client.core.group.StartPositions;
+import io.lograft.client.core.group.TopicSelection;
 import io.lograft.client.transport.Calls;
 import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.Session;
@@ -40,10 +40,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
 /**
- * Keeps one consumer in its group, whether its application is busy or not. What the application has to do about its
- * partitions goes into a queue of {@link #steps}; a partition gets there once its name and the group's offset in it are
- * known, so that one which is taken back before that never troubles the application. Public methods may be called from
- * any thread; the rest runs on the client loop.
+ * Keeps one consumer in its group, whether its application is busy or not. Changes of the application's partitions go
+ * into a queue of {@link #steps}; a partition gets there once its name and the group's offset in it are known, so that
+ * one which is taken back before that never troubles the application. Public methods may be called from any thread; the
+ * rest runs on the client loop.
  */
 public final class GroupRuntime {
     private static final long CALL_MS = 3_000;
@@ -51,24 +51,24 @@ public final class GroupRuntime {
 
     private final Session session;
     private final ClientLoop loop;
-    private final GroupSettings settings;
+    private final MemberSettings settings;
     private final Runnable onStep;
     private final Coordinator coordinator;
     private final GroupCommits commits;
     private final GroupStarts starts;
-    private final Beginnings beginnings = new Beginnings();
+    private final StartPositions startPositions = new StartPositions();
     private final Queue<GroupStep> steps = new ConcurrentLinkedQueue<>();
     private final Consumer<ClusterView> onView = this::onView;
     /** Since when the application does not poll. */
-    private volatile long idleSinceMs = GroupEvent.Tick.POLLING;
+    private volatile long idleSinceMs = MemberEvent.Tick.POLLING;
 
     private volatile boolean isStale;
     private volatile Failure trouble;
 
     private final Membership membership;
-    private final Arrivals arrivals = new Arrivals();
+    private final PendingAssignments pendingAssignments = new PendingAssignments();
 
-    /** Who waits for the offsets of the group. */
+    /** The callers that wait for the offsets of the group. */
     private final Map<Long, CompletableFuture<Calls.Reply<Progress>>> asking = new HashMap<>();
 
     private long lastAsked;
@@ -79,7 +79,7 @@ public final class GroupRuntime {
     private boolean isClosed;
 
     /** Joins nothing yet; {@code onStep} is called on the client loop when there is a new step. */
-    public GroupRuntime(Session session, GroupSettings settings, Runnable onStep) {
+    public GroupRuntime(Session session, MemberSettings settings, Runnable onStep) {
         this.session = session;
         this.loop = session.loop();
         this.settings = settings;
@@ -99,17 +99,17 @@ public final class GroupRuntime {
         session.metadata().start();
     }
 
-    /** What the application has to do, in this order. */
+    /** The steps for the application, in this order. */
     public Queue<GroupStep> steps() {
         return steps;
     }
 
     /** Joins the group, or reads something else from now on. */
-    public void subscribe(Subscription subscription) {
+    public void subscribe(TopicSelection subscription) {
         idleSinceMs = ClientLoop.nowMs(); // Until it polls: one that never does is no use to its group.
         loop.execute(
-                () -> beginnings.subscribed(subscription, session.metadata().view()));
-        post(new GroupEvent.Subscribed(subscription));
+                () -> startPositions.subscribed(subscription, session.metadata().view()));
+        post(new MemberEvent.Subscribed(subscription));
     }
 
     /** Leaves the group; completes when the coordinator knows, or cannot be told. */
@@ -120,13 +120,13 @@ public final class GroupRuntime {
                 left.complete(null);
                 return;
             }
-            arrivals.clear();
+            pendingAssignments.clear();
             leaving = left;
-            beginnings.unsubscribed();
+            startPositions.unsubscribed();
             if (starts.open().isEmpty()) {
-                step(GroupEvent.Unsubscribed.INSTANCE);
+                step(MemberEvent.Unsubscribed.INSTANCE);
             } else {
-                starts.whenCommitted(starts.open(), () -> post(GroupEvent.Unsubscribed.INSTANCE));
+                starts.whenCommitted(starts.open(), () -> post(MemberEvent.Unsubscribed.INSTANCE));
             }
         });
         return left;
@@ -135,18 +135,18 @@ public final class GroupRuntime {
     /** The application reads these no more. */
     public void gaveUp(GroupStep.Revoked step) {
         loop.execute(() -> starts.whenCommitted(
-                step.partitions(), () -> post(new GroupEvent.GaveUp(step.stay(), step.partitions()))));
+                step.partitions(), () -> post(new MemberEvent.GaveUp(step.stay(), step.partitions()))));
     }
 
     /** The application reads these no more, and commits nothing of them. */
-    public void heardOf(GroupStep.Lost step) {
-        loop.execute(() -> arrivals.heardOfLoss(step.partitions()));
+    public void acknowledgeLoss(GroupStep.Lost step) {
+        loop.execute(() -> pendingAssignments.acknowledgeLoss(step.partitions()));
     }
 
     /** The group, which has committed nothing in the partition, begins at an offset that is being looked up. */
     public void awaitStart(PartitionId partition) {
         loop.execute(() -> {
-            if (!arrivals.isAnyLost(Set.of(partition))) {
+            if (!pendingAssignments.isAnyLost(Set.of(partition))) {
                 starts.await(partition);
             }
         });
@@ -165,9 +165,9 @@ public final class GroupRuntime {
 
     /** The application is in poll. */
     public void pollStarted() {
-        idleSinceMs = GroupEvent.Tick.POLLING;
+        idleSinceMs = MemberEvent.Tick.POLLING;
         if (isStale) {
-            post(GroupEvent.PollsAgain.INSTANCE);
+            post(MemberEvent.PollsAgain.INSTANCE);
         }
     }
 
@@ -192,7 +192,7 @@ public final class GroupRuntime {
             if (isClosed) {
                 done.complete(CLOSED);
             } else if (asMember
-                    && (membership.memberEpoch() == Membership.NO_EPOCH || arrivals.isAnyLost(points.keySet()))) {
+                    && (membership.memberEpoch() == Membership.NO_EPOCH || pendingAssignments.isAnyLost(points.keySet()))) {
                 done.complete(notAMember());
             } else {
                 starts.replacedBy(points, done);
@@ -265,12 +265,12 @@ public final class GroupRuntime {
         coordinator.call(GroupServiceGrpc.getFetchOffsetsMethod(), request, CALL_MS, done);
     }
 
-    /** Does nothing more, and fails what is open. Leaving comes before. */
+    /** Stops, and fails the pending calls. Leaving comes before. */
     public void close() {
         loop.execute(() -> {
             isClosed = true;
             session.metadata().forget(onView);
-            arrivals.clear();
+            pendingAssignments.clear();
             starts.close();
             commits.close(CLOSED);
             List.copyOf(asking.values()).forEach(done -> done.complete(Calls.Reply.failed(CLOSED)));
@@ -278,7 +278,7 @@ public final class GroupRuntime {
         });
     }
 
-    private void post(GroupEvent event) {
+    private void post(MemberEvent event) {
         loop.execute(() -> {
             if (!isClosed) {
                 step(event);
@@ -286,12 +286,12 @@ public final class GroupRuntime {
         });
     }
 
-    private void step(GroupEvent event) {
-        List<GroupEffect> effects = new ArrayList<>();
+    private void step(MemberEvent event) {
+        List<MemberEffect> effects = new ArrayList<>();
         int epochBefore = membership.memberEpoch();
         membership.on(event, ClientLoop.nowMs(), effects);
         if (settings.isClassic() && epochBefore != membership.memberEpoch()) {
-            // Under the next generation nobody would notice that a partition is another's by now.
+            // Under the next generation the coordinator would not notice that a partition is another's by now.
             commits.failAll(new Failure(ErrorCode.ILLEGAL_GENERATION, "generation " + epochBefore + " ended"));
         }
         isStale = membership.isStale();
@@ -313,35 +313,35 @@ public final class GroupRuntime {
             armedMs = Long.MAX_VALUE;
         }
         if (!isClosed) {
-            step(new GroupEvent.Tick(idleSinceMs));
+            step(new MemberEvent.Tick(idleSinceMs));
         }
     }
 
-    private void execute(GroupEffect effect) {
-        if (effect instanceof GroupEffect.Send send) {
+    private void execute(MemberEffect effect) {
+        if (effect instanceof MemberEffect.Send send) {
             send(send);
-        } else if (effect instanceof GroupEffect.Call call) {
+        } else if (effect instanceof MemberEffect.Call call) {
             ClassicWire.call(coordinator, settings, call, this::answered);
-        } else if (effect instanceof GroupEffect.Assign assign) {
-            arrivals.add(assign.partitions());
+        } else if (effect instanceof MemberEffect.Assign assign) {
+            pendingAssignments.add(assign.partitions());
             fetchStarts();
-        } else if (effect instanceof GroupEffect.Revoke revoke) {
+        } else if (effect instanceof MemberEffect.Revoke revoke) {
             revoke(revoke);
-        } else if (effect instanceof GroupEffect.Lose lose) {
-            Set<PartitionId> known = arrivals.lose(lose.partitions());
+        } else if (effect instanceof MemberEffect.Lose lose) {
+            Set<PartitionId> known = pendingAssignments.lose(lose.partitions());
             starts.forget(starts.open());
             commits.failAll(notAMember());
             if (!known.isEmpty()) {
                 add(new GroupStep.Lost(known));
             }
-        } else if (effect instanceof GroupEffect.Fail fail) {
+        } else if (effect instanceof MemberEffect.Fail fail) {
             add(new GroupStep.Failed(fail.failure()));
-        } else if (effect instanceof GroupEffect.Left) {
+        } else if (effect instanceof MemberEffect.Left) {
             leaving.complete(null);
         }
     }
 
-    private void send(GroupEffect.Send send) {
+    private void send(MemberEffect.Send send) {
         ConsumerHeartbeatRequest request = GroupWire.heartbeat(settings, membership.memberId(), send);
         long timeoutMs = send.maxWaitMs() + CALL_MS;
         coordinator.call(
@@ -351,16 +351,18 @@ public final class GroupRuntime {
                 reply -> answered(
                         reply.failure() == null
                                 ? GroupWire.answered(send.number(), reply.answer())
-                                : new GroupEvent.Refused(send.number(), reply.failure())));
+                                : new MemberEvent.Refused(send.number(), reply.failure())));
     }
 
-    /** Why the coordinator does not take the member, or cannot be reached; empty where all is well. Any thread may ask. */
+    /**
+     * Why the coordinator does not take the member, or cannot be reached; empty where all is well. Any thread may ask.
+     */
     public Optional<Failure> trouble() {
         return Optional.ofNullable(trouble);
     }
 
-    private void answered(GroupEvent event) {
-        trouble = event instanceof GroupEvent.Refused refused
+    private void answered(MemberEvent event) {
+        trouble = event instanceof MemberEvent.Refused refused
                         && refused.failure().code() != ErrorCode.REBALANCE_IN_PROGRESS
                 ? refused.failure()
                 : null;
@@ -369,10 +371,10 @@ public final class GroupRuntime {
         }
     }
 
-    private void revoke(GroupEffect.Revoke revoke) {
-        Set<PartitionId> unseen = arrivals.takeBack(revoke.partitions());
+    private void revoke(MemberEffect.Revoke revoke) {
+        Set<PartitionId> unseen = pendingAssignments.takeBack(revoke.partitions());
         if (!unseen.isEmpty()) {
-            post(new GroupEvent.GaveUp(revoke.stay(), unseen));
+            post(new MemberEvent.GaveUp(revoke.stay(), unseen));
         }
         Set<PartitionId> known = new TreeSet<>(revoke.partitions());
         known.removeAll(unseen);
@@ -383,12 +385,12 @@ public final class GroupRuntime {
 
     /** Asks how far the group got in the partitions that arrive. */
     private void fetchStarts() {
-        if (isClosed || !arrivals.beginFetch()) {
+        if (isClosed || !pendingAssignments.beginFetch()) {
             return;
         }
-        fetchOffsets(arrivals.askedTopics(), reply -> {
+        fetchOffsets(pendingAssignments.askedTopics(), reply -> {
             if (reply.failure() != null) {
-                arrivals.notFetched();
+                pendingAssignments.notFetched();
                 if (!isClosed) {
                     if (!reply.failure().code().isRetriable() && steps.isEmpty()) {
                         add(new GroupStep.Failed(reply.failure()));
@@ -398,7 +400,7 @@ public final class GroupRuntime {
                 return;
             }
             fetchFailures = 0;
-            arrivals.fetched(GroupWire.committed(reply.answer()), GroupWire.oldestCommitsMs(reply.answer()));
+            pendingAssignments.fetched(GroupWire.committed(reply.answer()), GroupWire.oldestCommitsMs(reply.answer()));
             if (!isClosed) {
                 deliver(session.metadata().view());
                 fetchStarts();
@@ -408,16 +410,16 @@ public final class GroupRuntime {
 
     /** Hands partitions to the application whose name and start are known. */
     private void deliver(ClusterView view) {
-        Map<TopicPartition, Arrivals.Start> ready = arrivals.deliver(view, beginnings);
+        Map<TopicPartition, PendingAssignments.Start> ready = pendingAssignments.deliver(view, startPositions);
         if (!ready.isEmpty()) {
             add(new GroupStep.Assigned(ready));
         }
     }
 
     private void onView(ClusterView view) {
-        beginnings.see(view);
+        startPositions.see(view);
         if (settings.isClassic() && !isClosed) {
-            step(new GroupEvent.ViewChanged(view));
+            step(new MemberEvent.ViewChanged(view));
         }
         deliver(view);
     }

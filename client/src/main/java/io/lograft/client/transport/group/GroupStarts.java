@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Carries out what {@link StartCommits} decides. Owned by: client loop. */
+/** Carries out the effects of {@link StartCommits}. Owned by: client loop. */
 final class GroupStarts {
     private static final long COMMIT_MS = 15_000;
 
@@ -61,7 +61,7 @@ final class GroupStarts {
         step(effects -> core.hold(number, partitions, ClientLoop.nowMs(), effects));
     }
 
-    /** Does nothing more; what waits will not go on. */
+    /** Stops; waiting actions are never run. */
     void close() {
         isClosed = true;
     }
@@ -78,8 +78,8 @@ final class GroupStarts {
                 var unused = done.thenAccept(
                         failure -> step(later -> core.committed(commit.points(), failure, ClientLoop.nowMs(), later)));
                 commits.add(commit.points(), ClientLoop.nowMs() + COMMIT_MS, done);
-            } else if (effect instanceof StartCommits.Effect.GoOn goOn) {
-                waiting.remove(goOn.number()).run();
+            } else if (effect instanceof StartCommits.Effect.Proceed proceed) {
+                waiting.remove(proceed.number()).run();
             }
         }
         arm();

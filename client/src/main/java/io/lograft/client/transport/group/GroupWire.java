@@ -2,8 +2,9 @@ package io.lograft.client.transport.group;
 
 import io.lograft.client.core.Failure;
 import io.lograft.client.core.group.CommitPoint;
-import io.lograft.client.core.group.GroupEffect;
-import io.lograft.client.core.group.GroupEvent;
+import io.lograft.client.core.group.MemberEffect;
+import io.lograft.client.core.group.MemberEvent;
+import io.lograft.client.transport.WireFailures;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.CommitOffsetsRequest;
@@ -13,7 +14,6 @@ import io.lograft.proto.v1.ConsumerHeartbeatRequest;
 import io.lograft.proto.v1.ConsumerHeartbeatResponse;
 import io.lograft.proto.v1.FetchOffsetsResponse;
 import io.lograft.proto.v1.TopicPartitions;
-import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.WireBytes;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,11 +23,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Messages of the group service from and to what the core knows. */
+/** Messages of the group service from and to the core's types. */
 final class GroupWire {
     private GroupWire() {}
 
-    static ConsumerHeartbeatRequest heartbeat(GroupSettings settings, String memberId, GroupEffect.Send send) {
+    static ConsumerHeartbeatRequest heartbeat(MemberSettings settings, String memberId, MemberEffect.Send send) {
         ConsumerHeartbeatRequest.Builder request = ConsumerHeartbeatRequest.newBuilder()
                 .setGroupId(settings.groupId())
                 .setMemberId(memberId)
@@ -54,13 +54,13 @@ final class GroupWire {
         return byTopic.values().stream().map(TopicPartitions.Builder::build).toList();
     }
 
-    static GroupEvent.Answered answered(long number, ConsumerHeartbeatResponse answer) {
+    static MemberEvent.Answered answered(long number, ConsumerHeartbeatResponse answer) {
         Set<PartitionId> assignment = new HashSet<>();
         for (TopicPartitions topic : answer.getAssignmentList()) {
             TopicId id = WireBytes.topicId(topic.getTopicId());
             topic.getPartitionsList().forEach(partition -> assignment.add(new PartitionId(id, partition)));
         }
-        return new GroupEvent.Answered(number, answer.getMemberEpoch(), assignment, answer.getHeartbeatIntervalMs());
+        return new MemberEvent.Answered(number, answer.getMemberEpoch(), assignment, answer.getHeartbeatIntervalMs());
     }
 
     static CommitOffsetsRequest.Builder commit(String groupId, Map<PartitionId, CommitPoint> points) {
@@ -80,9 +80,7 @@ final class GroupWire {
             if (result.hasFailure()) {
                 refusals.put(
                         id(result),
-                        new Failure(
-                                ErrorCodes.fromProto(result.getFailure().getCode()),
-                                result.getFailure().getMessage()));
+                        WireFailures.read(result.getFailure()));
             }
         }
         return refusals;

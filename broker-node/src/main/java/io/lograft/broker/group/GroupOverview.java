@@ -1,0 +1,47 @@
+package io.lograft.broker.group;
+
+import io.lograft.model.PartitionId;
+import java.util.List;
+
+/** The state and members of a group; both kinds use the words of the wire. */
+public record GroupOverview(
+        String groupId,
+        GroupKind kind,
+        String state,
+        String protocolType,
+        int generation,
+        String protocolName,
+        List<Member> members) {
+    public GroupOverview {
+        members = List.copyOf(members);
+    }
+
+    /** Whether it never had a member: offsets were committed for it by readers that are given their partitions. */
+    public boolean hasOnlyOffsets() {
+        return kind == GroupKind.CONSUMER && generation == 0 && members.isEmpty();
+    }
+
+    /**
+     * A member.
+     *
+     * @param metadata of classic groups: the member's subscription bytes; else empty
+     * @param assignment of classic groups: the member's assignment bytes; else empty
+     * @param owned of consumer groups
+     * @param subscription of consumer groups: the topics that the member wants to read
+     * @param target of consumer groups: the partitions that the member is to have in the end
+     */
+    public record Member(
+            MemberIdentity identity,
+            int memberEpoch,
+            long joinedAtMs,
+            Bytes metadata,
+            Bytes assignment,
+            List<GroupRecord.HeldPartition> owned,
+            Subscription subscription,
+            List<PartitionId> target) {
+        public Member {
+            owned = List.copyOf(owned);
+            target = List.copyOf(target);
+        }
+    }
+}

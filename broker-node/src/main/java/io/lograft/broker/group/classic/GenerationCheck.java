@@ -1,0 +1,55 @@
+package io.lograft.broker.group.classic;
+
+import io.lograft.broker.group.GroupReply.Refused;
+import io.lograft.broker.group.GroupRequest.MemberRef;
+import io.lograft.model.ErrorCode;
+import java.util.Optional;
+
+/**
+ * Checks that a request comes from a member of the current generation.
+ *
+ * <p>Owned by: the shard's loop.
+ */
+final class GenerationCheck {
+    private final String groupId;
+    private final ClassicMembers members;
+    private final Rebalance rebalance;
+
+    GenerationCheck(String groupId, ClassicMembers members, Rebalance rebalance) {
+        this.groupId = groupId;
+        this.members = members;
+        this.rebalance = rebalance;
+    }
+
+    /** Why it may not; empty: it may. */
+    Optional<Refused> refusal(MemberRef member) {
+        // Only a member that joined after the last assignment knows a later generation.
+        Optional<Refused> refusal = member.generation() > rebalance.generationId()
+                ? members.refusalOfNewer(member.memberId(), member.instanceId())
+                : members.refusal(member.memberId(), member.instanceId());
+        return refusal.or(() -> otherGeneration(member));
+    }
+
+    private Optional<Refused> otherGeneration(MemberRef member) {
+        return member.generation() == rebalance.generationId()
+                ? Optional.empty()
+                : Optional.of(new Refused(
+                        ErrorCode.ILLEGAL_GENERATION,
+                        "group '" + groupId + "' is in generation " + rebalance.generationId() + ", member '"
+                                + member.memberId() + "' spoke of generation " + member.generation()));
+    }
+
+    /** The members have to join again. */
+    Refused isEnding() {
+        return new Refused(
+                ErrorCode.REBALANCE_IN_PROGRESS,
+                "group '" + groupId + "' rebalances, its generation " + rebalance.generationId() + " ends");
+    }
+
+    /** The members have joined the generation, but its leader has not assigned yet. */
+    Refused isBeginning() {
+        return new Refused(
+                ErrorCode.REBALANCE_IN_PROGRESS,
+                "generation " + rebalance.generationId() + " of group '" + groupId + "' has no assignment yet");
+    }
+}

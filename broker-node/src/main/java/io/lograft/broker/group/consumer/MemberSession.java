@@ -1,0 +1,124 @@
+package io.lograft.broker.group.consumer;
+
+import io.lograft.broker.group.Timeouts;
+import io.lograft.model.PartitionId;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The state of a member that is not durable, and is lost when the coordinator changes. */
+final class MemberSession {
+    private static final int CHALLENGERS_MAX = 100;
+
+    private final SortedMap<PartitionId, Long> giveUpByMs = new TreeMap<>();
+    private long endsAtMs = Long.MAX_VALUE;
+    private boolean isConnectionLost;
+    private long heartbeatCount;
+    /** Members that want the instance id of this one, with its count of heartbeats when they came. */
+    private final Map<String, Long> challengers = new LinkedHashMap<>();
+    /** When the member may be replaced unless it sends a heartbeat; Long.MAX_VALUE while it has no challenger. */
+    private long silentFromMs = Long.MAX_VALUE;
+
+    private Optional<HeldHeartbeat> wait = Optional.empty();
+    private Optional<Repeatable> answered = Optional.empty();
+
+    /** A heartbeat and its answer, to notice when a member asks the same again. */
+    record Repeatable(int epoch, Set<PartitionId> owned, HeldHeartbeat.Told told) {}
+
+    /** The member has sent a heartbeat. */
+    void restart(long nowMs, Timeouts timeouts) {
+        isConnectionLost = false;
+        silentFromMs = Long.MAX_VALUE;
+        heartbeatCount++;
+        endsAtMs = nowMs + timeouts.sessionMs();
+    }
+
+    /** The connection of the member's last heartbeat broke. */
+    void connectionLost() {
+        isConnectionLost = true;
+    }
+
+    boolean isConnectionLost() {
+        return isConnectionLost;
+    }
+
+    /**
+     * Another member wants its instance id. Whether this one lives only it can show: until then, it has as long as
+     * this.
+     *
+     * @return true where this member has sent a heartbeat since the challenger first came, so that both live
+     */
+    boolean isChallenged(String challengerId, long untilMs) {
+        Long before = challengers.get(challengerId);
+        if (before != null) {
+            return heartbeatCount > before;
+        }
+        if (challengers.size() == CHALLENGERS_MAX) {
+            challengers.remove(challengers.keySet().iterator().next());
+        }
+        challengers.put(challengerId, heartbeatCount);
+        silentFromMs = Math.min(silentFromMs, untilMs);
+        return false;
+    }
+
+    /** True if the member was given time to show that it lives, and did not. */
+    boolean isSilent(long nowMs) {
+        return silentFromMs <= nowMs;
+    }
+
+    /** Without a heartbeat the session ends by then at the latest. */
+    void endBy(long timeMs) {
+        endsAtMs = Math.min(endsAtMs, timeMs);
+    }
+
+    /** Sets the partitions that the member is to give up now; each has its own deadline. */
+    void expectToGiveUp(Set<PartitionId> revoking, long byMs) {
+        giveUpByMs.keySet().retainAll(revoking);
+        revoking.forEach(partition -> giveUpByMs.putIfAbsent(partition, byMs));
+    }
+
+    boolean isExpired(long nowMs) {
+        return endsAtMs <= nowMs;
+    }
+
+    /** A partition that should have been given up by now. */
+    Optional<PartitionId> overdue(long nowMs) {
+        return giveUpByMs.entrySet().stream()
+                .filter(entry -> entry.getValue() <= nowMs)
+                .map(entry -> entry.getKey())
+                .findFirst();
+    }
+
+    Optional<HeldHeartbeat> waiting() {
+        return wait;
+    }
+
+    void beginWait(HeldHeartbeat begun) {
+        wait = Optional.of(begun);
+    }
+
+    /** None waits any more; the caller answers. */
+    Optional<HeldHeartbeat> endWait() {
+        Optional<HeldHeartbeat> ended = wait;
+        wait = Optional.empty();
+        return ended;
+    }
+
+    /** True where this was answered the same way the last time. */
+    boolean isRepeated(Repeatable exchange) {
+        return answered.filter(exchange::equals).isPresent();
+    }
+
+    void answered(Repeatable exchange) {
+        answered = Optional.of(exchange);
+    }
+
+    long nextDeadlineMs() {
+        long dueMs = Math.min(endsAtMs, wait.map(HeldHeartbeat::endsAtMs).orElse(Long.MAX_VALUE));
+        return giveUpByMs.isEmpty() ? dueMs : Math.min(dueMs, Collections.min(giveUpByMs.values()));
+    }
+}

@@ -1,0 +1,48 @@
+package io.lograft.broker.group.consumer;
+
+import io.lograft.broker.group.GroupRecord.ConsumerMemberState;
+import io.lograft.broker.group.TopicCatalog;
+import io.lograft.broker.group.TopicPattern;
+import io.lograft.model.TopicId;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The subscriptions of all members, resolved against the existing topics.
+ *
+ * @param topics that each member reads, by member id
+ * @param partitionCounts of all these
+ */
+record SubscribedTopics(SortedMap<String, SortedSet<TopicId>> topics, SortedMap<TopicId, Integer> partitionCounts) {
+    static final SubscribedTopics NONE = new SubscribedTopics(new TreeMap<>(), new TreeMap<>());
+
+    static SubscribedTopics of(Collection<ConsumerMemberState> members, TopicCatalog catalog) {
+        SubscribedTopics interest = new SubscribedTopics(new TreeMap<>(), new TreeMap<>());
+        Map<String, List<String>> matches = new HashMap<>();
+        for (ConsumerMemberState member : members) {
+            SortedSet<TopicId> topics = new TreeSet<>();
+            member.subscription().topics().forEach(name -> interest.add(name, catalog, topics));
+            String pattern = member.subscription().pattern();
+            if (!pattern.isEmpty()) {
+                matches.computeIfAbsent(pattern, any -> TopicPattern.matches(pattern, catalog)).stream()
+                        .filter(name -> catalog.isReadable(member.subscription().reader(), name))
+                        .forEach(name -> interest.add(name, catalog, topics));
+            }
+            interest.topics.put(member.identity().memberId(), topics);
+        }
+        return interest;
+    }
+
+    private void add(String name, TopicCatalog catalog, SortedSet<TopicId> topics) {
+        catalog.find(name).ifPresent(topic -> {
+            topics.add(topic.id());
+            partitionCounts.put(topic.id(), topic.partitionCount());
+        });
+    }
+}

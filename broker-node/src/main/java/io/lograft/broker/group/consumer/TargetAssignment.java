@@ -1,0 +1,87 @@
+package io.lograft.broker.group.consumer;
+
+import io.lograft.broker.group.GroupRecord.ConsumerMemberState;
+import io.lograft.broker.group.GroupRecord.HeldPartition;
+import io.lograft.broker.group.TopicCatalog;
+import io.lograft.broker.group.assign.AssignorInput;
+import io.lograft.broker.group.assign.CoordinatorAssignor;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * The partitions that each member shall have in the end. No two members have the same partition. It is computed from
+ * the members' current holdings, so that another coordinator comes to a target that moves as little. Immutable.
+ */
+final class TargetAssignment {
+    static final TargetAssignment NONE = new TargetAssignment(SubscribedTopics.NONE, CoordinatorAssignor.ALL.getFirst(), new TreeMap<>());
+
+    private final SubscribedTopics interest;
+    private final CoordinatorAssignor assignor;
+    private final SortedMap<String, SortedSet<PartitionId>> byMember;
+
+    private TargetAssignment(SubscribedTopics interest, CoordinatorAssignor assignor, SortedMap<String, SortedSet<PartitionId>> byMember) {
+        this.interest = interest;
+        this.assignor = assignor;
+        this.byMember = byMember;
+    }
+
+    static TargetAssignment of(Collection<ConsumerMemberState> members, TopicCatalog catalog) {
+        SubscribedTopics interest = SubscribedTopics.of(members, catalog);
+        SortedMap<String, AssignorInput.Member> inputs = new TreeMap<>();
+        for (ConsumerMemberState member : members) {
+            String id = member.identity().memberId();
+            SortedSet<PartitionId> held = member.holdings().assigned().stream()
+                    .map(HeldPartition::partition)
+                    .collect(Collectors.toCollection(TreeSet::new));
+            inputs.put(
+                    id,
+                    new AssignorInput.Member(
+                            member.identity().instanceId(), interest.topics().get(id), held));
+        }
+        CoordinatorAssignor assignor = wantedByMost(members);
+        return new TargetAssignment(interest, assignor, assignor.assign(new AssignorInput(inputs, interest.partitionCounts())));
+    }
+
+    /** The first of all where several are wanted by equally many. */
+    private static CoordinatorAssignor wantedByMost(Collection<ConsumerMemberState> members) {
+        return CoordinatorAssignor.ALL.stream()
+                .max(Comparator.comparingLong((CoordinatorAssignor assignor) -> members.stream()
+                                .filter(member -> CoordinatorAssignor.named(
+                                                member.subscription().assignor())
+                                        .filter(assignor::equals)
+                                        .isPresent())
+                                .count())
+                        .thenComparingInt(assignor -> -CoordinatorAssignor.ALL.indexOf(assignor)))
+                .orElseThrow();
+    }
+
+    /** A static member goes on under another id. */
+    TargetAssignment renamed(String formerId, String memberId) {
+        SortedMap<String, SortedSet<TopicId>> topics = new TreeMap<>(interest.topics());
+        topics.put(memberId, topics.remove(formerId));
+        SortedMap<String, SortedSet<PartitionId>> renamed = new TreeMap<>(byMember);
+        renamed.put(memberId, renamed.remove(formerId));
+        return new TargetAssignment(new SubscribedTopics(topics, interest.partitionCounts()), assignor, renamed);
+    }
+
+    /** The topics are others now, for these members. */
+    boolean isOutdated(Collection<ConsumerMemberState> members, TopicCatalog catalog) {
+        return !interest.equals(SubscribedTopics.of(members, catalog));
+    }
+
+    String assignorName() {
+        return assignor.name();
+    }
+
+    SortedSet<PartitionId> of(String memberId) {
+        return byMember.getOrDefault(memberId, Collections.emptySortedSet());
+    }
+}

@@ -1,0 +1,96 @@
+package io.lograft.client.core.group;
+
+import io.lograft.client.assign.MemberSubscription;
+import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.Failure;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicPartition;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The inputs of a {@link Membership}. */
+public sealed interface MemberEvent {
+
+    /** The application sets or replaces its subscription. */
+    record Subscribed(TopicSelection subscription) implements MemberEvent {}
+
+    /** The application wants to read nothing any more, and has given all partitions up. */
+    record Unsubscribed() implements MemberEvent {
+        public static final Unsubscribed INSTANCE = new Unsubscribed();
+    }
+
+    /** The coordinator answered the heartbeat of this number. */
+    record Answered(long number, int memberEpoch, Set<PartitionId> assignment, int intervalMs) implements MemberEvent {
+        public Answered {
+            assignment = Set.copyOf(assignment);
+        }
+    }
+
+    /**
+     * The classic protocol: the coordinator answered the join of this number.
+     *
+     * @param assignor the one in use
+     * @param members the subscriptions of all members, only for the leader; their order decides which member keeps more
+     * @param skipsAssignment the leader is not to reassign
+     */
+    record Joined(
+            long number,
+            int generation,
+            String assignor,
+            String memberId,
+            String leaderId,
+            Map<String, MemberSubscription> members,
+            boolean skipsAssignment)
+            implements MemberEvent {
+        public Joined {
+            members = Collections.unmodifiableMap(new LinkedHashMap<>(members));
+        }
+    }
+
+    /** The classic protocol: the coordinator answered the sync of this number. */
+    record Synced(long number, List<TopicPartition> partitions) implements MemberEvent {
+        public Synced {
+            partitions = List.copyOf(partitions);
+        }
+    }
+
+    /** The classic protocol: the partitions that all members have together, to the question of this number. */
+    record Described(long number, List<TopicPartition> partitions) implements MemberEvent {
+        public Described {
+            partitions = List.copyOf(partitions);
+        }
+    }
+
+    /** The classic protocol: the coordinator took the heartbeat or leave of this number. */
+    record Accepted(long number) implements MemberEvent {}
+
+    /** The classic protocol: the topics' metadata have changed. */
+    record ViewChanged(ClusterView view) implements MemberEvent {}
+
+    /** The call of this number failed. */
+    record Refused(long number, Failure failure) implements MemberEvent {}
+
+    /** The application has stopped to read these partitions, as {@link MemberEffect.Revoke} of this stay asked. */
+    record GaveUp(long stay, Set<PartitionId> partitions) implements MemberEvent {
+        public GaveUp {
+            partitions = Set.copyOf(partitions);
+        }
+    }
+
+    /** The application polls again, after the member left because it did not. */
+    record PollsAgain() implements MemberEvent {
+        public static final PollsAgain INSTANCE = new PollsAgain();
+    }
+
+    /**
+     * Time has passed.
+     *
+     * @param idleSinceMs since when the application does not poll; {@link #POLLING} if it does
+     */
+    record Tick(long idleSinceMs) implements MemberEvent {
+        public static final long POLLING = Long.MAX_VALUE;
+    }
+}

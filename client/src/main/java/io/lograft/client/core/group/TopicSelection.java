@@ -1,0 +1,33 @@
+package io.lograft.client.core.group;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeSet;
+
+/**
+ * The topics that a member wants to read.
+ *
+ * @param topics names, sorted
+ * @param pattern also reads topics whose whole name matches this RE2 expression; empty: none
+ */
+public record TopicSelection(List<String> topics, String pattern) {
+    public TopicSelection {
+        topics = List.copyOf(new TreeSet<>(topics));
+        if (topics.isEmpty() && pattern.isEmpty()) {
+            throw new IllegalArgumentException("a subscription names topics or a pattern");
+        }
+    }
+
+    /** True where the topic is to be read, if there is one. */
+    public boolean covers(String topic) {
+        return topics.contains(topic) || (!pattern.isEmpty() && topic.matches(pattern));
+    }
+
+    public static TopicSelection toTopics(Collection<String> topics) {
+        return new TopicSelection(List.copyOf(topics), "");
+    }
+
+    public static TopicSelection toPattern(String pattern) {
+        return new TopicSelection(List.of(), pattern);
+    }
+}
