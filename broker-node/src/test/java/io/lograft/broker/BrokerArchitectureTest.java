@@ -14,6 +14,7 @@ import static io.lograft.broker.ImportRules.ROOT;
 import static io.lograft.broker.ImportRules.WIRE;
 import static io.lograft.broker.ImportRules.mayUseOnly;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -37,7 +38,13 @@ final class BrokerArchitectureTest {
             .resideInAPackage(ROOT + "replica")
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage(ROOT + "replica", "io.lograft.model", "io.lograft.record", "java.lang..", "java.util");
+            .resideInAnyPackage(
+                    ROOT + "replica",
+                    ROOT + "log.state",
+                    "io.lograft.model",
+                    "io.lograft.record",
+                    "java.lang..",
+                    "java.util");
 
     @ArchTest
     static final ArchRule CHECKS_OF_BATCHES_ARE_PURE = classes()
@@ -104,13 +111,12 @@ final class BrokerArchitectureTest {
             ROOT + "log.compact",
             ROOT + "log.config",
             ROOT + "log.io",
-            ROOT + "log.move",
             ROOT + "log.retention",
             ROOT + "log.state",
             ROOT + "metrics",
             ROOT + "produce",
             ROOT + "replica",
-            ROOT + "replica.purge",
+            ROOT + "machine",
             ROOT + "replica.transport",
             WIRE,
             RECORD,
@@ -119,7 +125,42 @@ final class BrokerArchitectureTest {
             LOGGER);
 
     @ArchTest
-    static final ArchRule PURGES = mayUseOnly("replica.purge", ROOT + "concurrent", ROOT + "log.io", LOGGER);
+    static final ArchRule MACHINES = mayUseOnly("machine");
+
+    @ArchTest
+    static final ArchRule HOSTS = mayUseOnly(
+            "host",
+            ROOT + "cluster",
+            ROOT + "concurrent",
+            ROOT + "host.life",
+            ROOT + "log",
+            ROOT + "log.config",
+            ROOT + "log.io",
+            ROOT + "log.move",
+            ROOT + "machine",
+            ROOT + "replica",
+            ROOT + "replica.runtime",
+            ROOT + "service",
+            METADATA,
+            LOGGER);
+
+    @ArchTest
+    static final ArchRule LIVES_AND_SESSIONS_ARE_PURE = classes()
+            .that()
+            .resideInAnyPackage(ROOT + "host.life", ROOT + "cluster.session")
+            .should()
+            .onlyDependOnClassesThat(JavaClass.Predicates.resideInAnyPackage(
+                            ROOT + "host.life",
+                            ROOT + "cluster.session",
+                            ROOT + "replica",
+                            "io.lograft.model",
+                            "io.lograft.metadata.command",
+                            "io.lograft.metadata.image",
+                            "java.lang..",
+                            "java.util",
+                            "java.util.function",
+                            "java.util.stream")
+                    .or(JavaClass.Predicates.simpleName("ReplicaSpec")));
 
     @ArchTest
     static final ArchRule COMPACTION = mayUseOnly(
@@ -175,6 +216,8 @@ final class BrokerArchitectureTest {
     @ArchTest
     static final ArchRule CLUSTER = mayUseOnly(
             "cluster",
+            ROOT + "cluster.session",
+            ROOT + "machine",
             ROOT + "concurrent",
             ROOT + "log",
             ROOT + "log.config",

@@ -72,8 +72,8 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule FETCHED_RECORDS = mayUseOnly(
             "api.fetch",
-ROOT + "access",
-ROOT + "transport",
+            ROOT + "access",
+            ROOT + "transport",
             ROOT + "api",
             ROOT + "concurrent",
             ROOT + "log",

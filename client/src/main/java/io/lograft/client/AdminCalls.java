@@ -38,10 +38,13 @@ final class AdminCalls {
     }
 
     /** For a request that the broker may work on for {@code timeout}. */
-    <Q, R, T> CompletableFuture<T> callLongRunning(Calls.Question<Q, R> question, Duration timeout, Function<R, T> decode) {
+    <Q, R, T> CompletableFuture<T> callLongRunning(
+            Calls.Question<Q, R> question, Duration timeout, Function<R, T> decode) {
         CompletableFuture<T> done = new CompletableFuture<>();
         // The broker gives up first, so that its answer tells the outcome.
-        session.calls().anyBrokerLongRunning(question, timeout.toMillis() + timeoutMs, reply -> AdminReplies.finish(done, reply, decode));
+        session.calls()
+                .anyBrokerLongRunning(
+                        question, timeout.toMillis() + timeoutMs, reply -> AdminReplies.finish(done, reply, decode));
         return done;
     }
 

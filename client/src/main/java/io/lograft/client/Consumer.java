@@ -81,15 +81,15 @@ public final class Consumer implements AutoCloseable {
             case LATEST, FROM_NOW_ON -> LogEdge.LATEST;
             case ERROR -> null;
         };
-        LogEdge outOfRange = options.offsetReset() == OffsetReset.FROM_NOW_ON
-                ? LogEdge.EARLIEST
-                : reset;
+        LogEdge outOfRange = options.offsetReset() == OffsetReset.FROM_NOW_ON ? LogEdge.EARLIEST : reset;
         this.runtime = session.consumer(
                 new ConsumerRuntime.Settings(options.prefetchBytes(), options.partitionBytesMax(), outOfRange));
         this.warnings = new ConsumerWarnings(session);
         this.questions = new OffsetQuestions(session, requestTimeoutMs);
         this.assigned = new AssignedPartitions(runtime, reset);
-        this.group = groupId == null ? null : new GroupParticipant(session, assigned, this::signalStep, groupId, options, requestTimeoutMs);
+        this.group = groupId == null
+                ? null
+                : new GroupParticipant(session, assigned, this::signalStep, groupId, options, requestTimeoutMs);
         this.groupName = groupId == null ? "" : groupId;
         this.manual = new ManualAssignment(session, questions, assigned, group);
         this.feed = new RecordFeed(runtime, options, assigned.byName(), group);
@@ -233,7 +233,8 @@ public final class Consumer implements AutoCloseable {
     private void seekAll(TopicPartition[] partitions, LogEdge end) {
         enter();
         try {
-            for (TopicPartition partition : partitions.length == 0 ? assigned.byName().keySet() : List.of(partitions)) {
+            for (TopicPartition partition :
+                    partitions.length == 0 ? assigned.byName().keySet() : List.of(partitions)) {
                 assigned.of(partition).seek(end);
             }
         } finally {

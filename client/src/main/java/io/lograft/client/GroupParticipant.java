@@ -61,7 +61,13 @@ final class GroupParticipant {
     private Failure failure;
     private long autoCommitDueNs;
 
-    GroupParticipant(Session session, AssignedPartitions reading, Runnable onStep, String groupId, ConsumerOptions options, long requestTimeoutMs) {
+    GroupParticipant(
+            Session session,
+            AssignedPartitions reading,
+            Runnable onStep,
+            String groupId,
+            ConsumerOptions options,
+            long requestTimeoutMs) {
         this.session = session;
         this.reading = reading;
         this.groupId = groupId;

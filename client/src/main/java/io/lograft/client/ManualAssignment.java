@@ -24,6 +24,7 @@ final class ManualAssignment {
     private final AssignedPartitions assigned;
     /** Null without a group. */
     private final GroupParticipant group;
+
     private final StartPositions startPositions = new StartPositions();
 
     /** Topics of which all partitions are read, without a group that assigns them. */

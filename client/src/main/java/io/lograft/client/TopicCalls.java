@@ -144,6 +144,7 @@ final class TopicCalls {
     }
 
     private CompletableFuture<List<TopicDescription>> describe(DescribeTopicsRequest.Builder question) {
-        return calls.call(always(MetadataServiceGrpc.getDescribeTopicsMethod(), question.build()), AdminReplies::topics);
+        return calls.call(
+                always(MetadataServiceGrpc.getDescribeTopicsMethod(), question.build()), AdminReplies::topics);
     }
 }

@@ -17,8 +17,8 @@ final class ClassNamesTest {
 
     @Test
     void everyClassNameStandsOnce() throws IOException {
-        Map<String, List<Path>> byName =
-                mainSources().stream().collect(Collectors.groupingBy(file -> file.getFileName().toString()));
+        Map<String, List<Path>> byName = mainSources().stream()
+                .collect(Collectors.groupingBy(file -> file.getFileName().toString()));
 
         assertThat(byName).containsKeys("RecordBatch.java", "ClusterImage.java", "Consumer.java", "BrokerMain.java");
         assertThat(byName.values()).filteredOn(files -> files.size() > 1).isEmpty();
@@ -27,7 +27,9 @@ final class ClassNamesTest {
     private static List<Path> mainSources() throws IOException {
         List<Path> roots;
         try (Stream<Path> modules = Files.list(Shell.ROOT)) {
-            roots = modules.map(module -> module.resolve("src/main/java")).filter(Files::isDirectory).toList();
+            roots = modules.map(module -> module.resolve("src/main/java"))
+                    .filter(Files::isDirectory)
+                    .toList();
         }
         List<Path> sources = new ArrayList<>();
         for (Path root : roots) {

@@ -89,8 +89,19 @@ public record BatchHeader(
 
     /** The header that the batch has after {@link RecordBatch#assign}. */
     public BatchHeader assigned(long newBaseOffset, int newLeaderEpoch) {
-        return new BatchHeader(newBaseOffset, sizeBytes, newLeaderEpoch, crc, attributes, lastOffsetDelta,
-                baseTimestampMs, maxTimestampMs, producerId, producerEpoch, baseSequence, recordCount);
+        return new BatchHeader(
+                newBaseOffset,
+                sizeBytes,
+                newLeaderEpoch,
+                crc,
+                attributes,
+                lastOffsetDelta,
+                baseTimestampMs,
+                maxTimestampMs,
+                producerId,
+                producerEpoch,
+                baseSequence,
+                recordCount);
     }
 
     /** Offset of the last record. */

@@ -31,7 +31,8 @@ class BatchRoundTripTest {
         batch.assign(500, 3);
 
         assertThat(batch.verifyCrc()).isTrue();
-        assertThat(BatchValidator.forClients(1024).checkSingle(batch.bytes()).fault()).isEmpty();
+        assertThat(BatchValidator.forClients(1024).checkSingle(batch.bytes()).fault())
+                .isEmpty();
         assertThat(BatchValidator.forLeaders().checkRecords(batch, 1024)).isEmpty();
         assertThat(batch.header().codecBits()).isEqualTo(codec.bits());
         RecordCursor records = batch.records();

@@ -68,7 +68,8 @@ class BatchValidatorTest {
         assertThat(others.checkRecords(batch, 1000)).isEmpty();
         assertThat(batch.header().maxTimestampMs()).isEqualTo(20);
         assertThat(batch.verifyCrc()).isTrue();
-        assertThat(others.checkSingle(BatchRewriter.filler(7, 7_000_000, 0)).fault()).isEmpty();
+        assertThat(others.checkSingle(BatchRewriter.filler(7, 7_000_000, 0)).fault())
+                .isEmpty();
     }
 
     @Test
@@ -128,7 +129,8 @@ class BatchValidatorTest {
                 appended(b -> b.putInt(BatchHeader.RECORD_COUNT_POSITION, 3)),
                 ErrorCode.CORRUPT_BATCH,
                 "record count is 3 for 2 offsets");
-        assertThat(LEADERS.checkSingle(appended(b -> b.putInt(BatchHeader.LAST_OFFSET_DELTA_POSITION, 50))).fault())
+        assertThat(LEADERS.checkSingle(appended(b -> b.putInt(BatchHeader.LAST_OFFSET_DELTA_POSITION, 50)))
+                        .fault())
                 .as("compaction leaves gaps")
                 .isEmpty();
     }

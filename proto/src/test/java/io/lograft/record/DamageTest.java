@@ -36,7 +36,8 @@ class DamageTest {
 
     private static BatchFault faultOf(byte[] bytes) {
         return BatchValidator.forClients(1 << 20)
-                .checkSingle(ByteBuffer.wrap(bytes)).fault()
+                .checkSingle(ByteBuffer.wrap(bytes))
+                .fault()
                 .orElse(null);
     }
 

@@ -101,7 +101,9 @@ class GoldenBatchTest {
 
     private static List<String> read(Golden golden, byte[] bytes) {
         if (golden.magic == 2) {
-            assertThat(BatchValidator.forLeaders().checkSingle(ByteBuffer.wrap(bytes)).fault())
+            assertThat(BatchValidator.forLeaders()
+                            .checkSingle(ByteBuffer.wrap(bytes))
+                            .fault())
                     .isEmpty();
             return SampleBatch.lines(RecordBatch.of(bytes).records());
         }

@@ -12,11 +12,12 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /**
- * Writes who did what, a JSON document a line, and counts it. Changes are written each time. A line that would say the same
- * again is left out for a while, so that a busy or stubborn client does not bury the others. Safe for use by several threads.
+ * Writes who did what, a JSON document a line, and counts it. Changes are written each time. A line that would say the
+ * same again is left out for a while, so that a busy or stubborn client does not bury the others. Safe for use by
+ * several threads.
  */
 public final class Audit {
-    /** What is written, and for how long not again. */
+    /** The kinds of audit lines, each with the time in which it is not repeated. */
     public enum Event {
         LOGIN(60_000),
         LOGIN_FAILED(1_000),
@@ -39,7 +40,7 @@ public final class Audit {
     }
 
     private static final Set<Event> REFUSALS = Set.of(Event.LOGIN_FAILED, Event.DENIED, Event.WOULD_DENY);
-    /** Lines about one client in a round, so that nobody can wash the others out of the files. */
+    /** Lines about one client in a round, so that no client can wash the others out of the files. */
     private static final int REFUSALS_MAX = 20;
 
     private static final int REMEMBERED_MAX = 10_000;

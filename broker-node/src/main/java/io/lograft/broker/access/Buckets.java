@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What clients have used of their quotas. Work is never refused: it is paid afterwards, and the next waits until it is.
- * Safe for use by several threads.
+ * The debts of clients against their quotas. Work is never refused: it is paid afterwards, and the next waits until it
+ * is. Safe for use by several threads.
  */
 final class Buckets {
     /** Of unused quota so much is saved up. */
@@ -14,7 +14,9 @@ final class Buckets {
 
     private static final int BUCKETS_MAX = 100_000;
 
-    /** Clients share a bucket unless their quota tells them apart. A changed quota has new buckets, free of old debt. */
+    /**
+     * Clients share a bucket unless their quota tells them apart. A changed quota has new buckets, free of old debt.
+     */
     record Key(Quota quota, String user, String clientId) {
         static Key of(Quota quota, String user, String clientId) {
             return new Key(

@@ -14,7 +14,8 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Who has sent a request, and what they may do. The methods named refusal are for what is asked for by name, and are audited.
+ * The sender of a request, with its rights and quotas. The methods named refusal are for what is asked for by name, and
+ * are audited.
  *
  * @param request its kind, for the audit
  * @param isCharged another broker has counted it for quotas already
@@ -58,7 +59,7 @@ public record Caller(Gatekeeper gatekeeper, Identity identity, String clientId, 
                 : Optional.of(new Refusal(ErrorCode.UNKNOWN_TOPIC, "no topic has the id " + topic));
     }
 
-    /** Whoever writes under another's name can raise its sequence, and so silence it. */
+    /** A producer that writes under another's name can raise its sequence, and so silence it. */
     public Optional<Refusal> refusalToWriteAs(long producerId) {
         return isJudged() && NamedProducerId.isNamed(producerId)
                 ? gatekeeper.rights().reservedProducer(producerId).flatMap(name -> refusal(Operation.WRITE, name))
@@ -72,7 +73,10 @@ public record Caller(Gatekeeper gatekeeper, Identity identity, String clientId, 
                 : refusalToWriteAs(batch.getLong(batch.position() + BatchHeader.PRODUCER_ID_POSITION));
     }
 
-    /** What a group keeps beside a member's pattern, so that it matches only the topics that they may read. */
+    /**
+     * The identity that a group keeps beside a member's pattern, so that it matches only the topics that the member may
+     * read.
+     */
     public String readerOf(String pattern) {
         boolean isKept =
                 isJudged() && !pattern.isEmpty() && gatekeeper.image().metadataVersion() >= MetadataVersion.ACCESS;

@@ -16,7 +16,10 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Applies the newest {@link Rights} as the broker's mode demands, and has the audit told. Safe for use by several threads. */
+/**
+ * Applies the newest {@link Rights} as the broker's mode demands, and has the audit told. Safe for use by several
+ * threads.
+ */
 public final class Gatekeeper {
     /** How often open streams and connections are judged again. */
     public static final long LOOK_MS = 250;
@@ -31,7 +34,9 @@ public final class Gatekeeper {
 
     private record Use(Identity who, Operation operation, Resource resource) {}
 
-    /** What has passed is kept, so that a batch costs one look-up: until rights change, or the audit is to hear of it again. */
+    /**
+     * Allowed uses are cached, so that a batch costs one look-up: until rights change, or the next audit line is due.
+     */
     private record Known(ClusterImage image, Rights rights, Map<Use, Long> passesUntilMs) {}
 
     private final SecurityMode mode;
@@ -106,7 +111,10 @@ public final class Gatekeeper {
         return image.get().index() == 0 ? Optional.of(NO_METADATA) : Optional.empty();
     }
 
-    /** Why somebody is not served at all, or not any longer. Asked at each request, and again for all that stays open. */
+    /**
+     * The reason why a client is not served at all, or not any longer. Asked at each request, and again for all that
+     * stays open.
+     */
     public Optional<Refusal> refusalOf(Identity who) {
         if (mode == SecurityMode.OPEN || who.isBroker()) {
             return Optional.empty();
@@ -226,7 +234,9 @@ public final class Gatekeeper {
         return throttledMs.sum() / 1_000.0;
     }
 
-    /** Who was served without an identity of late, and would be shut out by {@link SecurityMode#REQUIRED}. */
+    /**
+     * The hosts that were served without an identity of late, and would be shut out by {@link SecurityMode#REQUIRED}.
+     */
     public List<String> anonymousHosts() {
         return anonymousMs.keySet().stream().sorted().toList();
     }

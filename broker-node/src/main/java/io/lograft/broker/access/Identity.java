@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * Who is at the other end of a connection or call.
+ * The user or broker at the other end of a connection or call.
  *
  * @param host their IP address
  * @param password what they have signed in against, so that a change of it ends the sign-in
@@ -16,7 +16,7 @@ import java.util.Optional;
 public record Identity(String name, Proof proof, String host, long expiresMs, Optional<StoredPassword> password) {
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** What was shown. The names are stored with the patterns of groups. */
+    /** The means of authentication. The names are stored with the patterns of groups. */
     public enum Proof {
         NONE,
         CERTIFICATE,
@@ -51,7 +51,7 @@ public record Identity(String name, Proof proof, String host, long expiresMs, Op
         return new Identity(URLDecoder.decode(parts[2], StandardCharsets.UTF_8), Proof.valueOf(parts[0]), parts[1]);
     }
 
-    /** What rights depend on, in ASCII, for another broker. */
+    /** The fields that rights depend on, in ASCII, for another broker. */
     public String text() {
         return proof + " " + host + " " + URLEncoder.encode(name, StandardCharsets.UTF_8);
     }

@@ -3,7 +3,7 @@ package io.lograft.broker.access;
 import io.lograft.metadata.image.TopicImage;
 import java.util.Optional;
 
-/** What a change of a topic costs of the quota for changes: its partitions, as in Kafka, and at least 1. Pure. */
+/** The cost of a topic's change in the quota for changes: its partitions, as in Kafka, and at least 1. Pure. */
 public final class Mutations {
     /** More are refused, and a refusal must not cost hours. */
     private static final int PARTITIONS_MAX = 10_000;

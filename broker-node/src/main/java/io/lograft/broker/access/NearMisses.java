@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds the rules that somebody may have expected to allow what is denied. Pure. */
+/** Finds the rules that nearly allow a denied request. Pure. */
 public record NearMisses(Rights rights, Identity who, Operation operation, Resource resource) {
     private static final int SHOWN_MAX = 10;
 

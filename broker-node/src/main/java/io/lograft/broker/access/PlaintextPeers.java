@@ -7,9 +7,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Which brokers may call this one without TLS although it requires it: those that have said of late, asked over TLS, that
- * their mode is optional. Such a broker lets everybody do everything anyway, and without this the last rolling restart
- * would split the cluster. Safe for use by several threads.
+ * Which brokers may call this one without TLS although it requires it: those that have said of late, asked over TLS,
+ * that their mode is optional. Such a broker lets every client do everything anyway, and without this the last rolling
+ * restart would split the cluster. Safe for use by several threads.
  */
 public final class PlaintextPeers {
     private static final long BELIEVED_MS = 10_000;
@@ -27,7 +27,7 @@ public final class PlaintextPeers {
         return hasRefused.getAndSet(false) || !admitted().isEmpty();
     }
 
-    public void heard(int broker, boolean isOptional) {
+    public void record(int broker, boolean isOptional) {
         optionalUntilMs.put(broker, clock.nowMs() + (isOptional ? BELIEVED_MS : 0));
     }
 

@@ -2,7 +2,7 @@ package io.lograft.broker.access;
 
 import io.lograft.model.ErrorCode;
 
-/** Why a caller is not served. The message is for that caller, so it names nobody else's rights. */
+/** Why a caller is not served. The message is for that caller, so it names no other user's rights. */
 public record Refusal(ErrorCode code, String message) {
     public static Refusal unauthenticated(String message) {
         return new Refusal(ErrorCode.UNAUTHENTICATED, message);

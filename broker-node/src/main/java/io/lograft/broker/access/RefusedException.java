@@ -18,7 +18,7 @@ public final class RefusedException extends RuntimeException {
         return new RefusedException(Refusal.unauthenticated(message));
     }
 
-    /** What a future has failed with; anything unforeseen refuses too. */
+    /** The refusal in a future's failure; an unforeseen failure refuses too. */
     public static Refusal in(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         return cause instanceof RefusedException refused

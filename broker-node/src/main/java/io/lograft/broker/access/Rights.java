@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * denied. Immutable and pure.
  */
 public final class Rights {
-    /** What has decided; {@code rule} is empty where no rule did. */
+    /** A decision with its ground; {@code rule} is empty where no rule did. */
     public record Verdict(Ground ground, Optional<AccessRule> rule) {
         public boolean isAllowed() {
             return ground == Ground.BROKER

@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /** The values of {@code security.mode}. */
 public enum SecurityMode {
-    /** No TLS; everybody may do everything. */
+    /** No TLS; every client may do everything. */
     OPEN,
     /** The step between the other two: TLS and plaintext are served, and what rules would deny is only written down. */
     OPTIONAL,

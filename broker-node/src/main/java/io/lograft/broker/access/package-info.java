@@ -1,2 +1,2 @@
-/** Who may do what, and how much of it, for all protocols. Knows no network, and time by a clock that it is given. */
+/** Rights and quotas, for all protocols. Knows no network, and time by a clock that it is given. */
 package io.lograft.broker.access;

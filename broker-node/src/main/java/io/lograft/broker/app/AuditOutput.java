@@ -17,7 +17,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
-/** Where the lines of the audit go: as they are, whatever level and format the log has. Written by a thread of its own. */
+/**
+ * Where the lines of the audit go: as they are, whatever level and format the log has. Written by a thread of its own.
+ */
 final class AuditOutput implements Consumer<String>, AutoCloseable {
     /** Behind so many the broker waits for the disk; no line is dropped for that. */
     private static final int WAITING_LINES_MAX = 16_384;

@@ -82,7 +82,7 @@ record BrokerArguments(Verb verb, Optional<Path> configFile, List<String> sets, 
         return isShort ? 2 : argument.length();
     }
 
-    /** What was meant, for those who have Kafka's commands in their fingers. */
+    /** A hint for an argument that looks like one of Kafka's. */
     private static String advice(Verb verb, String argument) {
         if (argument.equals("-daemon")) {
             return "; did you mean --daemon?";

@@ -8,7 +8,7 @@ import io.lograft.broker.app.config.HostPort;
 import io.lograft.broker.app.config.KafkaServerFile;
 import io.lograft.broker.app.config.MetadataConfig;
 import io.lograft.broker.app.config.OwnMachine;
-import io.lograft.broker.app.storage.LastDirectoryException;
+import io.lograft.broker.host.LastDirectoryException;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Json;
 import io.lograft.cli.ResultStream;
@@ -39,9 +39,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The process of a broker: {@code start} runs one until it is told to stop (SIGTERM, an orderly stop), {@code stop} tells
- * one that was started with the same configuration. Exit status 0 done, 1 failed, 2 wrong usage; a failure is one line
- * on standard error.
+ * The process of a broker: {@code start} runs one until it is told to stop (SIGTERM, an orderly stop), {@code stop}
+ * tells one that was started with the same configuration. Exit status 0 done, 1 failed, 2 wrong usage; a failure is one
+ * line on standard error.
  */
 public final class BrokerMain {
     private static final Duration STOP_MAX = Duration.ofSeconds(60);
@@ -143,7 +143,7 @@ public final class BrokerMain {
         }
         ConfigReading reading = ConfigLoader.read(arguments.configFile(), environment, arguments.sets());
         return arguments.verb() == BrokerArguments.Verb.STOP
-                ? stop(arguments, reading.config(), new BrokerDirectories(reading.config()))
+                ? stop(arguments, reading.config(), new DirectoryLayout(reading.config()))
                 : start(arguments, reading, Return.ONCE_READY);
     }
 
@@ -180,7 +180,7 @@ public final class BrokerMain {
     private int start(BrokerArguments arguments, ConfigReading reading, Return when)
             throws ConfigException, IOException, InterruptedException {
         BrokerConfig config = reading.config();
-        BrokerDirectories directories = new BrokerDirectories(config);
+        DirectoryLayout directories = new DirectoryLayout(config);
         OpenListeners listeners = new OpenListeners(config);
         directories.prepare();
         listeners.check();
@@ -202,7 +202,7 @@ public final class BrokerMain {
         return startHere(reading, directories);
     }
 
-    /** What an operator wants to find at the top of a log. */
+    /** Logs the facts that an operator looks for first. */
     private static void tell(ConfigReading reading) {
         BrokerConfig config = reading.config();
         String changes = reading.changes().entrySet().stream()
@@ -227,8 +227,7 @@ public final class BrokerMain {
         return version == null ? "development" : version;
     }
 
-    private int startHere(ConfigReading reading, BrokerDirectories directories)
-            throws IOException, InterruptedException {
+    private int startHere(ConfigReading reading, DirectoryLayout directories) throws IOException, InterruptedException {
         AutoCloseable node;
         try {
             node = nodes.start(reading);
@@ -250,7 +249,7 @@ public final class BrokerMain {
         return 0;
     }
 
-    private void stopHere(AutoCloseable node, BrokerDirectories directories, CountDownLatch stopped) {
+    private void stopHere(AutoCloseable node, DirectoryLayout directories, CountDownLatch stopped) {
         try {
             node.close();
             directories.unmark();
@@ -260,9 +259,9 @@ public final class BrokerMain {
         stopped.countDown();
     }
 
-    private int startAside(BrokerArguments arguments, BrokerConfig config, BrokerDirectories directories, Return when)
+    private int startAside(BrokerArguments arguments, BrokerConfig config, DirectoryLayout directories, Return when)
             throws IOException, InterruptedException {
-        // Whoever listens there would be asked in place of the new broker whether it is ready.
+        // A process that listens there would be asked in place of the new broker whether it is ready.
         for (HostPort listener :
                 List.of(config.network().grpc(), config.network().http())) {
             if (ReadyProbe.isTaken(local(listener))) {
@@ -327,15 +326,16 @@ public final class BrokerMain {
     }
 
     /**
-     * The other voters of the configuration that take no connections, for a message; empty for none. They are asked at their
-     * gRPC ports, as the Raft ports of all are closed until the quorum forms.
+     * The other voters of the configuration that take no connections, for a message; empty for none. They are asked at
+     * their gRPC ports, as the Raft ports of all are closed until the quorum forms.
      */
     static String silentVoters(BrokerConfig config, Predicate<InetSocketAddress> isTaken) {
         return config.metadata().voters().stream()
                 .filter(voter -> !voter.broker().equals(config.brokerId()))
                 .filter(voter -> !isTaken.test(new InetSocketAddress(AddressText.bare(voter.host()), voter.grpcPort())))
-                .map(voter -> (voter.broker().equals(MetadataConfig.UNKNOWN_VOTER) ? "a broker" : "voter " + voter.broker())
-                        + " at " + AddressText.of(voter.host(), voter.grpcPort()))
+                .map(voter ->
+                        (voter.broker().equals(MetadataConfig.UNKNOWN_VOTER) ? "a broker" : "voter " + voter.broker())
+                                + " at " + AddressText.of(voter.host(), voter.grpcPort()))
                 .collect(Collectors.joining(" and "));
     }
 
@@ -357,7 +357,7 @@ public final class BrokerMain {
                 : new InetSocketAddress(listener.host(), listener.port());
     }
 
-    private int stop(BrokerArguments arguments, BrokerConfig config, BrokerDirectories directories)
+    private int stop(BrokerArguments arguments, BrokerConfig config, DirectoryLayout directories)
             throws IOException, InterruptedException {
         Optional<ProcessHandle> found = directories.runningProcess();
         if (found.isEmpty()) {

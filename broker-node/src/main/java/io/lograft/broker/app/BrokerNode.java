@@ -1,31 +1,17 @@
 package io.lograft.broker.app;
 
-import com.google.protobuf.ByteString;
 import io.lograft.broker.api.operations.PeerCalls;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.CleanerConfig;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.ConfigReading;
 import io.lograft.broker.app.config.HostPort;
-import io.lograft.broker.app.config.NetworkConfig;
-import io.lograft.broker.app.storage.DirectoryAdmin;
-import io.lograft.broker.app.storage.DirectoryHosts;
-import io.lograft.broker.app.storage.DirectoryMoves;
-import io.lograft.broker.app.storage.DiskReserve;
-import io.lograft.broker.app.storage.LogStorage;
-import io.lograft.broker.app.storage.LogStorages;
 import io.lograft.broker.cluster.BrokerSession;
-import io.lograft.broker.cluster.LivePeers;
-import io.lograft.broker.cluster.MetadataProposals;
-import io.lograft.broker.cluster.ReplicaDefaults;
-import io.lograft.broker.cluster.ReplicaFeed;
-import io.lograft.broker.cluster.SessionConfig;
 import io.lograft.broker.cluster.UncleanElectionAlarm;
 import io.lograft.broker.concurrent.Clock;
-import io.lograft.broker.concurrent.ClockAgreement;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
-import io.lograft.broker.concurrent.Workers;
+import io.lograft.broker.concurrent.SystemThreads;
 import io.lograft.broker.console.ConsoleAccess;
 import io.lograft.broker.console.ConsoleHandler;
 import io.lograft.broker.controller.BrokerFacts;
@@ -35,34 +21,23 @@ import io.lograft.broker.controller.LivenessSettings;
 import io.lograft.broker.gateway.LogServiceApi;
 import io.lograft.broker.gateway.OwnClients;
 import io.lograft.broker.group.runtime.CoordinatorRuntime;
+import io.lograft.broker.host.DirectoryAdmin;
+import io.lograft.broker.host.LogStorages;
 import io.lograft.broker.metrics.MicrometerMetrics;
-import io.lograft.broker.replica.ReplicaSettings;
 import io.lograft.broker.replica.compaction.Compactor;
-import io.lograft.broker.replica.runtime.DiskRoom;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.Ports;
-import io.lograft.broker.replica.runtime.ReplicaHost;
-import io.lograft.broker.replica.runtime.RetentionPace;
-import io.lograft.broker.replica.transport.LeaderConnections;
-import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.broker.transport.GrpcTransport;
-import io.lograft.broker.transport.PeerChannels;
-import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.AddressText;
-import io.lograft.model.PartitionId;
+import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.ProbeResponse;
-import io.lograft.proto.v1.ReplicateRequest;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -79,18 +54,16 @@ import org.slf4j.LoggerFactory;
 public final class BrokerNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerNode.class);
     private static final String LOOPBACK = "127.0.0.1";
-    private static final int LOOP_TASKS_MAX = 20_000;
     private static final int LOOPS = Math.max(2, Runtime.getRuntime().availableProcessors());
-    /** Each batch passes a network loop and a partition loop. More of them than cores only part what could be sent together. */
+    /**
+     * Each batch passes a network loop and a partition loop. More of them than cores only part what could be sent
+     * together.
+     */
     private static final int WRITE_LOOPS = LOOPS / 2;
-
-    /** The file system commits its journal once for all fsyncs that wait, so many at a time cost hardly more than one. */
-    private static final int FLUSH_THREADS = 64;
 
     private static final long DRAIN_MS_MAX = 10_000;
     private static final long HAND_OVER_MS_MAX = 3_000;
     private static final long STOP_MS_MAX = 20_000;
-    private static final long CHECKPOINT_MS = 5_000;
     private static final long HEALTH_MS = 100;
     private static final long RESERVE_LOOK_MS = 500;
 
@@ -99,28 +72,13 @@ public final class BrokerNode implements AutoCloseable {
     private final NodeSecurity security;
     private final GrpcTransport transport;
     private final EventLoop metadataLoop;
-    private final EventLoopGroup partitionLoops;
-    private final EventLoopGroup codecLoops;
     private final EventLoopGroup fetchLoops;
-    private final EventLoopGroup groupLoops;
-    private final List<Workers> storageThreads = new ArrayList<>();
-    private final Workers flushThreads;
-    private final Workers reserveThread;
+    private final SystemThreads systemThreads;
     private final LogStorages storages;
-    private final PartitionRegistry registry = new PartitionRegistry();
+    private final ClusterMember member;
     private final BrokerSession session;
-    private final ImageFacts facts;
-    private final PeerChannels peers;
-    private final CoordinatorRuntime coordinators;
-    private final LeaderConnections leaders;
-    private final ReplicationServer followers;
-    private final DirectoryHosts hosts;
     private final Compactor compactor;
-    private final DirectoryMoves moves;
-    private final DamagedLogs damagedLogs;
-    private final BrokerStartup startup;
     private final ControllerNode controller;
-    private final ClockAgreement clocks = new ClockAgreement(Clock.SYSTEM);
     private final LogServiceApi logService;
     private final Endpoints endpoints;
     private final NodeServices.Parts serviceParts;
@@ -141,16 +99,16 @@ public final class BrokerNode implements AutoCloseable {
             node.endpoints.start(node.insight::scrape, node.console);
             node.security.start(node.metrics);
             node.insight.start(node.metadataLoop);
-            node.checkRaftListener();
+            VoterPorts.checkRaftListener(node.config);
             node.kafka.start(node.serviceParts, node.sharedServices, node.security, node.fetchLoops, node.metrics);
-            node.warnOfStaleVoters();
+            VoterPorts.warnOfStaleVoters(node.config, node.grpcPort());
             node.controller.start();
-            node.startup.begin();
+            node.member.start();
             node.compactor.start();
-            node.metadataLoop.scheduleEvery(CHECKPOINT_MS, node.hosts::checkpoint);
-            node.kafka.keepAnnounced(node.metadataLoop, new PeerCalls(node.peers::channelTo));
+
+            node.kafka.keepAnnounced(node.metadataLoop, new PeerCalls(node.member.peers()::channelTo));
             node.metadataLoop.scheduleEvery(HEALTH_MS, node.endpoints::tellHealth);
-            node.keepReserves(BrokerDirectories.reserves(node.config));
+            node.keepReserves(DirectoryLayout.reserves(node.config));
             return node;
         } catch (IOException failed) {
             node.abandon();
@@ -162,49 +120,31 @@ public final class BrokerNode implements AutoCloseable {
         config = reading.config();
         security = new NodeSecurity(config, this::image, WRITE_LOOPS, fatal);
         transport = security.transport();
-        BrokerDirectories.separate(config);
+        DirectoryLayout.separate(config);
         storages = LogStorages.open(
                 config.brokerId(),
-                config.storage().directories(),
-                OpenFileLimit.openFiles(config.storage().openFilesMax()));
-        metadataLoop = new EventLoop("metadata", Clock.SYSTEM, LOOP_TASKS_MAX, fatal);
-        partitionLoops = new EventLoopGroup("partition", WRITE_LOOPS, clocks, LOOP_TASKS_MAX, fatal);
-        codecLoops = new EventLoopGroup("codec", LOOPS, clocks, LOOP_TASKS_MAX, fatal);
-        fetchLoops = new EventLoopGroup("fetch", LOOPS, clocks, LOOP_TASKS_MAX, fatal);
-        groupLoops = new EventLoopGroup("group", LOOPS, clocks, LOOP_TASKS_MAX, fatal);
-        reserveThread = new Workers("reserve", 1, fatal);
-        flushThreads = new Workers("flush", FLUSH_THREADS, fatal);
-        BrokerReadiness readiness = new BrokerReadiness(config.brokerId());
-        StartupRelay relay = new StartupRelay(readiness, clocks, fatal);
-        session = new BrokerSession(sessionConfig(), metadataLoop, transport, relay);
-        facts = new ImageFacts(session::image);
-        coordinators = coordinatorRuntime();
-        peers = new PeerChannels(transport, facts::address);
-        leaders = new LeaderConnections(metadataLoop, peers, registry, this::hello);
-        session.addListener(new LivePeers(config.brokerId(), leaders::keepOpen));
-        followers = new ReplicationServer(session::clusterId, registry);
-        hosts = directoryHosts(fatal);
+                LocalDisk.of(
+                        config.storage().directories(),
+                        OpenFileLimit.openFiles(config.storage().openFilesMax())));
+        systemThreads = new SystemThreads(fatal);
+        member = new ClusterMember(
+                ClusterMemberSettings.of(config, WRITE_LOOPS, storages, this::ownListener),
+                new ClusterMember.Environment(
+                        systemThreads, Clock.SYSTEM, transport, storages, metrics, this::votersKnown, fatal),
+                ClusterMember.Interceptors.NONE);
+        session = member.session();
+        metadataLoop = member.loop();
+        fetchLoops = systemThreads.loops("fetch", LOOPS, member.clocks());
         compactor = compactor(fatal);
-        moves = new DirectoryMoves(
-                config.brokerId(),
-                session,
-                metadataLoop,
-                hosts,
-                config.storage().upkeep().moveBytesPerSecond(),
-                fatal);
-        damagedLogs = new DamagedLogs(config.brokerId(), session, metadataLoop, hosts, leaders);
-        ReplicaFeed feed = new ReplicaFeed(config.brokerId(), hosts, replicaDefaults());
-        startup = new BrokerStartup(config.brokerId(), session, config.storage().log(), hosts, feed, damagedLogs);
-        relay.joined(startup);
         controller = controllerNode(fatal);
-        relay.tells(controller);
+        BrokerReadiness readiness = member.readiness();
         readiness.noteFrom(this::note);
         readiness.alsoAwaits(
                 controller::missing, () -> controller.obstacle(session.image().index()));
         session.addListener(new UncleanElectionAlarm(config.brokerId(), metrics));
         NodeGauges gauges = new NodeGauges(metrics, config, session);
-        gauges.ofPartitions(registry);
-        gauges.ofStorage(registry, storages, hosts, clocks);
+        gauges.ofPartitions(member.registry());
+        gauges.ofStorage(member.registry(), storages, member.hosts(), member.clocks());
         gauges.ofMetadata(controller);
         OwnClients ownClients = new OwnClients(this::ownAddress, security.credentials());
         logService = new LogServiceApi(ownClients, fatal);
@@ -212,11 +152,12 @@ public final class BrokerNode implements AutoCloseable {
                 config,
                 session,
                 controller,
-                registry,
-                followers,
-                new NodeServices.Clients(facts, peers, coordinators),
-                new DirectoryAdmin(storages, hosts, moves));
-        NodeServices.Threads threads = new NodeServices.Threads(metadataLoop, fetchLoops, codecLoops);
+                member.registry(),
+                member.followers(),
+                new NodeServices.Clients(new ImageFacts(session::image), member.peers(), coordinatorRuntime()),
+                new DirectoryAdmin(storages, member.hosts(), member.moves()));
+        NodeServices.Threads threads = new NodeServices.Threads(
+                metadataLoop, fetchLoops, systemThreads.loops("codec", LOOPS, member.clocks()));
         sharedServices = SharedServices.of(serviceParts, threads);
         insight = new NodeInsight(reading, serviceParts, sharedServices, metrics, fatal);
         console = new ConsoleHandler(
@@ -234,86 +175,31 @@ public final class BrokerNode implements AutoCloseable {
                         threads,
                         metrics,
                         List.of(logService, insight.service(), security.service(session::submit))),
-                peers,
+                member.peers(),
                 metrics,
                 readiness,
                 fatal);
         kafka = new KafkaEndpoints(config, session, endpoints);
     }
 
-    /**
-     * The Raft server opens its port in the background, only once the quorum forms; whether it can is better known at once.
-     */
-    private void checkRaftListener() throws IOException {
-        if (!config.isVoter()) {
-            return;
-        }
-        HostPort raft = config.network().raft();
-        try (ServerSocket socket = new ServerSocket()) {
-            // As the Raft server does; connections of a former process that have just ended do not count.
-            socket.setReuseAddress(true);
-            socket.bind(Endpoints.address(raft));
-        } catch (IOException taken) {
-            throw new PortTakenException("raft", raft, taken);
-        }
-    }
-
-    /** Others find this broker by its registration, but a quorum forms, and is found at first, by the configuration alone. */
-    private void warnOfStaleVoters() {
-        HostPort advertised = config.network().advertised();
-        for (VoterAddress voter : config.metadata().voters()) {
-            if (voter.broker().equals(config.brokerId())
-                    && voter.grpcPort() != grpcPort()
-                    && voter.grpcPort() != advertised.port()) {
-                LOG.warn(
-                        "metadata.voters says that this broker is reached at port {}, but its gRPC port is {}; write"
-                                + " {}",
-                        voter.grpcPort(),
-                        grpcPort(),
-                        new VoterAddress(voter.broker(), voter.host(), voter.raftPort(), grpcPort()));
-            }
-        }
+    private void votersKnown(VoterSet voters, Set<BrokerId> stalled) {
+        controller.votersAnnounced(voters, stalled);
     }
 
     private ClusterImage image() {
         return session.image();
     }
 
-    private ReplicaDefaults replicaDefaults() {
-        return new ReplicaDefaults(-1, config.storage().log(), config.storage().produce());
-    }
-
     private CoordinatorRuntime coordinatorRuntime() {
         CoordinatorRuntime made = new CoordinatorRuntime(
-                groupLoops,
-                clocks::isSound,
+                systemThreads.loops("group", LOOPS, member.clocks()),
+                member.clocks()::isSound,
                 session::image,
                 config.groups().settings(),
                 GroupKinds::create,
                 security::mayRead);
-        registry.watch(made);
+        member.registry().watch(made);
         session.addListener(made::imageChanged);
-        return made;
-    }
-
-    /** Each directory has a storage thread, a watch on its room and replicas of its own. */
-    private DirectoryHosts directoryHosts(Consumer<Throwable> fatal) {
-        DirectoryHosts made = new DirectoryHosts(config.brokerId(), session, metadataLoop, storages, fatal);
-        for (LogStorage storage : storages.opened()) {
-            Workers thread = new Workers("storage-" + storageThreads.size(), 1, fatal);
-            storageThreads.add(thread);
-            DiskRoom room = new DiskRoom();
-            Ports ports = new Ports(
-                    followers,
-                    leaders,
-                    new MetadataProposals(config.brokerId(), session),
-                    flushThreads,
-                    storageFailures(made, storage),
-                    room,
-                    metrics);
-            ReplicaHost replicas = new ReplicaHost(storage.directory(), hostSetup(thread, fatal), registry, ports);
-            made.add(new DirectoryHosts.Host(storage, replicas, room));
-        }
         return made;
     }
 
@@ -324,21 +210,24 @@ public final class BrokerNode implements AutoCloseable {
                 cleaner.bufferBytes(),
                 cleaner.bytesPerSecondMax(),
                 cleaner.backoff().toMillis());
-        return new Compactor(registry, settings, clocks, new Compactor.Figures(metrics), fatal);
+        return new Compactor(member.registry(), settings, member.clocks(), new Compactor.Figures(metrics), fatal);
     }
 
     private ControllerNode controllerNode(Consumer<Throwable> fatal) {
         return new ControllerNode(
-                security.guarding(BrokerDirectories.quorum(config)),
+                security.guarding(DirectoryLayout.quorum(config)),
                 ControllerSettings.of(LivenessSettings.of(
                         config.liveness().sessionTimeout().toMillis(),
                         config.liveness().disconnectGrace().toMillis())),
                 transport,
-                peers,
+                member.peers(),
                 new BrokerFacts() {
                     @Override
                     public ProbeResponse identity() {
-                        return BrokerNode.this.identity();
+                        return session.identity()
+                                .addAllKafkaAddresses(kafka.endpoints())
+                                .setProtection(security.protection())
+                                .build();
                     }
 
                     @Override
@@ -351,6 +240,7 @@ public final class BrokerNode implements AutoCloseable {
 
     /** On a thread of its own, as a disk that hangs must not hold up more than its reserve. */
     private void keepReserves(List<DiskReserve> reserves) {
+        Executor reserveThread = systemThreads.workers("reserve", 1);
         metadataLoop.scheduleEvery(RESERVE_LOOK_MS, () -> reserveThread.execute(() -> look(reserves)));
     }
 
@@ -365,91 +255,13 @@ public final class BrokerNode implements AutoCloseable {
             }
         }
         // Which of them share a disk is not asked: at worst records are refused a little early.
-        hosts.withhold(lackingBytes);
+        member.hosts().withhold(lackingBytes);
     }
 
     private String note() {
-        return Stream.of(controller.note(), storages.note(), hosts.note(), security.note())
+        return Stream.of(controller.note(), storages.note(), member.replicas().note(), security.note())
                 .filter(text -> !text.isEmpty())
                 .collect(Collectors.joining("; "));
-    }
-
-    private ProbeResponse identity() {
-        UUID incarnation = session.incarnation();
-        ByteBuffer bytes = ByteBuffer.allocate(16)
-                .putLong(incarnation.getMostSignificantBits())
-                .putLong(incarnation.getLeastSignificantBits())
-                .flip();
-        return ProbeResponse.newBuilder()
-                .setBrokerId(config.brokerId().value())
-                .setBrokerEpoch(session.brokerEpoch())
-                .addAllKafkaAddresses(kafka.endpoints())
-                .setProtection(security.protection())
-                .setIncarnationId(ByteString.copyFrom(bytes))
-                .setClusterId(session.clusterId())
-                .build();
-    }
-
-    private SessionConfig sessionConfig() {
-        NetworkConfig network = config.network();
-        String raft = config.isVoter() ? network.raft().toString() : "";
-        List<VoterAddress> voters = config.metadata().voters();
-        return new SessionConfig(
-                config.brokerId(),
-                UUID.randomUUID(),
-                new BrokerAddress(
-                        network.advertised().host(), network.advertised().port(), raft),
-                this::ownListener,
-                storages::registration,
-                storages.clusterId(),
-                voters,
-                new SessionConfig.Times(
-                        config.liveness().heartbeatInterval().toMillis(),
-                        config.liveness().sessionTimeout().toMillis(),
-                        SessionConfig.Times.STANDARD.requestTimeoutMs()));
-    }
-
-    private ReplicaHost.Setup hostSetup(Workers storageThread, Consumer<Throwable> fatal) {
-        ReplicaSettings standard = ReplicaSettings.DEFAULT;
-        ReplicaSettings settings = new ReplicaSettings(
-                config.liveness().replicaLagMax().toMillis(),
-                standard.streamlessTimeMaxMs(),
-                standard.windowBytes(),
-                standard.appendBytesMax(),
-                standard.pendingRequestsMax(),
-                standard.proposalRetryMs(),
-                standard.followRetryMs());
-        RetentionPace retention = new RetentionPace(
-                config.storage().upkeep().retentionCheckInterval().toMillis(), clocks::isSound);
-        return new ReplicaHost.Setup(
-                partitionLoops,
-                storageThread,
-                flushThreads,
-                clocks,
-                new ReplicaHost.Settings(settings, config.storage().recoveryThreads(), retention),
-                fatal);
-    }
-
-    private ReplicateRequest.Hello hello() {
-        return ReplicateRequest.Hello.newBuilder()
-                .setClusterId(session.clusterId())
-                .setBrokerId(config.brokerId().value())
-                .setBrokerEpoch(session.brokerEpoch())
-                .build();
-    }
-
-    private Ports.StorageFailures storageFailures(DirectoryHosts directories, LogStorage storage) {
-        return new Ports.StorageFailures() {
-            @Override
-            public void failed(String what, IOException cause) {
-                directories.failed(storage.directoryId(), what, cause);
-            }
-
-            @Override
-            public void damaged(PartitionId partition, String name, IOException damage) {
-                damagedLogs.found(partition, name, damage);
-            }
-        };
     }
 
     /** The gRPC port that it listens at. */
@@ -475,17 +287,16 @@ public final class BrokerNode implements AutoCloseable {
         LOG.info("broker {} stops", config.brokerId());
         endpoints.stopping();
         await("drain", DRAIN_MS_MAX, session.drain());
-        // Last of what needs the controller here: whoever is it now finds this broker drained already.
+        // No later step needs the controller, and the next controller finds this broker drained already.
         await("hand-over of the controller", HAND_OVER_MS_MAX + 1_000, controller.handOver(HAND_OVER_MS_MAX));
-        moves.close();
-        leaders.close();
+
         compactor.close();
-        await("clean stop of the logs", STOP_MS_MAX, hosts.stopCleanly());
+        await("clean stop of the logs", STOP_MS_MAX, member.stopCleanly());
         abandon();
         LOG.info("broker {} has stopped", config.brokerId());
     }
 
-    private void await(String what, long msMax, java.util.concurrent.Future<Void> done) {
+    private void await(String what, long msMax, Future<Void> done) {
         try {
             done.get(msMax, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
@@ -500,7 +311,7 @@ public final class BrokerNode implements AutoCloseable {
     /** Ends everything without ceremony. */
     private void abandon() {
         logService.close();
-        moves.close();
+        member.moves().close();
         session.close();
         compactor.close();
         kafka.close();
@@ -508,16 +319,9 @@ public final class BrokerNode implements AutoCloseable {
         endpoints.close();
         insight.close();
         controller.close();
-        peers.close();
+        member.peers().close();
         security.close();
-        partitionLoops.close();
-        codecLoops.close();
-        fetchLoops.close();
-        groupLoops.close();
-        metadataLoop.close();
-        storageThreads.forEach(Workers::close);
-        flushThreads.close();
-        reserveThread.close();
+        systemThreads.close();
         storages.close();
         transport.close();
         metrics.close();

@@ -18,13 +18,13 @@ final class BrokerReadiness {
         this.broker = broker;
     }
 
-    /** What else an operator should know; it keeps the broker neither from working nor from serving. */
+    /** Sets the source of notes for operators; a note changes neither health nor readiness. */
     void noteFrom(Supplier<String> source) {
         note = source;
     }
 
     /**
-     * What the broker's own voter waits for.
+     * Readiness also waits for the broker's own voter.
      *
      * @param missing what keeps it from starting
      * @param obstacle what keeps the quorum from bearing the loss of a broker, as far as this start has to see to it;

@@ -1,12 +1,20 @@
 package io.lograft.broker.app;
 
-import io.lograft.broker.app.storage.DirectoryHosts;
-import io.lograft.broker.app.storage.UnclaimedLogs;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.cluster.ImageListener;
 import io.lograft.broker.cluster.LostReplicas;
 import io.lograft.broker.cluster.ReplicaFeed;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.host.DirectoryHosts;
+import io.lograft.broker.host.DirectoryReporter;
+import io.lograft.broker.host.FoundLogs;
+import io.lograft.broker.host.HostedReplicas;
+import io.lograft.broker.host.UnclaimedLogs;
+import io.lograft.broker.host.life.Place;
+import io.lograft.broker.host.life.ReplicaLife;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.replica.transport.LeaderConnections;
+import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.BrokerImage;
@@ -15,78 +23,75 @@ import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * From a fresh process to a broker that takes part: recovers the logs, registers, records the registration in the
- * directory, and asks to be let in with the list of replicas that it cannot vouch for. Where the directory has lost what
- * the broker had before, the registration is recorded only once the broker is let in. Owned by: metadata loop.
+ * directory, and asks to be let in with the list of replicas that it cannot vouch for. Where the directory has lost
+ * what the broker had before, the registration is recorded only once the broker is let in. Owned by: metadata loop.
  */
 final class BrokerStartup implements ImageListener {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerStartup.class);
 
     private final BrokerId self;
     private final BrokerSession session;
-    private final LogConfig logConfig;
+    private final EventLoop loop;
     private final DirectoryHosts hosts;
+    private final HostedReplicas replicas;
+    private final DirectoryReporter reporter;
     private final ReplicaFeed feed;
-    private final DamagedLogs damagedLogs;
-    private final CompletableFuture<DirectoryHosts.Recovered> recovered = new CompletableFuture<>();
-    private BrokerReadiness readiness;
+    private final LeaderConnections leaders;
+    private final BrokerReadiness readiness;
+
     private long brokerEpoch = -1;
     private long letInEpoch = -1;
 
+    /** The parts of the broker that follow its registration. */
+    record Parts(DirectoryHosts hosts, HostedReplicas replicas, ReplicaFeed feed, LeaderConnections leaders) {}
+
+    BrokerStartup(BrokerSession session, EventLoop loop, Parts parts, BrokerReadiness readiness) {
+        this.self = session.registration().id();
+        this.session = session;
+        this.loop = loop;
+        this.hosts = parts.hosts();
+        this.replicas = parts.replicas();
+        this.reporter = new DirectoryReporter(session, loop, hosts);
+        this.feed = parts.feed();
+        this.leaders = parts.leaders();
+        this.readiness = readiness;
+    }
+
     /**
-     * Begins nothing yet.
+     * Starts the recovery of the logs, and the session. Any thread.
      *
      * @param logConfig of logs whose topic is not known yet
      */
-    BrokerStartup(
-            BrokerId self,
-            BrokerSession session,
-            LogConfig logConfig,
-            DirectoryHosts hosts,
-            ReplicaFeed feed,
-            DamagedLogs damagedLogs) {
-        this.self = self;
-        this.session = session;
-        this.logConfig = logConfig;
-        this.hosts = hosts;
-        this.feed = feed;
-        this.damagedLogs = damagedLogs;
-    }
-
-    /** Who is told whether the broker serves. */
-    void watch(BrokerReadiness watcher) {
-        readiness = watcher;
-    }
-
-    /** Starts the recovery of the logs, and the session. Any thread. */
-    void begin() {
+    void begin(LogConfig logConfig) {
         // First, so that being let in is recorded before a replica runs and can join an in-sync set.
         session.addListener(this);
         session.addListener(feed);
-        long startNs = System.nanoTime();
-        hosts.recover(logConfig).whenComplete((result, failure) -> {
-            if (failure != null) {
-                recovered.completeExceptionally(failure);
-                readiness.broken("the logs could not be opened: " + failure.getMessage());
-                throw new IllegalStateException("the logs could not be opened", failure);
-            }
-            LOG.info(
-                    "{} logs are recovered, {} are damaged, after {} ms",
-                    result.logCount(),
-                    result.damagedCount(),
-                    (System.nanoTime() - startNs) / 1_000_000);
-            recovered.complete(result);
-        });
+        long startMs = loop.clock().nowMs();
+        replicas.recover(logConfig);
+        replicas.recovered()
+                .thenAccept(found -> LOG.info(
+                        "{} logs are recovered, {} are damaged, after {} ms",
+                        found.values().stream()
+                                .mapToInt(directory -> directory.logs().size())
+                                .sum(),
+                        found.values().stream()
+                                .mapToLong(FoundLogs::damagedCount)
+                                .sum(),
+                        loop.clock().nowMs() - startMs));
         session.start();
     }
 
-    /** What people call a partition. */
+    /** Topic name and partition number. */
     String nameOf(PartitionId partition) {
         return session.image().nameOf(partition);
     }
@@ -101,25 +106,29 @@ final class BrokerStartup implements ImageListener {
         brokerEpoch = epoch;
         CompletableFuture<Void> current = session.whenCaughtUp(epoch);
         if (letInEpoch >= 0) {
-            current.thenRun(() -> askToBeLetInAgain(epoch));
+            current.thenRun(() -> loop.execute(() -> askToBeLetInAgain(epoch)));
         } else {
-            recovered.thenAcceptBoth(current, (result, nothing) -> askToBeLetIn(epoch, result));
+            replicas.recovered().thenAcceptBoth(current, (result, nothing) -> askToBeLetIn(epoch, result));
         }
     }
 
-    /** This process has been let in before, and has registered anew since. */
+    /** This process has been let in before, and has registered again since. */
     private void askToBeLetInAgain(long epoch) {
-        List<LostReplica> lost = damagedLogs.registeredAnew(session.image());
+        leaders.reopenAll();
+        Set<PartitionId> givenUp = replicas.placesIn(ReplicaLife.State.GIVEN_UP).stream()
+                .map(Place::id)
+                .collect(Collectors.toSet());
+        List<LostReplica> lost = LostReplicas.ofDamaged(session.image(), self, givenUp);
         // The directories are those it was let in with; what they have lost since shows when they are read again.
         hosts.onEach(storage -> storage.record(session.clusterId(), epoch))
-                .thenCompose(recorded -> hosts.failuresTold(epoch))
+                .thenCompose(recorded -> reporter.reportFailures(epoch))
                 .thenRun(() -> {
                     LOG.info("asking to be let in again under epoch {}, {} replicas are lost", epoch, lost.size());
-                    session.unfence(lost);
+                    session.unfence(epoch, lost);
                 });
     }
 
-    private void askToBeLetIn(long epoch, DirectoryHosts.Recovered result) {
+    private void askToBeLetIn(long epoch, Map<DirectoryId, FoundLogs> result) {
         hosts.onEach(storage -> {
                     ClusterImage image = session.image();
                     boolean isForgetful = LostReplicas.isForgetful(image, self, storage.directoryId(), storage.found());
@@ -134,11 +143,10 @@ final class BrokerStartup implements ImageListener {
                         storage.record(session.clusterId(), epoch);
                     }
                 })
-                .thenCompose(recorded -> hosts.failuresTold(epoch))
+                .thenCompose(recorded -> reporter.reportFailures(epoch))
                 .thenRun(() -> {
                     ClusterImage image = session.image();
-                    List<LostReplica> lost =
-                            LostReplicas.find(image, self, hosts.inventory(image, result), hosts.isComplete());
+                    List<LostReplica> lost = hosts.losses(image, self, result);
                     for (LostReplica replica : lost) {
                         LOG.warn(
                                 "{}: this broker cannot vouch for its replica: {}",
@@ -146,7 +154,7 @@ final class BrokerStartup implements ImageListener {
                                 reason(replica));
                     }
                     LOG.info("asking to be let in under epoch {}, {} replicas are lost", epoch, lost.size());
-                    session.unfence(lost);
+                    session.unfence(epoch, lost);
                 });
     }
 
@@ -167,7 +175,7 @@ final class BrokerStartup implements ImageListener {
         Optional<BrokerImage> own = image.broker(self).filter(broker -> broker.epoch() == brokerEpoch);
         if (own.isPresent() && own.get().isLive() && letInEpoch != brokerEpoch) {
             letInEpoch = brokerEpoch;
-            damagedLogs.letIn();
+
             long epoch = brokerEpoch;
             hosts.onEach(storage -> storage.recordLetIn(session.clusterId(), epoch));
         }

@@ -19,16 +19,18 @@ import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.Map;
 
-/** Founds a metadata quorum anew in the directory of a stopped broker, for {@code metadata restore} and {@code recover}. */
+/**
+ * Founds a new metadata quorum in the directory of a stopped broker, for {@code metadata restore} and {@code recover}.
+ */
 public final class DirectoryFounder implements QuorumFounder {
 
     @Override
     public Founded found(Request request, Map<String, String> environment) throws IOException {
         BrokerConfig config = configOf(request, environment);
-        if (new BrokerDirectories(config).runningProcess().isPresent()) {
+        if (new DirectoryLayout(config).runningProcess().isPresent()) {
             throw stillRuns(config.brokerId());
         }
-        QuorumConfig quorum = BrokerDirectories.quorum(config);
+        QuorumConfig quorum = DirectoryLayout.quorum(config);
         MetadataBackup source = request.backup().isPresent()
                 ? MetadataBackup.read(request.backup().get())
                 : QuorumRestore.salvage(quorum);

@@ -100,8 +100,8 @@ final class Endpoints implements AutoCloseable {
     }
 
     /**
-     * Has the health service of gRPC say the same as {@code /readyz}, for the broker and for each of its services. To be called
-     * several times a second; those who watch the service hear of changes only.
+     * Has the health service of gRPC say the same as {@code /readyz}, for the broker and for each of its services. To
+     * be called several times a second; those who watch the service hear of changes only.
      */
     void tellHealth() {
         ServingStatus status = readiness.readiness().isFine() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
@@ -159,7 +159,7 @@ final class Endpoints implements AutoCloseable {
         return front == null ? http.port() : front.port();
     }
 
-    /** Health checks fail from now on, so that balancers send nobody here; calls are still served. */
+    /** Health checks fail from now on, so that balancers send no client here; calls are still served. */
     void stopping() {
         readiness.stopping();
         health.enterTerminalState();

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The ports for Kafka's protocol. Others learn from the metadata where this broker's are: it announces them whenever its
- * registration lacks them, which is so after each start. Opened and closed once.
+ * The ports for Kafka's protocol. Others learn from the metadata where this broker's are: it announces them whenever
+ * its registration lacks them, which is so after each start. Opened and closed once.
  */
 final class KafkaEndpoints implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaEndpoints.class);
@@ -54,7 +54,7 @@ final class KafkaEndpoints implements AutoCloseable {
         this.others = others;
     }
 
-    /** Opens the ports; fails with a {@link PortTakenException} for one that somebody has asked for. */
+    /** Opens the ports; fails with a {@link PortTakenException} for one that the configuration names. */
     void start(
             NodeServices.Parts parts,
             SharedServices services,

@@ -17,7 +17,7 @@ import java.util.Set;
 record KafkaServerArguments(Path file, List<String> overrides, boolean isDaemon) {
     private static final String USAGE = "kafka-server-start.sh [-daemon] server.properties [--override KEY=VALUE]…";
 
-    /** What Kafka's script hands to its JVM, in front of the file. */
+    /** Options that Kafka's script hands to its JVM, in front of the file. */
     private static final Set<String> FOR_THE_JVM = Set.of("-loggc", "-nogclog");
 
     KafkaServerArguments {

@@ -8,8 +8,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * {@code kafka-server-stop.sh}: stops all brokers that {@code kafka-server-start.sh} of the same installation has started, as it is
- * told of none by name. They carry a mark in their command line, which {@code bin/lograft} writes there.
+ * {@code kafka-server-stop.sh}: stops all brokers that {@code kafka-server-start.sh} of the same installation has
+ * started, as it is told of none by name. They carry a mark in their command line, which {@code bin/lograft} writes
+ * there.
  */
 final class KafkaServerStop {
     private static final Duration STOP_MAX = Duration.ofSeconds(60);

@@ -18,7 +18,7 @@ final class LogSettings {
 
     private static final String USUAL_LEVEL = "info";
 
-    /** What loggers had before a setting named them; null for one that follows its parent. */
+    /** The levels of loggers before a setting named them; null for one that follows its parent. */
     private final Map<String, Level> replaced = new HashMap<>();
 
     private String level = USUAL_LEVEL;
@@ -26,7 +26,9 @@ final class LogSettings {
 
     private LogSettings() {}
 
-    /** The defaults change nothing, so that a Logback file of the operator's own holds until a setting says otherwise. */
+    /**
+     * The defaults change nothing, so that a Logback file of the operator's own holds until a setting says otherwise.
+     */
     synchronized void use(String newLevel, String newFormat) {
         if (!newLevel.equals(level)) {
             level = newLevel;

@@ -13,8 +13,8 @@ import java.util.List;
 
 /**
  * Sets logging up: a line for each state change of a broker, on its standard output; only warnings, on standard error,
- * in a command or a test. In code, because reading an XML file would double the start-up time of a command. Whoever
- * wants it otherwise names a file of his own with {@code LOGRAFT_JAVA_OPTS=-Dlogback.configurationFile=FILE}.
+ * in a command or a test. In code, because reading an XML file would double the start-up time of a command. An operator
+ * can name another configuration with {@code LOGRAFT_JAVA_OPTS=-Dlogback.configurationFile=FILE}.
  *
  * <p>Logback makes one instance, on the thread that logs first.
  */
@@ -27,15 +27,15 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     /** In UTC, as all times that the commands print: logs of several machines are read side by side. */
     private static final String PATTERN = "%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z', UTC} %-5level %logger{0}: %msg%n";
 
-    /** Held here, because the JDK forgets the settings of a logger that nobody holds. */
+    /** Held here, because the JDK forgets the settings of an unreferenced logger. */
     private static final java.util.logging.Logger JUL_ROOT = java.util.logging.Logger.getLogger("");
 
     /** Libraries that tell more than an operator wants to know. */
     private static final List<String> QUIET = List.of("org.apache.ratis", "io.netty", "io.grpc", "org.rocksdb");
 
     /**
-     * What these warn of is part of each start, of each time that a voter is away, and of each change of the controller; our own
-     * lines say who the controller is, and when a voter does not answer it.
+     * These loggers warn at each start, absent voter and change of controller; the broker's own lines report those
+     * events.
      */
     private static final List<String> SILENT = List.of(
             "org.apache.ratis.grpc.server.GrpcLogAppender",

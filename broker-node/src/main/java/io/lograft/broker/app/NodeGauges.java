@@ -1,11 +1,11 @@
 package io.lograft.broker.app;
 
 import io.lograft.broker.app.config.BrokerConfig;
-import io.lograft.broker.app.storage.DirectoryHosts;
-import io.lograft.broker.app.storage.LogStorages;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.ClockAgreement;
 import io.lograft.broker.controller.ControllerNode;
+import io.lograft.broker.host.DirectoryHosts;
+import io.lograft.broker.host.LogStorages;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.MetricNames;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
@@ -54,7 +54,7 @@ record NodeGauges(BrokerMetrics metrics, BrokerConfig config, BrokerSession sess
         metrics.gauge(
                 MetricNames.FULL_DIRECTORIES,
                 "Log directories of this broker that refuse records until there is room on their disks",
-                hosts::fullCount);
+                () -> hosts.full().size());
         for (Path directory : config.storage().directories()) {
             BrokerMetrics.Label label = new BrokerMetrics.Label("directory", directory.toString());
             File disk = directory.toFile();
@@ -130,7 +130,7 @@ record NodeGauges(BrokerMetrics metrics, BrokerConfig config, BrokerSession sess
     private long silentVoters(ControllerNode controller) {
         return controller.quorum().filter(MetadataQuorum::isController).stream()
                 .flatMap(quorum -> quorum.status().voters().stream())
-                .filter(voter -> !voter.isHeard())
+                .filter(voter -> !voter.isInContact())
                 .flatMap(voter -> session.image().broker(voter.broker()).stream())
                 .filter(BrokerImage::isLive)
                 .count();

@@ -146,7 +146,7 @@ final class NodeSecurity implements AutoCloseable {
         certificates.ifPresent(own -> fileWorker.execute(own::look));
         if (mode == SecurityMode.REQUIRED && plaintextPeers.shouldAsk()) {
             survey.askEach()
-                    .forEach(coming -> coming.thenAccept(answer -> answer.ifPresent(peer -> plaintextPeers.heard(
+                    .forEach(coming -> coming.thenAccept(answer -> answer.ifPresent(peer -> plaintextPeers.record(
                             peer.getBrokerId(), peer.getMode().equals(SecurityMode.OPTIONAL.word())))));
         }
     }
@@ -224,7 +224,7 @@ final class NodeSecurity implements AutoCloseable {
         }
     }
 
-    /** What an operator should see to; empty for nothing. */
+    /** A note for operators; empty where all is well. */
     String note() {
         return Stream.of(
                         certificates.map(BrokerCertificates::note).orElse(""),

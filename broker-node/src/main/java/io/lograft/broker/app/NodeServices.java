@@ -55,7 +55,7 @@ final class NodeServices {
         }
     }
 
-    /** What serves clients besides the partitions themselves. */
+    /** The parts that serve clients besides the partitions themselves. */
     record Clients(ImageFacts facts, PeerChannels peers, CoordinatorRuntime coordinators) {}
 
     /** The threads that serve. */

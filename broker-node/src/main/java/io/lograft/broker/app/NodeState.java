@@ -9,7 +9,7 @@ import io.lograft.model.BrokerId;
 import java.util.List;
 import java.util.Optional;
 
-/** What this broker knows of the cluster, from its session and its configuration. Safe for use by several threads. */
+/** This broker's view of the cluster, from its session and its configuration. Safe for use by several threads. */
 record NodeState(BrokerId self, BrokerSession session, List<BrokerId> configuredVoters) implements ClusterState {
 
     static NodeState of(BrokerConfig config, BrokerSession session) {

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How many files of logs this process may have open at a time. The limit of the process ({@code ulimit -n}, which the JVM
- * raises to what it may have at most) is for connections and the metadata, too.
+ * How many files of logs this process may have open at a time. The limit of the process ({@code ulimit -n}, which the
+ * JVM raises to what it may have at most) is for connections and the metadata, too.
  */
 final class OpenFileLimit {
     private static final Logger LOG = LoggerFactory.getLogger(OpenFileLimit.class);

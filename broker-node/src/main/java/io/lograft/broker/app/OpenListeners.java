@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a broker from being open to a network by oversight. Data of a build that knew no security go on being served as they
- * were; all others are marked, so that a lost {@code security.dir} stops a broker instead of opening it.
+ * Keeps a broker from being open to a network by oversight. Data of a build that knew no security go on being served as
+ * they were; all others are marked, so that a lost {@code security.dir} stops a broker instead of opening it.
  */
 record OpenListeners(BrokerConfig config) {
     private static final Logger LOG = LoggerFactory.getLogger(OpenListeners.class);

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Whether this process may use the files that a broker opens before it opens any log. After one start as another user it may
- * not, and what the libraries say then comes late and names no file. The files of partitions are not looked at: there may be
- * many, and a partition whose files fail does not keep the others from being served.
+ * Whether this process may use the files that a broker opens before it opens any log. After one start as another user
+ * it may not, and what the libraries say then comes late and names no file. The files of partitions are not looked at:
+ * there may be many, and a partition whose files fail does not keep the others from being served.
  */
 final class OwnFiles {
     /** Files and directories directly in a log directory or in the metadata directory. */

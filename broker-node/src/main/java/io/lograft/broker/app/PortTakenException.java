@@ -3,7 +3,9 @@ package io.lograft.broker.app;
 import io.lograft.broker.app.config.HostPort;
 import java.io.IOException;
 
-/** A listener of the broker cannot be opened, as another program has its port, or the address is none of this machine. */
+/**
+ * A listener of the broker cannot be opened, as another program has its port, or the address is none of this machine.
+ */
 final class PortTakenException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -13,7 +15,7 @@ final class PortTakenException extends IOException {
                 cause);
     }
 
-    /** What the system said, below what the libraries made of it. */
+    /** The operating system's message, without the libraries' wrappers. */
     private static String reason(Throwable failure) {
         Throwable root = failure;
         while (root.getCause() != null) {

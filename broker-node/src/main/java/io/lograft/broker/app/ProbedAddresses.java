@@ -15,8 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 
 /**
- * Where Kafka's clients reach other brokers, as these say themselves. Metadata version 1 has no place for it, and an operator
- * wants to try such clients while the brokers can still go back. Safe for use by several threads.
+ * Where Kafka's clients reach other brokers, as these say themselves. Metadata version 1 has no place for it, and an
+ * operator wants to try such clients while the brokers can still go back. Safe for use by several threads.
  */
 final class ProbedAddresses {
     private final Map<BrokerRef, CompletableFuture<ProbeResponse>> answers = new ConcurrentHashMap<>();

@@ -20,7 +20,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Asks the brokers how they are secured. Voters are asked where the configuration has them, as there may be no metadata yet. */
+/**
+ * Asks the brokers how they are secured. Voters are asked where the configuration has them, as there may be no metadata
+ * yet.
+ */
 final class ProtectionSurvey implements AutoCloseable {
     private final Supplier<ClusterImage> image;
     private final Map<BrokerId, InetSocketAddress> voters = new HashMap<>();

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What the parts of this broker know of the metadata quorum. Safe for use by several threads. */
+/** This broker's view of the metadata quorum. Safe for use by several threads. */
 record QuorumFacts(NodeServices.Parts parts) implements QuorumReader.Facts {
     @Override
     public BrokerId self() {

@@ -16,7 +16,7 @@ import io.lograft.broker.service.ReadJudge;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.quorum.QuorumReader;
 
-/** What serves the clients of every protocol; made once for a broker. */
+/** The services for the clients of every protocol; made once for a broker. */
 record SharedServices(
         NodeState state,
         LeadershipBarrier barrier,

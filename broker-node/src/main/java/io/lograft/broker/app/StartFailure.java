@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * What kept a broker from starting, as one line for a person. The JDK's failures of files have nothing but the path for a
+ * The cause of a failed start, as one line for a person. The JDK's failures of files have nothing but the path for a
  * message, and libraries wrap them; what counts is the file that failed, and why.
  */
 final class StartFailure {
@@ -18,7 +18,7 @@ final class StartFailure {
 
     private StartFailure() {}
 
-    /** What a message about it begins with. */
+    /** The error code at the head of the message. */
     static ErrorCode code(Throwable failure) {
         return fileFailure(failure).isPresent() ? ErrorCode.STORAGE_ERROR : ErrorCode.UNAVAILABLE;
     }

@@ -3,7 +3,6 @@ package io.lograft.broker.app;
 import io.lograft.broker.cluster.SessionListener;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.ClockAgreement;
-import io.lograft.broker.controller.ControllerNode;
 import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -11,6 +10,7 @@ import io.lograft.model.PartitionId;
 import io.lograft.wire.RemoteError;
 import java.time.Instant;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,12 +21,17 @@ final class StartupRelay implements SessionListener {
 
     private final BrokerReadiness readiness;
     private final ClockAgreement clocks;
+    private final BiConsumer<VoterSet, Set<BrokerId>> votersListener;
     private final Consumer<Throwable> fatal;
     private boolean isClockSound;
     private volatile BrokerStartup startup;
-    private volatile ControllerNode controller;
 
-    StartupRelay(BrokerReadiness readiness, ClockAgreement clocks, Consumer<Throwable> fatal) {
+    StartupRelay(
+            BrokerReadiness readiness,
+            ClockAgreement clocks,
+            BiConsumer<VoterSet, Set<BrokerId>> votersListener,
+            Consumer<Throwable> fatal) {
+        this.votersListener = votersListener;
         this.readiness = readiness;
         this.clocks = clocks;
         this.fatal = fatal;
@@ -35,21 +40,15 @@ final class StartupRelay implements SessionListener {
     /** To be called before the session starts. */
     void joined(BrokerStartup target) {
         startup = target;
-        target.watch(readiness);
-    }
-
-    /** To be called before the session starts. */
-    void tells(ControllerNode node) {
-        controller = node;
     }
 
     @Override
     public void votersKnown(VoterSet voters, Set<BrokerId> stalled) {
-        controller.votersHeard(voters, stalled);
+        votersListener.accept(voters, stalled);
     }
 
     @Override
-    public void clockHeard(long controllerWallMs, long agreedWallMs) {
+    public void clockReceived(long controllerWallMs, long agreedWallMs) {
         boolean wasSound = isClockSound;
         clocks.recordControllerTime(controllerWallMs, agreedWallMs);
         isClockSound = clocks.isSound();

@@ -32,7 +32,10 @@ public final class BlockProducerIds {
         this.session = session;
     }
 
-    /** An id that nobody else gets; fails with a gRPC status exception where no controller can be reached. */
+    /**
+     * A producer id that is unique in the cluster; fails with a gRPC status exception where no controller can be
+     * reached.
+     */
     public CompletableFuture<Long> next() {
         synchronized (this) {
             if (next < end) {

@@ -25,7 +25,7 @@ import java.util.SortedMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What the metadata say about a partition, in the words of its replica. Pure. */
+/** Translates a partition's metadata into its replica's configuration. Pure. */
 final class Configurations {
     private Configurations() {}
 
@@ -58,7 +58,7 @@ final class Configurations {
                 joining(partition));
     }
 
-    /** Whom a leader sends at a limited rate what has been written before. */
+    /** The followers that a leader fills at a limited rate. */
     static ReplicaSpec.Joining joining(PartitionImage partition) {
         return partition
                 .reassignment()
@@ -68,7 +68,7 @@ final class Configurations {
                                 .filter(broker -> !partition.isr().contains(broker))
                                 .collect(Collectors.toSet()),
                         change.throttleBytesPerSecond()))
-                .orElse(ReplicaSpec.Joining.NOBODY);
+                .orElse(ReplicaSpec.Joining.NONE);
     }
 
     private static Member member(ClusterImage image, PartitionImage partition, ReplicaAssignment replica) {

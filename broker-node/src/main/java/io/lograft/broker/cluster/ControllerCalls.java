@@ -22,7 +22,8 @@ import io.lograft.proto.v1.SubmitRequest;
 import io.lograft.proto.v1.SubmitResponse;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.RemoteError;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -31,8 +32,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Commands and barriers on their way to the controller. What was certainly not carried out is sent again, to the next
- * controller if need be, until time runs out.
+ * Commands and barriers on their way to the controller. A call that was certainly not carried out is sent again, to the
+ * next controller if need be, until time runs out.
  *
  * <p>Owned by: metadata loop; {@link #submit} and {@link #barrier} may be called by any thread.
  */
@@ -44,7 +45,7 @@ final class ControllerCalls {
     private final ImageKeeper keeper;
     private final Supplier<ManagedChannel> controller;
     private final long timeoutMs;
-    private final Set<Call> open = new HashSet<>();
+    private final Set<Call> open = new LinkedHashSet<>();
     private boolean isClosed;
 
     /** One call until its outcome is known. */
@@ -275,7 +276,7 @@ final class ControllerCalls {
 
         @Override
         void end(ErrorCode error, String message) {
-            // A call that broke off may have been carried out; whoever asked looks at the quorum before asking again.
+            // A call that broke off may have been carried out; the caller looks at the quorum before asking again.
             boolean isUnknown = error == ErrorCode.UNAVAILABLE || error == ErrorCode.REQUEST_TIMED_OUT;
             outcome.completeExceptionally(
                     GrpcErrors.exception(isUnknown ? ErrorCode.OUTCOME_UNKNOWN : error, message, Map.of()));
@@ -326,7 +327,7 @@ final class ControllerCalls {
 
     /** There is a controller: what waited for one goes out at once. */
     void controllerChanged() {
-        for (Call call : Set.copyOf(open)) {
+        for (Call call : List.copyOf(open)) {
             if (call.retry != null) {
                 call.retry.cancel();
                 call.attempt();
@@ -336,7 +337,7 @@ final class ControllerCalls {
 
     void close() {
         isClosed = true;
-        for (Call call : Set.copyOf(open)) {
+        for (Call call : List.copyOf(open)) {
             call.finish(ErrorCode.UNAVAILABLE, "the broker is stopping");
         }
     }

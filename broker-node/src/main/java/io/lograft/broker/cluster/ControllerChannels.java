@@ -1,7 +1,7 @@
 package io.lograft.broker.cluster;
 
 import io.grpc.ManagedChannel;
-import io.lograft.broker.transport.GrpcTransport;
+import io.lograft.broker.transport.Dialer;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,17 +14,17 @@ import java.util.stream.Collectors;
  * <p>Owned by: metadata loop.
  */
 final class ControllerChannels implements AutoCloseable {
-    private final GrpcTransport transport;
+    private final Dialer dialer;
     private final Map<String, ManagedChannel> channels = new LinkedHashMap<>();
 
-    ControllerChannels(GrpcTransport transport) {
-        this.transport = transport;
+    ControllerChannels(Dialer dialer) {
+        this.dialer = dialer;
     }
 
     /** A channel that tries to connect now, even if it failed a moment ago. */
     ManagedChannel to(ControllerPlace place) {
         ManagedChannel channel =
-                channels.computeIfAbsent(place.address(), at -> transport.channel(place.host(), place.port()));
+                channels.computeIfAbsent(place.address(), at -> dialer.channel(place.host(), place.port()));
         channel.resetConnectBackoff();
         return channel;
     }

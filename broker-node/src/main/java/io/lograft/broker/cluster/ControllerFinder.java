@@ -26,16 +26,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Asks all voters at once who the controller is: those that the configuration names and those that a broker has told of
- * since. Only the one that says "I am" counts: what others believe may be stale, and a controller that is up answers for
- * itself. A voter that is none waits a little before it says so, and answers the moment it becomes it. One that is silent
- * holds nobody up: after a moment the round counts as vain and another may begin, though a late answer is still good.
+ * since. Only the one that says "I am" counts: what others believe may be stale, and a controller that is up answers
+ * for itself. A voter that is none waits a little before it says so, and answers the moment it becomes it. A silent
+ * voter delays nothing: after a moment another round may begin, though a late answer is still good.
  *
- * <p>A voter's gRPC port may have changed since the quorum was formed or the configuration written, while its Raft port is
- * still the same and the quorum elects it. So a voter is asked at each address that is known of it: as configured, as the
- * quorum has it, and as it registered last. This broker is asked, too, as nobody else may know yet where it is; and where
- * an answer says at which address the controller has registered, that one is asked in the same round.
+ * <p>A voter's gRPC port may have changed since the quorum was formed or the configuration written, while its Raft port
+ * is still the same and the quorum elects it. So a voter is asked at each address that is known of it: as configured,
+ * as the quorum has it, and as it registered last. This broker is asked, too, as no other may know yet where it is; and
+ * where an answer says at which address the controller has registered, that one is asked in the same round.
  *
- * <p>A controller of another cluster counts only where nobody of this cluster answers: one voter that was started anew
+ * <p>A controller of another cluster counts only where no broker of this cluster answers: one voter that was restarted
  * with an old configuration must not draw the brokers of a running cluster away.
  *
  * <p>Owned by: metadata loop.
@@ -44,7 +44,7 @@ final class ControllerFinder {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerFinder.class);
     private static final long ANSWER_TIMEOUT_MS = 1_000;
     private static final long ROUND_MS = 150;
-    /** Longer than a round and the pause after it, so that somebody always waits at each voter. */
+    /** Longer than a round and the pause after it, so that a request always waits at each voter. */
     private static final int WAIT_MS = 300;
 
     private final EventLoop loop;
@@ -56,7 +56,7 @@ final class ControllerFinder {
     private Optional<ControllerPlace> hint = Optional.empty();
 
     /**
-     * Asks nobody yet.
+     * Sends nothing yet.
      *
      * @param self where this broker's own gRPC port is
      */

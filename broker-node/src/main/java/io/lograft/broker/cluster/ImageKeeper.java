@@ -20,13 +20,13 @@ import java.util.PriorityQueue;
  */
 final class ImageKeeper {
 
-    /** What became of a message. */
+    /** The effect of a message on the image. */
     enum Outcome {
         /** The image is newer now. */
         APPLIED,
         /** More parts of the image are to come, or there was nothing new. */
         UNCHANGED,
-        /** Changes are missing in between, or the controller is behind: the session must be opened anew. */
+        /** Changes are missing in between, or the controller is behind: the session must be reopened. */
         OUT_OF_STEP,
         /** It cannot be read; {@link #fault} says why. */
         MALFORMED
@@ -66,7 +66,7 @@ final class ImageKeeper {
         parts.clear();
     }
 
-    /** What was wrong with the last message that could not be read. */
+    /** The fault of the last message that could not be read. */
     String fault() {
         return fault;
     }

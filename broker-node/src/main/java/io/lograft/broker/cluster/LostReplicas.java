@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 /**
  * Works out which replicas a broker cannot vouch for, after a start and later. Pure.
  *
- * <p>A replica is looked for in the directory that the metadata name, and nowhere else. One whose directory cannot be used
- * now is not lost but offline, as long as a directory that is configured is missing.
+ * <p>A replica is looked for in the directory that the metadata name, and nowhere else. One whose directory cannot be
+ * used now is not lost but offline, as long as a directory that is configured is missing.
  *
  * <p>A log that is not there is no loss where the directory is the one that the broker had before: a partition's
  * directory is made durably before its first append, so the replica has never had a record. It is a loss where the
@@ -43,7 +43,7 @@ public final class LostReplicas {
 
     /** The state of one replica's log after recovery. */
     public record LogState(FlushMode mode, int lastEpoch, long logEndOffset) {
-        /** Asks a log that nobody changes now. */
+        /** The log must not change meanwhile. */
         public static LogState of(PartitionLog log) {
             return new LogState(log.flushMode(), log.lastEpoch(), log.logEndOffset());
         }
@@ -57,8 +57,8 @@ public final class LostReplicas {
 
     /**
      * True where the directory is not the one that the broker had when it was let in last: another one, or an old copy.
-     * The new registration must not be recorded in it before the loss is told. A process that dies in between would leave
-     * a directory that looks like the one that the broker had all the time.
+     * The new registration must not be recorded in it before the loss is told. A process that dies in between would
+     * leave a directory that looks like the one that the broker had all the time.
      */
     public static boolean isForgetful(ClusterImage image, BrokerId self, DirectoryId directory, Found found) {
         long lastUnfenced = image.broker(self)
@@ -67,7 +67,7 @@ public final class LostReplicas {
         return found.brokerEpoch() < lastUnfenced;
     }
 
-    /** What the topics of today call by these names: a directory that has lost its topic id may be one of them. */
+    /** The present partitions of these names: a directory that has lost its topic id may be one of them. */
     public static Set<PartitionId> byName(ClusterImage image, Set<TopicPartition> names) {
         Set<PartitionId> found = new HashSet<>();
         for (TopicImage topic : image.topics()) {
@@ -114,7 +114,7 @@ public final class LostReplicas {
         List<LostReplica> lost = new ArrayList<>();
         for (TopicImage topic : image.topics()) {
             for (PartitionImage partition : topic.partitions()) {
-                // The next leader is chosen by reports, so one that is wrong by now is made anew.
+                // The next leader is chosen by reports, so one that is wrong by now is replaced.
                 boolean hasReported = partition.lostMembers().stream()
                         .anyMatch(member -> member.broker().equals(self));
                 if (hasReported || isCountedOn(partition, self)) {

@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends what replicas propose to the controller. A proposal that gets lost is computed and sent anew by its replica.
+ * Sends what replicas propose to the controller. A proposal that gets lost is computed and sent again by its replica.
  * Safe for use by several threads.
  */
 public final class MetadataProposals implements ClusterProposals {

@@ -4,7 +4,7 @@ import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.produce.ProduceRules;
 
 /**
- * What a replica gets from its broker where its topic says nothing.
+ * The broker's settings, which hold where a replica's topic has none.
  *
  * @param brokerEpoch this process's registration
  * @param produce what batches from clients must be like

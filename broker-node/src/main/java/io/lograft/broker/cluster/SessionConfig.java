@@ -10,9 +10,9 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * Who registers, and with whom.
+ * The broker that registers, and its voters.
  *
- * @param incarnation random, made when the process starts
+ * @param incarnations gives the random id of each new registration
  * @param address where others reach this broker
  * @param listener where this process reaches its own gRPC port; asked for once that port is open
  * @param directories what to say of the log directories, whenever it registers
@@ -21,13 +21,13 @@ import java.util.function.Supplier;
  */
 public record SessionConfig(
         BrokerId broker,
-        UUID incarnation,
+        Supplier<UUID> incarnations,
         BrokerAddress address,
         Supplier<InetSocketAddress> listener,
         Supplier<Directories> directories,
         String clusterId,
         List<VoterAddress> voters,
-        Times times) {
+        Limits limits) {
     public SessionConfig {
         voters = List.copyOf(voters);
         if (voters.isEmpty()) {
@@ -38,21 +38,21 @@ public record SessionConfig(
     /** With directories that never fail, and a listener at the address that others use, too. */
     public SessionConfig(
             BrokerId broker,
-            UUID incarnation,
+            Supplier<UUID> incarnations,
             BrokerAddress address,
             List<DirectoryId> directories,
             String clusterId,
             List<VoterAddress> voters,
-            Times times) {
+            Limits limits) {
         this(
                 broker,
-                incarnation,
+                incarnations,
                 address,
                 () -> InetSocketAddress.createUnresolved(address.host(), address.port()),
                 () -> new Directories(directories, true),
                 clusterId,
                 voters,
-                times);
+                limits);
     }
 
     /**
@@ -71,14 +71,15 @@ public record SessionConfig(
     }
 
     /**
-     * Times in milliseconds.
+     * The limits of the session.
      *
      * @param heartbeatMs from one heartbeat to the next
      * @param sessionTimeoutMs a controller that is silent for so long is given up
      * @param requestTimeoutMs how long a command or a barrier may take, with all its retries
+     * @param lostMax so many lost replicas go into one command; the metadata log takes some 12,000
      */
-    public record Times(long heartbeatMs, long sessionTimeoutMs, long requestTimeoutMs) {
+    public record Limits(long heartbeatMs, long sessionTimeoutMs, long requestTimeoutMs, int lostMax) {
         /** As in a broker without configuration. */
-        public static final Times STANDARD = new Times(500, 3_000, 15_000);
+        public static final Limits STANDARD = new Limits(500, 3_000, 15_000, 8_000);
     }
 }

@@ -24,8 +24,10 @@ public interface SessionListener {
     /** The controller tells who the voters of the metadata quorum are, and whose log stands still. */
     void votersKnown(VoterSet voters, Set<BrokerId> stalled);
 
-    /** What the clocks said a moment ago: as {@link io.lograft.broker.concurrent.ClockAgreement#recordControllerTime}. */
-    void clockHeard(long controllerWallMs, long agreedWallMs);
+    /**
+     * The cluster's clocks a moment ago: as {@link io.lograft.broker.concurrent.ClockAgreement#recordControllerTime}.
+     */
+    void clockReceived(long controllerWallMs, long agreedWallMs);
 
     /** The broker must stop: its id is taken, it belongs to another cluster, or its successor has registered. */
     void refused(RemoteError error);

@@ -20,7 +20,7 @@ import java.util.Map;
 final class SessionStream implements ClientResponseObserver<SessionRequest, SessionResponse> {
     private static final int MESSAGES_AHEAD = 32;
 
-    /** What the stream brings; {@code from} tells a stale stream from the present one. */
+    /** The stream's callbacks; {@code from} tells a stale stream from the present one. */
     interface Events {
         void received(SessionStream from, SessionResponse response);
 

@@ -59,6 +59,13 @@ final class BoundedMailbox {
             if (waiting.isEmpty() && timeoutMs > 0 && !isClosed) {
                 lock.wait(timeoutMs);
             }
+            return exchange(empty);
+        }
+    }
+
+    /** The same without waiting. */
+    ArrayDeque<Runnable> exchange(ArrayDeque<Runnable> empty) {
+        synchronized (lock) {
             ArrayDeque<Runnable> taken = waiting;
             waiting = empty;
             return taken;

@@ -22,11 +22,13 @@ public final class EventLoop implements Executor, AutoCloseable {
     private final String name;
     private final Clock clock;
     private final BoundedMailbox mailbox;
-    private final Consumer<Throwable> fatalHandler;
-    private final Thread thread;
+    private final Runnable workArrived;
+    /** Of a loop without its own: the caller of {@link #runBatch} during that call, else null. */
+    private Thread thread;
     // Owned by the loop's thread.
     private final PriorityQueue<Timer> timers = new PriorityQueue<>(Timer.ORDER);
     private final List<Runnable> afterBatch = new ArrayList<>();
+    private ArrayDeque<Runnable> spare = new ArrayDeque<>();
     private long timerCount;
     /** Cancelled timers are swept out at this length of the queue, as clients choose how far off some are due. */
     private int sweepAtCount = SWEEP_COUNT_MIN;
@@ -37,12 +39,32 @@ public final class EventLoop implements Executor, AutoCloseable {
      * @param tasksMax how many tasks from outside may wait ({@link #tryExecute})
      */
     public EventLoop(String name, Clock clock, int tasksMax, Consumer<Throwable> fatalHandler) {
+        this(name, clock, new BoundedMailbox(tasksMax), () -> {});
+        thread = Thread.ofPlatform().name(name).daemon(true).unstarted(() -> run(fatalHandler));
+        thread.start();
+    }
+
+    private EventLoop(String name, Clock clock, BoundedMailbox mailbox, Runnable workArrived) {
         this.name = name;
         this.clock = clock;
-        this.mailbox = new BoundedMailbox(tasksMax);
-        this.fatalHandler = fatalHandler;
-        this.thread = Thread.ofPlatform().name(name).daemon(true).unstarted(this::run);
-        this.thread.start();
+        this.mailbox = mailbox;
+        this.workArrived = workArrived;
+    }
+
+    /** A loop for virtual time, which does nothing until {@link #runBatch} is called. */
+    public static EventLoop withoutThread(String name, Clock clock, Runnable workArrived) {
+        return new EventLoop(name, clock, new BoundedMailbox(Integer.MAX_VALUE), workArrived);
+    }
+
+    /** Runs the waiting tasks and due timers of a loop without a thread; returns the time until it has to run again. */
+    public long runBatch() {
+        thread = Thread.currentThread();
+        try {
+            run(mailbox.exchange(spare));
+            return waitMs();
+        } finally {
+            thread = null;
+        }
     }
 
     public Clock clock() {
@@ -56,7 +78,9 @@ public final class EventLoop implements Executor, AutoCloseable {
 
     /** Sends new work from outside; false when the mailbox is full or the loop is closed. Any thread. */
     public boolean tryExecute(Runnable task) {
-        return mailbox.offer(task);
+        boolean isTaken = mailbox.offer(task);
+        workArrived.run();
+        return isTaken;
     }
 
     /**
@@ -66,6 +90,7 @@ public final class EventLoop implements Executor, AutoCloseable {
     @Override
     public void execute(Runnable task) {
         mailbox.put(task);
+        workArrived.run();
     }
 
     /**
@@ -108,28 +133,31 @@ public final class EventLoop implements Executor, AutoCloseable {
         }
     }
 
-    private void run() {
-        ArrayDeque<Runnable> spare = new ArrayDeque<>();
+    private void run(Consumer<Throwable> fatalHandler) {
         try {
             while (true) {
                 ArrayDeque<Runnable> tasks = mailbox.exchange(spare, waitMs());
                 if (tasks.isEmpty() && mailbox.isClosed()) {
                     return;
                 }
-                for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-                    task.run();
-                }
-                spare = tasks;
-                runTimers();
-                for (int i = 0; i < afterBatch.size(); i++) {
-                    afterBatch.get(i).run();
-                }
+                run(tasks);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (Throwable broken) {
             mailbox.close();
             fatalHandler.accept(broken);
+        }
+    }
+
+    private void run(ArrayDeque<Runnable> tasks) {
+        for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+            task.run();
+        }
+        spare = tasks;
+        runTimers();
+        for (int i = 0; i < afterBatch.size(); i++) {
+            afterBatch.get(i).run();
         }
     }
 
@@ -158,7 +186,7 @@ public final class EventLoop implements Executor, AutoCloseable {
     @Override
     public void close() {
         mailbox.close();
-        if (isInLoop()) {
+        if (thread == null || isInLoop()) {
             return;
         }
         try {

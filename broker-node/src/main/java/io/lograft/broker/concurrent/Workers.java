@@ -43,11 +43,6 @@ public final class Workers implements Executor, AutoCloseable {
         });
     }
 
-    /** Takes no more tasks; the threads end once those at hand are done. Does not wait. Any thread. */
-    public void endWhenDone() {
-        threads.shutdown();
-    }
-
     /** Lets the tasks at hand be done, up to five seconds. */
     @Override
     public void close() {

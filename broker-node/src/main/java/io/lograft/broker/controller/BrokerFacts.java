@@ -3,10 +3,10 @@ package io.lograft.broker.controller;
 import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.proto.v1.ProbeResponse;
 
-/** What the controller's service tells of the broker that it is in. Safe for use by several threads. */
+/** The facts that the controller's service reports about its own broker. Safe for use by several threads. */
 public interface BrokerFacts {
 
-    /** Who this process is. */
+    /** The identity of this process. */
     ProbeResponse identity();
 
     /** The voters as this broker's session has heard of them last. */

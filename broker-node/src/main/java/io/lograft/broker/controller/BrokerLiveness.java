@@ -13,13 +13,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The controller's memory of who lives. Nothing of it is in the log; a new controller starts anew and gives everybody
- * time to come to it. Times are monotonic milliseconds and only ever arguments.
+ * The controller's memory of who lives. This state is not in the log; a new controller gives every broker time to
+ * connect. Times are monotonic milliseconds and only ever arguments.
  *
  * <pre>
  * unfenced broker           is fenced when                        until then
- * with a stream             silent for the session timeout        each message starts the time anew
- * whose stream broke        the grace is over, or nobody listens  it is probed; coming back, or an answer with its
+ * with a stream             silent for the session timeout        each message restarts the time
+ * whose stream broke        the grace is over, or no process is   it is probed; coming back, or an answer with its
  *                             at its port                         broker epoch, gives it the session timeout again
  * that drains, and whose    at once
  *   stream broke
@@ -34,9 +34,9 @@ public final class BrokerLiveness {
     /** Nothing is due. */
     public static final long NEVER_MS = Long.MAX_VALUE;
 
-    /** What is known here about the process that holds a broker id. */
+    /** The state of the process that holds a broker id. */
     public enum Holder {
-        /** Nobody holds the id, or its holder is fenced. */
+        /** No process holds the id, or its holder is fenced. */
         NONE,
         /** Its stream is open. */
         LIVE,
@@ -120,7 +120,7 @@ public final class BrokerLiveness {
     }
 
     /** Something came from the broker. */
-    public void heard(BrokerRef broker, long nowMs) {
+    public void messageReceived(BrokerRef broker, long nowMs) {
         Tracked tracked = present(broker);
         if (tracked != null && tracked.hasStream) {
             tracked.deadlineMs = nowMs + settings.sessionTimeoutMs();
@@ -157,7 +157,7 @@ public final class BrokerLiveness {
         }
     }
 
-    /** A probe found that nobody listens at the broker's port: its process has ended, and the grace is of no use. */
+    /** A probe found the broker's port closed: its process has ended, and the grace is of no use. */
     public void absent(BrokerRef broker, long nowMs) {
         Tracked tracked = present(broker);
         if (tracked != null && !tracked.hasStream && !tracked.isFenced) {
@@ -165,7 +165,7 @@ public final class BrokerLiveness {
         }
     }
 
-    /** Asks for the fencing of everybody whose time is over, all in one. */
+    /** Asks for the fencing of all brokers whose time is over, in one command. */
     public void tick(long nowMs, List<LivenessEffect> effects) {
         List<BrokerRef> overdue = new ArrayList<>();
         for (Tracked tracked : brokers.values()) {

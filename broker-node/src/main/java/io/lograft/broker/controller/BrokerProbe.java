@@ -22,7 +22,7 @@ final class BrokerProbe {
     private final PeerChannels channels;
     private final long timeoutMs;
 
-    /** What was found at the port. */
+    /** The outcome of a probe. */
     sealed interface Finding {
         /** A broker answered. */
         record Answered(ProbeResponse response) implements Finding {}
@@ -62,7 +62,9 @@ final class BrokerProbe {
         return false;
     }
 
-    /** The attempts at one question: a connection that breaks, as those of a dying process do, is followed by another. */
+    /**
+     * The attempts at one question: a connection that breaks, as those of a dying process do, is followed by another.
+     */
     private final class Attempts {
         private final BrokerId broker;
         private final Consumer<Finding> callback;

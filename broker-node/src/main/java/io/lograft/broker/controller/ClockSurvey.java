@@ -8,7 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What the clocks of the brokers say, as they tell it with their heartbeats; the controller's is one among them. Pure.
+ * Compares the clocks that brokers report with their heartbeats; the controller's is one among them. Pure.
  *
  * <p>Owned by: controller loop.
  */
@@ -25,15 +25,15 @@ final class ClockSurvey {
     private final SortedMap<BrokerId, Reading> readings = new TreeMap<>();
 
     /** A broker told its time of day; 0 from one that does not. */
-    void heard(BrokerId broker, long wallMs, long nowMs) {
+    void record(BrokerId broker, long wallMs, long nowMs) {
         if (wallMs > 0) {
             readings.put(broker, new Reading(wallMs - nowMs, nowMs));
         }
     }
 
     /**
-     * The brokers whose clocks are wrong, with the milliseconds that they are ahead of most. Where there is no majority, as
-     * between two brokers, the controller's clock is taken for right.
+     * The brokers whose clocks are wrong, with the milliseconds that they are ahead of most. Where there is no
+     * majority, as between two brokers, the controller's clock is taken for right.
      */
     NavigableMap<BrokerId, Long> wrong(long controllerWallMs, long nowMs) {
         long agreedMs = agreedWallMs(nowMs);
@@ -48,7 +48,9 @@ final class ClockSurvey {
         return wrong;
     }
 
-    /** The time that more than half of the clocks are near to; {@link ClockAgreement#NO_AGREEMENT} where there is none. */
+    /**
+     * The time that more than half of the clocks are near to; {@link ClockAgreement#NO_AGREEMENT} where there is none.
+     */
     long agreedWallMs(long nowMs) {
         readings.values().removeIf(reading -> nowMs - reading.heardMs > SILENCE_MS_MAX);
         List<Long> ahead =

@@ -14,20 +14,20 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * Puts the wishes of one kind that come from all brokers while one command is under way into the next command. Of what a
- * broker wishes for one partition only the newest counts: while thousands wait, brokers wish the same again. Owned by:
- * controller loop.
+ * Puts the requests of one kind that come from all brokers while one command is under way into the next command. Of
+ * what a broker requests for one partition only the newest counts: while thousands wait, brokers request the same
+ * again. Owned by: controller loop.
  */
 final class CommandBatches<T> {
     private static final int WAITING_MAX = 50_000;
     private static final int COMMAND_MAX = 2_000;
 
-    /** Hears of a wish that was refused. */
+    /** Hears of a request that was refused. */
     interface Refusals<T> {
-        void refused(SessionPeer peer, T wish, CommandReply reply);
+        void refused(SessionPeer peer, T request, CommandReply reply);
     }
 
-    private record Waiting<T>(SessionPeer peer, T wish) {}
+    private record Waiting<T>(SessionPeer peer, T request) {}
 
     private record Key(SessionPeer peer, PartitionId partition) {}
 
@@ -55,8 +55,8 @@ final class CommandBatches<T> {
     /**
      * Batches of one kind of command.
      *
-     * @param partition what a wish is about
-     * @param quorum carries a command out; the reply has one part for each wish, in their order
+     * @param partition what a request is about
+     * @param quorum carries a command out; the reply has one part for each request, in their order
      */
     static <T> CommandBatches<T> of(
             Executor loop,
@@ -67,12 +67,12 @@ final class CommandBatches<T> {
         return new CommandBatches<>(loop, partition, command, quorum, refusals);
     }
 
-    /** Takes wishes; beyond the bound they are dropped, and whoever wishes does so anew. */
-    void add(SessionPeer peer, List<T> wishes) {
-        for (T wish : wishes) {
-            Key key = new Key(peer, partition.apply(wish));
+    /** Takes requests; beyond the bound they are dropped, and their leaders repeat them. */
+    void add(SessionPeer peer, List<T> requests) {
+        for (T request : requests) {
+            Key key = new Key(peer, partition.apply(request));
             if (waiting.size() < WAITING_MAX || waiting.containsKey(key)) {
-                waiting.put(key, new Waiting<>(peer, wish));
+                waiting.put(key, new Waiting<>(peer, request));
             }
         }
         submit();
@@ -95,7 +95,7 @@ final class CommandBatches<T> {
             next.remove();
         }
         // Wishes about many replicas each may be too long for one command; what does not fit goes first into the next.
-        List<T> fitting = CommandParts.of(sent.stream().map(Waiting::wish).toList(), command)
+        List<T> fitting = CommandParts.of(sent.stream().map(Waiting::request).toList(), command)
                 .get(0);
         putBack(sent.subList(fitting.size(), sent.size()));
         List<Waiting<T>> now = List.copyOf(sent.subList(0, fitting.size()));
@@ -109,7 +109,7 @@ final class CommandBatches<T> {
         }
         Map<Key, Waiting<T>> later = new LinkedHashMap<>(waiting);
         waiting.clear();
-        unsent.forEach(wish -> waiting.put(new Key(wish.peer(), partition.apply(wish.wish())), wish));
+        unsent.forEach(request -> waiting.put(new Key(request.peer(), partition.apply(request.request())), request));
         waiting.putAll(later);
     }
 
@@ -119,7 +119,7 @@ final class CommandBatches<T> {
             for (int i = 0; i < sent.size(); i++) {
                 CommandReply part = parts.replies().get(i);
                 if (!part.isOk()) {
-                    refusals.refused(sent.get(i).peer(), sent.get(i).wish(), part);
+                    refusals.refused(sent.get(i).peer(), sent.get(i).request(), part);
                 }
             }
         }

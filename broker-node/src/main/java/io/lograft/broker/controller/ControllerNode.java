@@ -8,13 +8,11 @@ import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.LeadershipListener;
 import io.lograft.metadata.ratis.MetadataQuorum;
 import io.lograft.metadata.ratis.QuorumConfig;
 import io.lograft.metadata.ratis.QuorumDirectory;
 import io.lograft.metadata.ratis.QuorumFormation;
-import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.metadata.ratis.Voter;
 import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.BrokerId;
@@ -36,13 +34,13 @@ import org.slf4j.LoggerFactory;
 /**
  * A broker's part in the metadata quorum: the services that every broker has, and on a voter the quorum itself.
  *
- * <p>A broker votes where its metadata directory says so, or where the configuration names it and the quorum is yet to be
- * formed. One that is named, but whose directory is new or damaged while the others have a quorum, has forgotten its
- * votes: it goes on as a broker without a vote until an operator replaces it ({@link #note} says so). A broker without a
- * vote becomes a voter when a controller asks it to get ready and then adds it; no restart is needed. One that hears from
- * the controller that it was removed stops its Raft server and goes on.
+ * <p>A broker votes where its metadata directory says so, or where the configuration names it and the quorum is yet to
+ * be formed. One that is named, but whose directory is new or damaged while the others have a quorum, has forgotten its
+ * votes: it goes on as a broker without a vote until an operator replaces it ({@link #note} says so). A broker without
+ * a vote becomes a voter when a controller asks it to get ready and then adds it; no restart is needed. One that hears
+ * from the controller that it was removed stops its Raft server and goes on.
  *
- * <p>Safe for use by several threads. What opens and closes the directory runs on one thread.
+ * <p>Safe for use by several threads. One thread opens and closes the directory.
  */
 public final class ControllerNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerNode.class);
@@ -56,7 +54,7 @@ public final class ControllerNode implements AutoCloseable {
     private final Workers starter;
     private final Consumer<Throwable> fatal;
     private final ControllerRuntime runtime;
-    private final QuorumCare care;
+    private final VoterAnnouncer announcer;
     private final ControllerServiceApi service;
     private final QuorumServiceApi quorumService;
     private volatile QuorumDirectory directory;
@@ -66,7 +64,7 @@ public final class ControllerNode implements AutoCloseable {
     private volatile boolean isStalled;
     /** Null where this broker does not vote, or did not when it started. */
     private volatile VoterStart voterStart;
-    /** Who is missing for the quorum to form; empty where it is not waited for. */
+    /** The voters that are missing for the quorum to form; empty where it is not waited for. */
     private volatile String missing = "";
     /** This directory was a voter's while this process ran. */
     private volatile boolean hasVoted;
@@ -95,12 +93,12 @@ public final class ControllerNode implements AutoCloseable {
         this.starter = new Workers("quorum-start", 1, fatal);
         BrokerProbe probe = new BrokerProbe(loop, channels, settings.probeTimeoutMs());
         this.runtime = new ControllerRuntime(self, loop, settings, probe, this::submit);
-        this.care = new QuorumCare(loop, runtime::tellAll);
-        runtime.greetWith(care::greeting);
+        this.announcer = new VoterAnnouncer(loop, runtime::tellAll);
+        runtime.greetWith(announcer::greeting);
         Registrations registrations = new Registrations(runtime, loop, probe, this::submit);
         this.service = new ControllerServiceApi(self, loop, runtime, registrations, new Facts(facts));
         VoterChanges changes = new VoterChanges(self, loop, channels::channelTo, runtime::image);
-        this.quorumService = new QuorumServiceApi(self, loop, changes, care, this::running, this::prepare);
+        this.quorumService = new QuorumServiceApi(self, loop, changes, announcer, this::running, this::prepare);
     }
 
     private CompletableFuture<CommandReply> submit(MetadataCommand command) {
@@ -111,69 +109,11 @@ public final class ControllerNode implements AutoCloseable {
                 : running.submit(command);
     }
 
-    private Optional<Running> running() {
-        return quorum().map(Running::new);
+    private Optional<RatisQuorum> running() {
+        return quorum().map(RatisQuorum::new);
     }
 
-    /** The quorum that runs here. */
-    private record Running(MetadataQuorum quorum) implements ControllerServiceApi.Quorum {
-        @Override
-        public boolean isController() {
-            return quorum.isController();
-        }
-
-        @Override
-        public Optional<BrokerId> leader() {
-            return quorum.leader();
-        }
-
-        @Override
-        public ClusterImage image() {
-            return quorum.image();
-        }
-
-        @Override
-        public CompletableFuture<CommandReply> submit(MetadataCommand command) {
-            return quorum.submit(command);
-        }
-
-        @Override
-        public CompletableFuture<Long> barrier() {
-            return quorum.barrier();
-        }
-
-        @Override
-        public List<Voter> formation() {
-            return quorum.formation();
-        }
-
-        @Override
-        public VoterSet voters() {
-            return quorum.voters();
-        }
-
-        @Override
-        public QuorumStatus status() {
-            return quorum.status();
-        }
-
-        @Override
-        public CompletableFuture<CommandReply> setVoters(VoterSet present, List<Voter> wanted, long timeoutMs) {
-            return quorum.setVoters(present, wanted, timeoutMs);
-        }
-
-        @Override
-        public CompletableFuture<CommandReply> transferTo(Voter voter, long timeoutMs) {
-            return quorum.transferTo(voter, timeoutMs);
-        }
-
-        @Override
-        public CompletableFuture<Boolean> handOver(long timeoutMs) {
-            return quorum.handOver(timeoutMs);
-        }
-    }
-
-    /** What the service asks about this broker's part. */
+    /** This broker's part in the quorum, for the service. */
     private final class Facts implements ControllerServiceApi.NodeFacts {
         private final BrokerFacts broker;
 
@@ -187,7 +127,7 @@ public final class ControllerNode implements AutoCloseable {
         }
 
         @Override
-        public Optional<Running> quorum() {
+        public Optional<RatisQuorum> quorum() {
             return running();
         }
 
@@ -234,7 +174,7 @@ public final class ControllerNode implements AutoCloseable {
 
     /** Voters whose log stands still, as far as is known here. */
     public Set<BrokerId> stalledVoters() {
-        return care.stalled();
+        return announcer.stalled();
     }
 
     /** Brokers whose clocks are wrong, with the milliseconds that they are ahead; only the controller knows of any. */
@@ -242,7 +182,7 @@ public final class ControllerNode implements AutoCloseable {
         return runtime.wrongClocks();
     }
 
-    /** What an operator should know about this broker's vote; empty where all is well. */
+    /** A note for operators on this broker's vote; empty where all is well. */
     public String note() {
         MetadataQuorum running = quorum;
         if (running == null) {
@@ -257,13 +197,13 @@ public final class ControllerNode implements AutoCloseable {
                 : "";
     }
 
-    /** What keeps the quorum from forming; empty where nothing does, or where it was formed before. */
+    /** The obstacle to forming the quorum; empty where there is none, or the quorum is formed. */
     public String missing() {
         return missing;
     }
 
     /**
-     * What keeps a voter's broker from being ready; empty where there is nothing, or where it does not vote.
+     * The reason why a voter's broker is not ready; empty where there is none, or where it does not vote.
      *
      * @param committedIndex of the newest metadata that the controller has told this broker of
      */
@@ -296,7 +236,7 @@ public final class ControllerNode implements AutoCloseable {
             try {
                 directory = QuorumDirectory.open(config.dir(), self);
             } catch (IOException foreign) {
-                // Nobody asked this broker to vote, so it does not matter yet whose directory this is.
+                // This broker was not asked to vote, so it does not matter yet whose directory this is.
                 LOG.warn("broker {} cannot vote with its metadata directory: {}", self, foreign.getMessage());
                 return;
             }
@@ -353,11 +293,11 @@ public final class ControllerNode implements AutoCloseable {
         missing = "";
         MetadataQuorum started = MetadataQuorum.start(
                 config, directory, formation, new MetadataQuorum.Listeners(runtime, new Leadership(), fatal));
-        runtime.quorumStarted(started);
+        runtime.quorumStarted(new RatisQuorum(started));
         hasVoted = started.isMember();
         quorum = started;
         note = "";
-        loop.execute(() -> care.quorumStarted(started));
+        loop.execute(() -> announcer.quorumStarted(started));
         // The session may have heard before this voter ran that it was removed while it was away.
         leaveIfRemoved(heard);
     }
@@ -376,7 +316,7 @@ public final class ControllerNode implements AutoCloseable {
 
         @Override
         public void votersChanged(VoterSet voters) {
-            loop.execute(() -> care.votersChanged(voters));
+            loop.execute(() -> announcer.votersChanged(voters));
         }
 
         @Override
@@ -395,10 +335,10 @@ public final class ControllerNode implements AutoCloseable {
     }
 
     /** The controller tells who the voters are, and which of them stand still. From any thread. */
-    public void votersHeard(VoterSet voters, Set<BrokerId> stalled) {
+    public void votersAnnounced(VoterSet voters, Set<BrokerId> stalled) {
         heard = voters;
         isStalled = stalled.contains(self);
-        loop.execute(() -> care.heard(stalled));
+        loop.execute(() -> announcer.stalledAnnounced(stalled));
         leaveIfRemoved(voters);
     }
 
@@ -428,7 +368,7 @@ public final class ControllerNode implements AutoCloseable {
             note = wasRemoved();
             voterStart = null;
             quorum = null;
-            loop.execute(care::quorumStopped);
+            loop.execute(announcer::quorumStopped);
             running.close();
             runtime.quorumStopped();
             LOG.info("broker {} was removed from the voters; it goes on without a vote", self);

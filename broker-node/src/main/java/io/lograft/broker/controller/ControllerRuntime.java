@@ -15,12 +15,10 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.image.UncleanElection;
 import io.lograft.metadata.ratis.CommittedListener;
-import io.lograft.metadata.ratis.MetadataQuorum;
 import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
-import io.lograft.proto.v1.Failure;
 import io.lograft.proto.v1.SessionResponse;
 import io.lograft.wire.ErrorCodes;
 import java.util.ArrayList;
@@ -37,9 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a voter does while it is the controller: keeps the sessions, has {@link BrokerLiveness} decide who lives, has the
- * quorum carry out what follows, and pushes every change to all sessions. As long as it is not the controller it turns
- * sessions away. Owned by: controller loop, but for the listeners' methods, which only send there.
+ * A voter's work as the controller: keeps the sessions, has {@link BrokerLiveness} decide which brokers live, has the
+ * quorum carry out the consequences, and pushes every change to all sessions. As long as it is not the controller it
+ * turns sessions away. Owned by: controller loop, but for the listeners' methods, which only send there.
  */
 final class ControllerRuntime implements CommittedListener {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerRuntime.class);
@@ -65,7 +63,7 @@ final class ControllerRuntime implements CommittedListener {
     private final ReachWatch reach;
     private volatile NavigableMap<BrokerId, Long> wrongClocks = new TreeMap<>();
     private Supplier<Optional<SessionResponse>> greeting = Optional::empty;
-    private volatile MetadataQuorum quorum;
+    private volatile Quorum quorum;
     private ClusterImage image = ClusterImage.empty();
     private Optional<BrokerId> lastOtherLeader = Optional.empty();
     private boolean isController;
@@ -97,7 +95,7 @@ final class ControllerRuntime implements CommittedListener {
         // Twice what a broker has to come to a new controller, as on a busy machine all of them may be late.
         this.reach = new ReachWatch(settings.liveness().sessionTimeoutMs() * 2);
         loop.scheduleEvery(TICK_MS, this::tick);
-        loop.scheduleEvery(REACH_LOOK_MS, this::lookWhoComes);
+        loop.scheduleEvery(REACH_LOOK_MS, this::handOverIfUnreachable);
         loop.scheduleEvery(CLOCKS_LOOK_MS, this::compareClocks);
         loop.scheduleEvery(settings.preferredLeadersPeriodMs(), this::returnLeadership);
         loop.scheduleEvery(UPGRADE_LOOK_MS, this::lookAtMetadataVersion);
@@ -110,7 +108,7 @@ final class ControllerRuntime implements CommittedListener {
     }
 
     /** The quorum runs from now on. Any thread. */
-    void quorumStarted(MetadataQuorum started) {
+    void quorumStarted(Quorum started) {
         quorum = started;
     }
 
@@ -119,7 +117,7 @@ final class ControllerRuntime implements CommittedListener {
         quorum = null;
     }
 
-    /** What each session is told right after its registration. To be called before anything else. */
+    /** Sets the message that follows each registration. To be called before anything else. */
     void greetWith(Supplier<Optional<SessionResponse>> source) {
         greeting = source;
     }
@@ -139,7 +137,7 @@ final class ControllerRuntime implements CommittedListener {
     public void onImage(ClusterImage whole) {
         loop.execute(() -> {
             image = whole;
-            // Whoever has a session has what came before; it gets the whole state anew.
+            // The sessions have an older state, and get the whole new one.
             sessions.values().forEach(peer -> peer.sendImage(whole, -1));
         });
     }
@@ -205,7 +203,7 @@ final class ControllerRuntime implements CommittedListener {
             execute(effects);
             return;
         }
-        MetadataQuorum voting = quorum;
+        Quorum voting = quorum;
         if (voting != null) {
             Optional<BrokerId> leader = voting.leader().filter(id -> !id.equals(self));
             if (leader.isPresent()) {
@@ -214,7 +212,10 @@ final class ControllerRuntime implements CommittedListener {
         }
     }
 
-    /** Brokers whose clocks are wrong, with the milliseconds that they are ahead; known to the controller alone. Any thread. */
+    /**
+     * Brokers whose clocks are wrong, with the milliseconds that they are ahead; known to the controller alone. Any
+     * thread.
+     */
     NavigableMap<BrokerId, Long> wrongClocks() {
         return wrongClocks;
     }
@@ -233,8 +234,8 @@ final class ControllerRuntime implements CommittedListener {
     }
 
     /** Hands over where other voters are there, but no broker finds this controller. */
-    private void lookWhoComes() {
-        MetadataQuorum voting = quorum;
+    private void handOverIfUnreachable() {
+        Quorum voting = quorum;
         boolean isLeading = isController && voting != null;
         boolean isReached = sessions.keySet().stream().anyMatch(broker -> !broker.equals(self));
         List<BrokerId> successors = isLeading && !isReached
@@ -283,7 +284,10 @@ final class ControllerRuntime implements CommittedListener {
         }
     }
 
-    /** A new cluster has no former build to go back to, and takes the latest version by itself. Others wait for their operator. */
+    /**
+     * A new cluster has no former build to go back to, and takes the latest version by itself. Others wait for their
+     * operator.
+     */
     private void lookAtMetadataVersion() {
         if (!isController
                 || image.metadataVersion() >= MetadataVersion.LATEST
@@ -314,7 +318,7 @@ final class ControllerRuntime implements CommittedListener {
     }
 
     private Optional<String> upgradeObstacle(int version) {
-        MetadataQuorum voting = quorum;
+        Quorum voting = quorum;
         List<BrokerId> voters = voting == null
                 ? List.of()
                 : voting.voters().addresses().stream().map(VoterAddress::broker).toList();
@@ -330,13 +334,13 @@ final class ControllerRuntime implements CommittedListener {
     }
 
     private void returnLeadership() {
-        if (isController && isSomethingElsewhere()) {
+        if (isController && hasDisplacedPreferredLeader()) {
             submit(new MetadataCommand.ElectPreferredLeaders(settings.preferredLeadersMax()))
                     .thenAccept(this::warnIfRefused);
         }
     }
 
-    private boolean isSomethingElsewhere() {
+    private boolean hasDisplacedPreferredLeader() {
         for (TopicImage topic : image.topics()) {
             for (PartitionImage partition : topic.partitions()) {
                 BrokerId preferred = partition.replicas().get(0).broker();
@@ -414,14 +418,14 @@ final class ControllerRuntime implements CommittedListener {
         lookAtMetadataVersion();
     }
 
-    void heard(SessionPeer peer) {
-        liveness.heard(peer.ref(), loop.clock().nowMs());
+    void messageReceived(SessionPeer peer) {
+        liveness.messageReceived(peer.ref(), loop.clock().nowMs());
     }
 
     /** {@code brokerWallMs} is the time of day that the broker told, 0 for none. */
     void heartbeat(SessionPeer peer, long brokerWallMs) {
         long nowMs = loop.clock().nowMs();
-        clocks.heard(peer.ref().id(), brokerWallMs, nowMs);
+        clocks.record(peer.ref().id(), brokerWallMs, nowMs);
         peer.send(SessionResponse.newBuilder()
                 .setBeat(SessionResponse.Beat.newBuilder()
                         .setIndex(image.index())
@@ -460,9 +464,7 @@ final class ControllerRuntime implements CommittedListener {
     private static void refuseUnfence(SessionPeer peer, ErrorCode error, String message, int retryAfterMs) {
         peer.send(SessionResponse.newBuilder()
                 .setUnfenceRefused(SessionResponse.UnfenceRefused.newBuilder()
-                        .setFailure(Failure.newBuilder()
-                                .setCode(ErrorCodes.toProto(error))
-                                .setMessage(message))
+                        .setFailure(ErrorCodes.failure(error, message))
                         .setRetryAfterMs(retryAfterMs))
                 .build());
     }

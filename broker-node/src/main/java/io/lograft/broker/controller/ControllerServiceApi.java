@@ -10,10 +10,6 @@ import io.lograft.metadata.codec.UnknownMetadataException;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
-import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.ratis.MetadataQuorum;
-import io.lograft.metadata.ratis.QuorumStatus;
-import io.lograft.metadata.ratis.Voter;
 import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -39,32 +35,7 @@ import java.util.concurrent.CompletableFuture;
 /** The service of the controller, which every broker has: those that are not the controller say so. */
 final class ControllerServiceApi extends ControllerServiceGrpc.ControllerServiceImplBase {
 
-    /** The quorum in which this broker has a part, as the services of brokers use it: see {@link MetadataQuorum}. */
-    interface Quorum {
-        boolean isController();
-
-        Optional<BrokerId> leader();
-
-        ClusterImage image();
-
-        CompletableFuture<CommandReply> submit(MetadataCommand command);
-
-        CompletableFuture<Long> barrier();
-
-        List<Voter> formation();
-
-        VoterSet voters();
-
-        QuorumStatus status();
-
-        CompletableFuture<CommandReply> setVoters(VoterSet present, List<Voter> wanted, long timeoutMs);
-
-        CompletableFuture<CommandReply> transferTo(Voter voter, long timeoutMs);
-
-        CompletableFuture<Boolean> handOver(long timeoutMs);
-    }
-
-    /** What the service asks about the broker that it is in, and its part in the quorum. */
+    /** The service's view of its broker, and of that broker's part in the quorum. */
     interface NodeFacts {
         BrokerFacts broker();
 
@@ -76,7 +47,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
         /** The voters as far as they are known here. */
         VoterSet voters();
 
-        /** What a voter knows of itself and of the formation of its quorum; empty for a broker that is no voter. */
+        /** A voter's identity and the formation of its quorum; empty for a broker that is no voter. */
         Optional<DescribeVoterResponse> describeVoter();
     }
 
@@ -132,7 +103,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
                 if (request.hasRegister()) {
                     registrations.register(peer, request.getRegister());
                 } else {
-                    runtime.heard(peer);
+                    runtime.messageReceived(peer);
                     dispatch(request);
                 }
             } catch (UnknownMetadataException | ClassCastException | IllegalArgumentException malformed) {

@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Those who asked this voter for the controller while it was none, and wait for a while in case it becomes it. Owned by:
- * controller loop.
+ * Those who asked this voter for the controller while it was none, and wait for a while in case it becomes it. Owned
+ * by: controller loop.
  */
 final class ControllerWaiters {
     private static final int WAITERS_MAX = 1_000;

@@ -36,7 +36,7 @@ final class FormationRound {
     private final Map<BrokerId, ManagedChannel> channels = new HashMap<>();
 
     /**
-     * Asks nobody yet.
+     * Sends nothing yet.
      *
      * @param isOver the broker is being closed
      * @param waiting told who is missing, whenever that changes
@@ -54,7 +54,7 @@ final class FormationRound {
         this.waiting = waiting;
     }
 
-    /** What to do; {@code Waiting} only where it is over. */
+    /** Returns the outcome, which is {@code Waiting} only where the broker is stopping. */
     QuorumFormation.Outcome run() {
         try {
             return askUntilDecided();

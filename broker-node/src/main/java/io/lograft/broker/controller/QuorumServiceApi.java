@@ -32,16 +32,16 @@ final class QuorumServiceApi extends QuorumServiceGrpc.QuorumServiceImplBase {
     private final BrokerId self;
     private final EventLoop loop;
     private final VoterChanges changes;
-    private final QuorumCare care;
-    private final Supplier<Optional<? extends ControllerServiceApi.Quorum>> quorum;
+    private final VoterAnnouncer care;
+    private final Supplier<Optional<? extends Quorum>> quorum;
     private final VoterPreparation preparation;
 
     QuorumServiceApi(
             BrokerId self,
             EventLoop loop,
             VoterChanges changes,
-            QuorumCare care,
-            Supplier<Optional<? extends ControllerServiceApi.Quorum>> quorum,
+            VoterAnnouncer care,
+            Supplier<Optional<? extends Quorum>> quorum,
             VoterPreparation preparation) {
         this.self = self;
         this.loop = loop;
@@ -59,8 +59,7 @@ final class QuorumServiceApi extends QuorumServiceGrpc.QuorumServiceImplBase {
             fail(response, ErrorCode.INVALID_REQUEST, "no broker has the id " + named);
             return;
         }
-        Optional<? extends ControllerServiceApi.Quorum> voting =
-                quorum.get().filter(ControllerServiceApi.Quorum::isController);
+        Optional<? extends Quorum> voting = quorum.get().filter(Quorum::isController);
         if (voting.isEmpty()) {
             fail(response, ErrorCode.NOT_CONTROLLER, "broker " + self + " is not the controller");
             return;
@@ -80,7 +79,7 @@ final class QuorumServiceApi extends QuorumServiceGrpc.QuorumServiceImplBase {
         }
     }
 
-    private void start(ControllerServiceApi.Quorum voting, ChangeVotersRequest request, Consumer<CommandReply> done) {
+    private void start(Quorum voting, ChangeVotersRequest request, Consumer<CommandReply> done) {
         long timeoutMs = Math.max(1, request.getTimeoutMs());
         switch (request.getChangeCase()) {
             case ADD -> changes.add(voting, new BrokerId(request.getAdd()), timeoutMs, done);
@@ -96,8 +95,7 @@ final class QuorumServiceApi extends QuorumServiceGrpc.QuorumServiceImplBase {
         }
     }
 
-    private void answer(
-            ControllerServiceApi.Quorum voting, CommandReply reply, StreamObserver<ChangeVotersResponse> response) {
+    private void answer(Quorum voting, CommandReply reply, StreamObserver<ChangeVotersResponse> response) {
         if (!reply.isOk()) {
             fail(response, reply.error(), reply.message());
             return;

@@ -1,13 +1,13 @@
 package io.lograft.broker.controller;
 
 /**
- * Notices that this broker leads the quorum although no other broker reaches it: other voters answer on their Raft ports,
- * but no broker has come to the controller. Such a leader fences all others, and nothing fails over any more, so it hands over
- * to a voter that can be reached, under which the others come back.
+ * Notices that this broker leads the quorum although no other broker reaches it: other voters answer on their Raft
+ * ports, but no broker has come to the controller. Such a leader fences all others, and nothing fails over any more, so
+ * it hands over to a voter that can be reached, under which the others come back.
  *
- * <p>Where it is elected again, or nobody took over, it waits twice as long each time, so that voters that all cannot be
- * reached, or that are merely slow, do not pass leadership to and fro. Times are monotonic milliseconds. Owned by: controller
- * loop.
+ * <p>Where it is elected again, or no voter took over, it waits twice as long each time, so that voters that all cannot
+ * be reached, or that are merely slow, do not pass leadership to and fro. Times are monotonic milliseconds. Owned by:
+ * controller loop.
  */
 final class ReachWatch {
     private static final int DOUBLINGS_MAX = 6;

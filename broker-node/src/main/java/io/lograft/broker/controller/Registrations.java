@@ -22,7 +22,7 @@ import java.util.function.Function;
 
 /**
  * Registers brokers, or resumes their sessions. A broker id that another process seems to hold is given away only once
- * nobody answers for the old process at its port. Owned by: controller loop.
+ * the old process no longer answers at its port. Owned by: controller loop.
  */
 final class Registrations {
     private final ControllerRuntime runtime;

@@ -11,7 +11,6 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
-import io.lograft.proto.v1.Failure;
 import io.lograft.proto.v1.SessionResponse;
 import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.GrpcErrors;
@@ -116,9 +115,7 @@ final class SessionPeer {
                                 .setTopicId(
                                         WireBytes.topicId(proposal.partition().topic()))
                                 .setPartition(proposal.partition().partition())
-                                .setFailure(Failure.newBuilder()
-                                        .setCode(ErrorCodes.toProto(reply.error()))
-                                        .setMessage(reply.message()))))
+                                .setFailure(ErrorCodes.failure(reply.error(), reply.message()))))
                 .build());
     }
 

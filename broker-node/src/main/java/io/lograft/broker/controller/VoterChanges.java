@@ -53,7 +53,7 @@ final class VoterChanges {
     }
 
     /** Makes the broker a voter. */
-    void add(ControllerServiceApi.Quorum quorum, BrokerId broker, long timeoutMs, Consumer<CommandReply> done) {
+    void add(Quorum quorum, BrokerId broker, long timeoutMs, Consumer<CommandReply> done) {
         QuorumStatus status = quorum.status();
         begin(VoterRules.refuseAdding(broker, status, image.get()), done, finish -> {
             long deadlineMs = loop.clock().nowMs() + timeoutMs;
@@ -85,7 +85,7 @@ final class VoterChanges {
     }
 
     /** Takes the broker's vote away. Where that is this one, it hands over, and its successor has to be asked. */
-    void remove(ControllerServiceApi.Quorum quorum, BrokerId broker, long timeoutMs, Consumer<CommandReply> done) {
+    void remove(Quorum quorum, BrokerId broker, long timeoutMs, Consumer<CommandReply> done) {
         QuorumStatus status = quorum.status();
         begin(VoterRules.refuseRemoving(broker, status), done, finish -> {
             if (broker.equals(self)) {
@@ -101,7 +101,7 @@ final class VoterChanges {
         });
     }
 
-    private void leave(ControllerServiceApi.Quorum quorum, long timeoutMs, Consumer<CommandReply> finish) {
+    private void leave(Quorum quorum, long timeoutMs, Consumer<CommandReply> finish) {
         var unused = quorum.handOver(timeoutMs)
                 .thenAccept(isDone -> loop.execute(() -> finish.accept(
                         isDone
@@ -112,8 +112,7 @@ final class VoterChanges {
     }
 
     /** Makes the voter, or any other, the controller. */
-    void transfer(
-            ControllerServiceApi.Quorum quorum, Optional<BrokerId> to, long timeoutMs, Consumer<CommandReply> done) {
+    void transfer(Quorum quorum, Optional<BrokerId> to, long timeoutMs, Consumer<CommandReply> done) {
         if (to.filter(self::equals).isPresent()) {
             done.accept(CommandReply.OK);
             return;
@@ -153,11 +152,7 @@ final class VoterChanges {
     }
 
     private void change(
-            ControllerServiceApi.Quorum quorum,
-            VoterSet present,
-            List<Voter> wanted,
-            long deadlineMs,
-            Consumer<CommandReply> finish) {
+            Quorum quorum, VoterSet present, List<Voter> wanted, long deadlineMs, Consumer<CommandReply> finish) {
         long leftMs = Math.max(1, deadlineMs - loop.clock().nowMs());
         var unused =
                 quorum.setVoters(present, wanted, leftMs).thenAccept(reply -> loop.execute(() -> finish.accept(reply)));
@@ -169,7 +164,7 @@ final class VoterChanges {
         void failed(RemoteError failure);
     }
 
-    /** What another process says is checked like a request: it must not end this one. */
+    /** Another broker's answer is checked like a request: it must not end this one. */
     private static void answered(PrepareVoterResponse answer, BrokerId broker, Prepared prepared) {
         Voter voter;
         try {

@@ -13,9 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which changes of the quorum are refused before they begin. Pure; the leader's view of the quorum is the input. What
- * changes meanwhile Raft itself keeps safe: these rules keep an operator from a quorum that nothing could change any
- * more.
+ * Which changes of the quorum are refused before they begin. Pure; the leader's view of the quorum is the input. Raft
+ * itself keeps concurrent changes safe: these rules keep an operator from a quorum that nothing could change any more.
  */
 final class VoterRules {
     /** With so many entries to go a voter takes over within a few milliseconds. */

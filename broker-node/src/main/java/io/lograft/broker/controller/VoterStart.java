@@ -6,16 +6,16 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * Whose metadata log has to be up to date before a voter's broker says that it is ready. Whoever hears "ready" may stop
- * another broker next.
+ * Whose metadata log has to be up to date before a voter's broker says that it is ready. An operator who sees "ready"
+ * may stop another broker next.
  *
  * <pre>
  * the quorum was formed while this process ran   all voters: none is known yet to work
  * it was formed before                           this voter alone: another may be down, and must not hold this one up
  * </pre>
  *
- * <p>Up to date is a voter that has what the controller had committed when this broker was let in. That has to be so once;
- * what becomes of voters later is {@link VoterWatch}'s. Safe for use by several threads.
+ * <p>Up to date is a voter that has what the controller had committed when this broker was let in. The condition has to
+ * hold once; {@link VoterWatch} watches voters from then on. Safe for use by several threads.
  */
 final class VoterStart {
     private static final long UNKNOWN = -1;
@@ -45,7 +45,7 @@ final class VoterStart {
         }
         for (QuorumStatus.VoterStatus voter : status.voters()) {
             boolean isSelf = voter.broker().equals(self);
-            // What a voter has written may still be replaced; what it counts as committed stays.
+            // A voter's written entries may still be replaced; its committed ones stay.
             long index = isSelf ? status.commitIndex() : voter.commitIndex();
             if ((isSelf || isFounding) && index < target) {
                 awaited.add(voter.broker());

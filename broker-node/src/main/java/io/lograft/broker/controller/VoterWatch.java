@@ -11,14 +11,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Notices a voter that answers its leader but whose copy of the log stands still, and decides what to do about it. Only the
- * leader can tell that from a voter that is down; the others believe what it tells them, so that the next leader knows of
- * a voter that stands still already.
+ * Notices a voter that answers its leader but whose copy of the log stands still, and decides what to do about it. Only
+ * the leader can tell that from a voter that is down; the others believe what it tells them, so that the next leader
+ * knows of a voter that stands still already.
  *
  * <pre>
  * a voter moves              its match or its commit index rises, or it has all that the leader has committed
  * it stands still            it answers, and has lacked something committed for the stall time without moving
- *   then, at the leader      alarm; the leader hands over, as a new leader finds out anew what the voter has
+ *   then, at the leader      alarm; the leader hands over, as a new leader finds out again what the voter has
  * it still stands still      the stall time after the term has changed, or after the hand-over came to nothing:
  *                            it needs to be replaced, and an operator is told so
  * </pre>
@@ -27,7 +27,7 @@ import java.util.TreeSet;
  * monotonic milliseconds. Owned by: controller loop.
  */
 final class VoterWatch {
-    /** What is to be done; only a leader has anything to do. */
+    /** An action; only a leader has any. */
     sealed interface Effect {
         /** The voter stands still. */
         record Alarm(BrokerId voter, long matchIndex, long commitIndex) implements Effect {}
@@ -91,7 +91,7 @@ final class VoterWatch {
                 .retainAll(status.voters().stream()
                         .map(voter -> voter.voter().raftId())
                         .toList());
-        // One that was deposed learns of it a little later, and hears of nobody meanwhile.
+        // A deposed leader learns of that a little later, and hears from no voter meanwhile.
         boolean isStillLeader = isLeader && status.isOfLeader();
         for (QuorumStatus.VoterStatus voter : status.voters()) {
             Track track = tracks.computeIfAbsent(voter.voter().raftId(), id -> new Track(nowMs));
@@ -131,8 +131,8 @@ final class VoterWatch {
     }
 
     private static void hear(Track track, QuorumStatus.VoterStatus voter, List<Effect> effects) {
-        if (track.isSilent == voter.isHeard()) {
-            track.isSilent = !voter.isHeard();
+        if (track.isSilent == voter.isInContact()) {
+            track.isSilent = !voter.isInContact();
             effects.add(track.isSilent ? new Effect.Silent(voter.broker()) : new Effect.Heard(voter.broker()));
         }
     }

@@ -208,8 +208,7 @@ final class PublishSession implements StreamObserver<PublishRequest> {
     private static PublishResponse failure(Entry entry, ErrorCode code, String message) {
         return PublishResponse.newBuilder()
                 .setCorrelationId(entry.correlationId)
-                .setFailure(
-                        ErrorCodes.failure(code, message))
+                .setFailure(ErrorCodes.failure(code, message))
                 .build();
     }
 

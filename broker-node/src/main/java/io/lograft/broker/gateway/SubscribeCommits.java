@@ -60,7 +60,8 @@ final class SubscribeCommits {
             } else {
                 refused.put(
                         position,
-                        ErrorCodes.failure(ErrorCode.ILLEGAL_GENERATION, "partition " + partition + " is not this stream's"));
+                        ErrorCodes.failure(
+                                ErrorCode.ILLEGAL_GENERATION, "partition " + partition + " is not this stream's"));
             }
         }
         CompletableFuture<Failure> outcome =

@@ -106,7 +106,8 @@ public final class GroupShard {
             return;
         }
         switch (request) {
-            case CommitOffsets commit -> turn.reply(requestId, CommitHandler.commit(commit, groups.get(commit.groupId()), turn));
+            case CommitOffsets commit ->
+                turn.reply(requestId, CommitHandler.commit(commit, groups.get(commit.groupId()), turn));
             case FetchOffsets fetch -> turn.reply(requestId, new GroupReply.Offsets(offsets.of(fetch.groupId())));
             case DeleteOffsets deletion -> turn.reply(requestId, deleteOffsets(deletion, turn));
             case Describe describe -> turn.reply(requestId, describe(describe.groupId(), turn));
@@ -151,7 +152,9 @@ public final class GroupShard {
         if (group != null) {
             return new GroupReply.Described(group.describe());
         }
-        return offsets.hasAny(groupId) ? new GroupReply.Described(withOffsetsOnly(groupId)) : expiry.unknown(groupId, turn);
+        return offsets.hasAny(groupId)
+                ? new GroupReply.Described(withOffsetsOnly(groupId))
+                : expiry.unknown(groupId, turn);
     }
 
     private static GroupOverview withOffsetsOnly(String groupId) {

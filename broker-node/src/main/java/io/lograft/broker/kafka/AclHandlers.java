@@ -35,7 +35,7 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** DescribeAcls, CreateAcls and DeleteAcls. Kafka's library matches the filters. */
-record AclHandlers(ClusterView cluster, AccessChanges changes) {
+record AclHandlers(KafkaCluster cluster, AccessChanges changes) {
     /** Each filter is held against every rule. */
     private static final int FILTERS_MAX = 1_000;
 

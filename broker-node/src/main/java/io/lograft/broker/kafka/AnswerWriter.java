@@ -12,7 +12,9 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.protocol.Writable;
 import org.apache.kafka.common.record.internal.BaseRecords;
 
-/** Turns an answer into buffers to be sent one after the other. Records are not copied: they are buffers of their own. */
+/**
+ * Turns an answer into buffers to be sent one after the other. Records are not copied: they are buffers of their own.
+ */
 final class AnswerWriter implements Writable {
     private static final int SIZE_BYTES = 4;
 

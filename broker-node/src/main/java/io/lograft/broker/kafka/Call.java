@@ -34,7 +34,7 @@ final class Call {
     private Caller caller;
     private Consumer<ApiMessage> amendments = message -> {};
 
-    /** What a call knows of where it came from. */
+    /** A call's view of its connection. */
     interface Connection {
         /** Number of the listener that the client connected to, from 0. */
         int listener();
@@ -42,14 +42,14 @@ final class Call {
         /** Address of the client, for people. */
         String clientHost();
 
-        /** Who the client is. Network loop only. */
+        /** The client's identity. Network loop only. */
         SignIn signIn();
 
         /** Takes the batches of this client; made with the first one. Network loop only. */
         ProduceIntake produceIntake(Supplier<ProduceIntake> first);
 
-        /** What is read over this connection. For the fetch that is being served. */
-        FetchSession fetchSession();
+        /** The connection's fetch session. For the fetch that is being served. */
+        IncrementalFetch fetchSession();
 
         /** Ends the connection, as a call has failed for a reason that is not the client's. Any thread. */
         void fail(Throwable cause);
@@ -73,8 +73,8 @@ final class Call {
     }
 
     /**
-     * Reads a request. That of a version of ApiVersions that is not known yet is left empty, as the answer tells the client
-     * which one to take. Throws {@link UnreadableRequestException} for what cannot be answered.
+     * Reads a request. The request of a version of ApiVersions that is not known yet is left empty, as the answer tells
+     * the client which one to take. Throws {@link UnreadableRequestException} for what cannot be answered.
      */
     static Call read(ByteBuffer frame, Connection connection) {
         int frameBytes = frame.remaining();
@@ -145,14 +145,14 @@ final class Call {
     }
 
     /**
-     * Completes when the answer has left, or the connection has ended. Each call has its own, as a future keeps all that waits
-     * for it, and a connection lasts for months.
+     * Completes when the answer has left, or the connection has ended. Each call has its own, as a future keeps all
+     * that waits for it, and a connection lasts for months.
      */
     CompletableFuture<Void> over() {
         return over;
     }
 
-    /** Who was signed in when the call's turn came. First asked on the network loop. */
+    /** The user that was signed in when the call's turn came. First asked on the network loop. */
     Caller caller() {
         if (caller == null) {
             caller = connection.signIn().caller(clientId, api.name);
@@ -187,7 +187,7 @@ final class Call {
         });
     }
 
-    /** What a number of parts comes to, once all of them are there. */
+    /** Combines the results of several parts, once all are there. */
     static <T, A> CompletableFuture<A> all(List<CompletableFuture<T>> parts, Function<List<T>, A> answer) {
         return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
                 .thenApply(done -> answer.apply(

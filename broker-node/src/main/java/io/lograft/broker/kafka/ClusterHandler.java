@@ -10,9 +10,9 @@ import org.apache.kafka.common.protocol.Errors;
 final class ClusterHandler implements RequestHandler {
     private static final byte BROKERS = 1;
 
-    private final ClusterView cluster;
+    private final KafkaCluster cluster;
 
-    ClusterHandler(ClusterView cluster) {
+    ClusterHandler(KafkaCluster cluster) {
         this.cluster = cluster;
     }
 

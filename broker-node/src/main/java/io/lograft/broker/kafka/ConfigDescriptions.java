@@ -37,10 +37,10 @@ final class ConfigDescriptions implements RequestHandler {
     private static final byte DEFAULT = 5;
     private static final byte OF_GROUP = 8;
 
-    private final ClusterView cluster;
+    private final KafkaCluster cluster;
     private final KafkaService.Defaults defaults;
 
-    ConfigDescriptions(ClusterView cluster, KafkaService.Defaults defaults) {
+    ConfigDescriptions(KafkaCluster cluster, KafkaService.Defaults defaults) {
         this.cluster = cluster;
         this.defaults = defaults;
     }

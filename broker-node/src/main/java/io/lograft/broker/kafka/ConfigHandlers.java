@@ -32,12 +32,12 @@ final class ConfigHandlers {
     private static final byte APPEND = 2;
     private static final byte SUBTRACT = 3;
 
-    private final ClusterView cluster;
+    private final KafkaCluster cluster;
     private final TopicChanges topics;
     private final RuntimeChanges others;
     private final KafkaService.Defaults defaults;
 
-    ConfigHandlers(ClusterView cluster, TopicChanges topics, RuntimeChanges others, KafkaService.Defaults defaults) {
+    ConfigHandlers(KafkaCluster cluster, TopicChanges topics, RuntimeChanges others, KafkaService.Defaults defaults) {
         this.cluster = cluster;
         this.topics = topics;
         this.others = others;
@@ -131,7 +131,7 @@ final class ConfigHandlers {
                 : Arrays.stream(list.split(",", -1)).map(String::strip).toList();
     }
 
-    /** What is set now; the defaults are not among it. */
+    /** The present settings, without defaults. */
     private Map<String, String> present(byte type, String name) {
         return type == ConfigDescriptions.TOPIC
                 ? cluster.image().topic(name).map(TopicImage::configs).orElse(Collections.emptySortedMap())

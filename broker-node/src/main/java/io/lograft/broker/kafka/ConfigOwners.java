@@ -9,16 +9,16 @@ import org.apache.kafka.common.message.ListConfigResourcesResponseData.ConfigRes
 
 /** Lists what has settings: all topics and brokers, and the groups for which one is set. */
 final class ConfigOwners implements RequestHandler {
-    private final ClusterView cluster;
+    private final KafkaCluster cluster;
 
-    ConfigOwners(ClusterView cluster) {
+    ConfigOwners(KafkaCluster cluster) {
         this.cluster = cluster;
     }
 
     @Override
     public void handle(Call call) {
         ListConfigResourcesRequestData request = call.request();
-        // The first version asks for settings of clients' metrics alone, which nobody has here.
+        // The first version asks for settings of clients' metrics alone, which do not exist here.
         List<Byte> types = call.version() == 0
                 ? List.of()
                 : request.resourceTypes().isEmpty()

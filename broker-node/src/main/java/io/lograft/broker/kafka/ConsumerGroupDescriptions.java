@@ -22,15 +22,18 @@ import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.TopicPartitions;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Describes groups whose partitions the coordinator assigns. Of others it knows nothing: clients ask for these another way. */
+/**
+ * Describes groups whose partitions the coordinator assigns. Of others it knows nothing: clients ask for these another
+ * way.
+ */
 final class ConsumerGroupDescriptions implements RequestHandler {
     /** Of a member that speaks the newer protocol. */
     private static final byte CONSUMER_MEMBER = 1;
 
-    private final ClusterView cluster;
+    private final KafkaCluster cluster;
     private final GroupCoordination groups;
 
-    ConsumerGroupDescriptions(ClusterView cluster, GroupCoordination groups) {
+    ConsumerGroupDescriptions(KafkaCluster cluster, GroupCoordination groups) {
         this.cluster = cluster;
         this.groups = groups;
     }
@@ -86,7 +89,7 @@ final class ConsumerGroupDescriptions implements RequestHandler {
             topics.computeIfAbsent(
                             partition.topic(),
                             topic -> new TopicPartitions()
-                                    .setTopicId(ClusterView.uuid(topic))
+                                    .setTopicId(KafkaCluster.uuid(topic))
                                     .setTopicName(cluster.image()
                                             .topic(topic)
                                             .map(TopicImage::name)

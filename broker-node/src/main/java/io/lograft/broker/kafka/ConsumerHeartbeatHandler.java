@@ -30,10 +30,10 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Serves members of groups whose partitions the coordinator assigns. */
 final class ConsumerHeartbeatHandler implements RequestHandler {
-    private final ClusterView cluster;
+    private final KafkaCluster cluster;
     private final GroupCoordination groups;
 
-    ConsumerHeartbeatHandler(ClusterView cluster, GroupCoordination groups) {
+    ConsumerHeartbeatHandler(KafkaCluster cluster, GroupCoordination groups) {
         this.cluster = cluster;
         this.groups = groups;
     }
@@ -94,7 +94,7 @@ final class ConsumerHeartbeatHandler implements RequestHandler {
         request.topicPartitions()
                 .forEach(topic -> topic.partitions()
                         .forEach(partition ->
-                                owned.add(new PartitionId(ClusterView.topicId(topic.topicId()), partition))));
+                                owned.add(new PartitionId(KafkaCluster.topicId(topic.topicId()), partition))));
         return owned;
     }
 
@@ -118,7 +118,7 @@ final class ConsumerHeartbeatHandler implements RequestHandler {
     private static List<TopicPartitions> byTopic(Set<PartitionId> partitions) {
         Map<TopicId, TopicPartitions> topics = new TreeMap<>();
         for (PartitionId partition : new TreeSet<>(partitions)) {
-            topics.computeIfAbsent(partition.topic(), id -> new TopicPartitions().setTopicId(ClusterView.uuid(id)))
+            topics.computeIfAbsent(partition.topic(), id -> new TopicPartitions().setTopicId(KafkaCluster.uuid(id)))
                     .partitions()
                     .add(partition.partition());
         }

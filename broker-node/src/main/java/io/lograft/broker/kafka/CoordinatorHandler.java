@@ -16,10 +16,10 @@ final class CoordinatorHandler implements RequestHandler {
     /** The first version that asks for several groups at once. */
     static final int SEVERAL = 4;
 
-    private final ClusterView cluster;
+    private final KafkaCluster cluster;
     private final GroupCoordination groups;
 
-    CoordinatorHandler(ClusterView cluster, GroupCoordination groups) {
+    CoordinatorHandler(KafkaCluster cluster, GroupCoordination groups) {
         this.cluster = cluster;
         this.groups = groups;
     }

@@ -15,12 +15,15 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
 
-/** Tells how far the records of former leaderships reach: consumers ask after a change, to see whether they read what is gone. */
+/**
+ * Tells how far the records of former leaderships reach: consumers ask after a change, to see whether they read what is
+ * gone.
+ */
 final class EpochEndsHandler implements RequestHandler {
-    private final ClusterView cluster;
+    private final KafkaCluster cluster;
     private final LeaderOffsets offsets;
 
-    EpochEndsHandler(ClusterView cluster, LeaderOffsets offsets) {
+    EpochEndsHandler(KafkaCluster cluster, LeaderOffsets offsets) {
         this.cluster = cluster;
         this.offsets = offsets;
     }

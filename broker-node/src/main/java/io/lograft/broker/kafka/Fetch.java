@@ -30,8 +30,8 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * One request for records: answered once there are as many bytes as the client wants at least, something has gone wrong, or
- * the client's time is over. Owned by: the loop that it was made for.
+ * One request for records: answered once there are as many bytes as the client wants at least, something has gone
+ * wrong, or the client's time is over. Owned by: the loop that it was made for.
  */
 final class Fetch {
     private static final int LEADERS = 12;
@@ -42,7 +42,7 @@ final class Fetch {
     private final Call call;
     private final EventLoop loop;
     private final FetchRequestData request;
-    private final FetchSession session;
+    private final IncrementalFetch session;
     private final RecordSearch records;
     private final FetchResponseData response = new FetchResponseData();
     private final List<Position> positions = new ArrayList<>();
@@ -193,8 +193,12 @@ final class Fetch {
             return;
         }
         long startNs = System.nanoTime();
-for (Position position : positions) { if (position.answer.errorCode() == 0) { read(position); } }
-call.caller().chargeTime(System.nanoTime() - startNs);
+        for (Position position : positions) {
+            if (position.answer.errorCode() == 0) {
+                read(position);
+            }
+        }
+        call.caller().chargeTime(System.nanoTime() - startNs);
         if (bytesRead >= request.minBytes() || isFull || hasFailure || isTimeOver || request.maxWaitMs() <= 0) {
             answer();
         } else if (timer == null) {
@@ -203,7 +207,7 @@ call.caller().chargeTime(System.nanoTime() - startNs);
                 isTimeOver = true;
                 look();
             });
-            // What was committed before it was watched woke nobody.
+            // Records that were committed before the watch began have not woken this fetch.
             wake();
         }
     }

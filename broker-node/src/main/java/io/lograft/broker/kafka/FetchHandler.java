@@ -8,12 +8,15 @@ import io.lograft.broker.service.Leaderships;
 import io.lograft.broker.service.ReadJudge;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Hands out committed records. Each request is served on a loop of its own, as old records may have to be read from disk. */
+/**
+ * Hands out committed records. Each request is served on a loop of its own, as old records may have to be read from
+ * disk.
+ */
 final class FetchHandler implements RequestHandler {
 
-    /** What all fetches share. */
+    /** The parts that all fetches share. */
     record Environment(
-            ClusterView cluster,
+            KafkaCluster cluster,
             PartitionRegistry partitions,
             Leaderships leaderships,
             ReadJudge judge,

@@ -11,11 +11,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 
 /**
- * Cuts what a connection brings into frames: four bytes with the size, then a request. Each frame is an array of its own, as
- * the log keeps the batches that it brings. That of a large frame grows with what has come, so that a size alone costs little.
+ * Cuts what a connection brings into frames: four bytes with the size, then a request. Each frame is an array of its
+ * own, as the log keeps the batches that it brings. The buffer of a large frame grows with its bytes, so that a size
+ * alone costs little.
  *
- * <p>Passes {@link ByteBuffer}s on, each with its bytes taken from {@link FrameMemory}. Owned by: the connection's network
- * loop.
+ * <p>Passes {@link ByteBuffer}s on, each with its bytes taken from {@link FrameMemory}. Owned by: the connection's
+ * network loop.
  */
 final class FrameDecoder extends ChannelInboundHandlerAdapter {
     static final int UNFINISHED_SECONDS = 15;
@@ -30,7 +31,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
     private final FrameMemory memory;
     private final IntSupplier frameBytesMax;
-    /** What came behind a size while there was no memory for its frame. */
+    /** Bytes that came behind a size while there was no memory for its frame. */
     private ByteBuf held;
 
     private int size;
@@ -77,7 +78,9 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
         context.channel().config().setAutoRead(!isHeldBack && held == null);
     }
 
-    /** Ends a connection that owes the rest of the same frame at two checks in a row, as others may wait for its memory. */
+    /**
+     * Ends a connection that owes the rest of the same frame at two checks in a row, as others may wait for its memory.
+     */
     private void checkProgress() {
         boolean isOwed = held == null && !isHeldBack && sizeBytesRead > 0;
         if (isOwed && wasOwed) {
@@ -172,7 +175,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
         filled += count;
     }
 
-    /** What a size that cannot be one tells of the client. */
+    /** Explains an impossible size, which often is the start of another protocol. */
     static String describe(int size, int frameBytesMax) {
         byte[] first = {(byte) (size >>> 24), (byte) (size >>> 16), (byte) (size >>> 8), (byte) size};
         String text = new String(first, StandardCharsets.ISO_8859_1);

@@ -4,9 +4,10 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 
 /**
- * Bounds what the unanswered requests of all connections take. A connection asks before it reads a request, and waits for
- * its turn while there is no room, so one that has begun can always be read to its end. Small, ordinary and large
- * requests have a share each, so that records which wait for a slow disk hold up no heartbeat. Safe for use by several threads.
+ * Bounds what the unanswered requests of all connections take. A connection asks before it reads a request, and waits
+ * for its turn while there is no room, so one that has begun can always be read to its end. Small, ordinary and large
+ * requests have a share each, so that records which wait for a slow disk hold up no heartbeat. Safe for use by several
+ * threads.
  */
 final class FrameMemory {
     /** Twice what clients send at most by default. */

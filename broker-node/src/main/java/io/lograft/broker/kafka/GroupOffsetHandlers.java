@@ -44,10 +44,10 @@ final class GroupOffsetHandlers {
     /** The first version of both requests that has ids of topics instead of names. */
     private static final int TOPIC_IDS = 10;
 
-    private final ClusterView cluster;
+    private final KafkaCluster cluster;
     private final GroupCoordination groups;
 
-    GroupOffsetHandlers(ClusterView cluster, GroupCoordination groups) {
+    GroupOffsetHandlers(KafkaCluster cluster, GroupCoordination groups) {
         this.cluster = cluster;
         this.groups = groups;
     }
@@ -145,7 +145,7 @@ final class GroupOffsetHandlers {
                     .forEach((topic, partitions) -> answer.topics()
                             .add(new OffsetFetchResponseTopics()
                                     .setName(topic.name())
-                                    .setTopicId(ClusterView.uuid(topic.id()))
+                                    .setTopicId(KafkaCluster.uuid(topic.id()))
                                     .setPartitions(partitions.keySet().stream()
                                             .map(partition -> answer(partition, partitions.get(partition)))
                                             .toList())));

@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The calls of one connection. Clients expect their answers in the order of their requests, and most expect that one request
- * takes effect before the next; so a call begins when those before it are answered. Produced batches alone overlap: they
- * begin in their order, and many wait for the same fsync.
+ * The calls of one connection. Clients expect their answers in the order of their requests, and most expect that one
+ * request takes effect before the next; so a call begins when those before it are answered. Produced batches alone
+ * overlap: they begin in their order, and many wait for the same fsync.
  *
  * <p>Owned by: the connection's network loop.
  */
@@ -44,7 +44,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
     private final SignIn signIn;
     private final ArrayDeque<Call> calls = new ArrayDeque<>();
     private final AtomicBoolean isWriteQueued = new AtomicBoolean();
-    private final FetchSession fetchSession = new FetchSession(SESSION_PARTITIONS_MAX);
+    private final IncrementalFetch fetchSession = new IncrementalFetch(SESSION_PARTITIONS_MAX);
     private ChannelHandlerContext context;
     /** So many of the calls have begun, the oldest first. */
     private int begun;
@@ -100,7 +100,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
     }
 
     @Override
-    public FetchSession fetchSession() {
+    public IncrementalFetch fetchSession() {
         return fetchSession;
     }
 
@@ -138,8 +138,10 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
     }
 
     private void holdBackOrRead() {
-        decoder.holdBack(
-                isPaused || isMuted || calls.size() >= (signIn.isAwaited() ? 1 : CALLS_MAX) || callBytes >= CALL_BYTES_MAX);
+        decoder.holdBack(isPaused
+                || isMuted
+                || calls.size() >= (signIn.isAwaited() ? 1 : CALLS_MAX)
+                || callBytes >= CALL_BYTES_MAX);
     }
 
     private void begin() {
@@ -164,7 +166,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
         long waitMs = isPaused ? 0 : Math.min(RequestCosts.delayMs(call), Gatekeeper.LOOK_MS);
         Gatekeeper gatekeeper = call.caller().gatekeeper();
         int bytes = (int) callBytes + decoder.unfinishedBytes();
-        
+
         if (waitMs > 0 && gatekeeper.heldBytes().tryAcquire(bytes)) {
             isPaused = true;
             holdBackOrRead();
@@ -274,7 +276,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
         }
     }
 
-    /** What a client asked for before it went is still done, such as to leave a group, and is not answered. */
+    /** The requests of a client that has gone are still served, such as to leave a group, and are not answered. */
     @Override
     public void channelInactive(ChannelHandlerContext ended) {
         List<Call> unanswered = List.copyOf(calls);

@@ -1,10 +1,8 @@
 package io.lograft.broker.kafka;
 
+import io.lograft.broker.transport.ServerPort;
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
@@ -18,13 +16,15 @@ import java.util.function.Supplier;
 
 /** A port for clients that speak Kafka's protocol. Made, and closed, once. */
 public final class KafkaListener implements AutoCloseable {
-    /** Kafka's Java clients close idle connections after 9 minutes, and do better if the broker does not do it first. */
+    /**
+     * Kafka's Java clients close idle connections after 9 minutes, and do better if the broker does not do it first.
+     */
     private static final int IDLE_SECONDS_MAX = 600;
 
     private static final WriteBufferWaterMark UNSENT_BYTES = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-    private final Channel port;
+    private final ServerPort port;
 
     /**
      * Opens the port.
@@ -40,36 +40,24 @@ public final class KafkaListener implements AutoCloseable {
             KafkaService service,
             Supplier<ChannelHandler> detours)
             throws IOException {
-        ChannelFuture bound = bootstrap
-                .option(ChannelOption.SO_REUSEADDR, true)
-                .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT_BYTES)
-                .childHandler(new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel connection) {
-                        connections.add(connection);
-                        connection
-                                .pipeline()
-                                .addLast(new IdleStateHandler(0, 0, IDLE_SECONDS_MAX, TimeUnit.SECONDS), detours.get());
-                        service.serve(connection, number);
-                    }
-                })
-                .bind(address)
-                .awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            throw bound.cause() instanceof IOException taken ? taken : new IOException(bound.cause());
-        }
-        port = bound.channel();
+        port = new ServerPort(
+                bootstrap.childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT_BYTES), address, connection -> {
+                    connections.add(connection);
+                    connection
+                            .pipeline()
+                            .addLast(new IdleStateHandler(0, 0, IDLE_SECONDS_MAX, TimeUnit.SECONDS), detours.get());
+                    service.serve(connection, number);
+                });
     }
 
     /** The port that it listens at. */
     public int port() {
-        return ((InetSocketAddress) port.localAddress()).getPort();
+        return port.number();
     }
 
     @Override
     public void close() {
-        port.close().awaitUninterruptibly();
+        port.close();
         connections.close().awaitUninterruptibly();
     }
 }

@@ -46,14 +46,14 @@ public final class KafkaService {
     private final Map<ApiKeys, RequestHandler> handlers = new EnumMap<>(ApiKeys.class);
     private final FrameMemory memory;
     private final int frameBytesMax;
-    private final ClusterView cluster;
+    private final KafkaCluster cluster;
     private final Security security;
 
-    /** What clients may do with topics. */
+    /** The changes of topics that clients may ask for. */
     public record Topics(TopicChanges changes, boolean areMadeWhenUsed) {}
 
     /**
-     * Settings that hold where nobody has set anything else.
+     * The values of settings that were never changed.
      *
      * @param topics for each setting that a topic can have, the value that it has by this broker
      * @param broker those of this broker
@@ -62,10 +62,10 @@ public final class KafkaService {
     public record Defaults(
             SortedMap<String, String> topics, SortedMap<String, String> broker, SortedMap<String, String> groups) {}
 
-    /** Who changes settings while brokers run, and what holds without a change. */
+    /** The settings that change while brokers run, and their defaults. */
     public record Settings(RuntimeChanges changes, Defaults defaults) {}
 
-    /** Who signs clients in, and who changes their rights. */
+    /** The services for sign-ins and for changes of rights. */
     public record Security(Logins logins, Optional<BrokerTls> tls, AccessChanges changes) {}
 
     /** The parts of the broker that serve, whatever the protocol. */
@@ -103,7 +103,7 @@ public final class KafkaService {
         this.memory = new FrameMemory(memoryBytes);
         this.frameBytesMax = (int) Math.min(FRAME_BYTES_MAX, memoryBytes / 2);
         this.security = parts.security();
-        this.cluster = new ClusterView(parts.state(), parts.listeners());
+        this.cluster = new KafkaCluster(parts.state(), parts.listeners());
         TopicCreation creation =
                 new TopicCreation(parts.topics().changes(), parts.topics().areMadeWhenUsed());
         handlers.put(ApiKeys.METADATA, new MetadataHandler(cluster, creation));
@@ -195,7 +195,7 @@ public final class KafkaService {
         handlers.put(ApiKeys.ALTER_CLIENT_QUOTAS, quotas::alter);
     }
 
-    /** What is served. */
+    /** The kinds of request that have a handler. */
     Set<ApiKeys> served() {
         Set<ApiKeys> served = EnumSet.of(ApiKeys.API_VERSIONS);
         served.addAll(handlers.keySet());

@@ -32,10 +32,10 @@ import org.apache.kafka.common.protocol.Errors;
 final class LogDirHandlers {
     private static final long LAG_UNKNOWN = -1;
 
-    private final ClusterView cluster;
+    private final KafkaCluster cluster;
     private final DirectoryOperations directories;
 
-    LogDirHandlers(ClusterView cluster, DirectoryOperations directories) {
+    LogDirHandlers(KafkaCluster cluster, DirectoryOperations directories) {
         this.cluster = cluster;
         this.directories = directories;
     }

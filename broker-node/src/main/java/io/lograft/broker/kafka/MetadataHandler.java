@@ -21,10 +21,10 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Tells brokers, topics and who leads their partitions. */
 final class MetadataHandler implements RequestHandler {
-    private final ClusterView cluster;
+    private final KafkaCluster cluster;
     private final TopicCreation creation;
 
-    MetadataHandler(ClusterView cluster, TopicCreation creation) {
+    MetadataHandler(KafkaCluster cluster, TopicCreation creation) {
         this.cluster = cluster;
         this.creation = creation;
     }
@@ -89,7 +89,7 @@ final class MetadataHandler implements RequestHandler {
     static MetadataResponseTopic described(TopicImage topic, Set<BrokerId> reachable) {
         MetadataResponseTopic described = new MetadataResponseTopic()
                 .setName(topic.name())
-                .setTopicId(ClusterView.uuid(topic.id()))
+                .setTopicId(KafkaCluster.uuid(topic.id()))
                 .setIsInternal(topic.internal());
         List<MetadataResponsePartition> partitions =
                 new ArrayList<>(topic.partitions().size());

@@ -20,10 +20,10 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Forgets how far a group got in single partitions, so that topics which it reads no more show no lag. */
 final class OffsetDeletionHandler implements RequestHandler {
-    private final ClusterView cluster;
+    private final KafkaCluster cluster;
     private final GroupCoordination groups;
 
-    OffsetDeletionHandler(ClusterView cluster, GroupCoordination groups) {
+    OffsetDeletionHandler(KafkaCluster cluster, GroupCoordination groups) {
         this.cluster = cluster;
         this.groups = groups;
     }

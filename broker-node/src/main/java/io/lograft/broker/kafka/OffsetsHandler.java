@@ -31,10 +31,10 @@ final class OffsetsHandler implements RequestHandler {
     /** The first version whose answers have the leader's epoch. */
     private static final int LEADER_EPOCHS = 4;
 
-    private final ClusterView cluster;
+    private final KafkaCluster cluster;
     private final LeaderOffsets offsets;
 
-    OffsetsHandler(ClusterView cluster, LeaderOffsets offsets) {
+    OffsetsHandler(KafkaCluster cluster, LeaderOffsets offsets) {
         this.cluster = cluster;
         this.offsets = offsets;
     }

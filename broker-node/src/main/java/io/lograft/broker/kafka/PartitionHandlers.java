@@ -41,10 +41,10 @@ final class PartitionHandlers {
     private static final byte PREFERRED = 0;
     private static final byte UNCLEAN = 1;
 
-    private final ClusterView cluster;
+    private final KafkaCluster cluster;
     private final PartitionChanges changes;
 
-    PartitionHandlers(ClusterView cluster, PartitionChanges changes) {
+    PartitionHandlers(KafkaCluster cluster, PartitionChanges changes) {
         this.cluster = cluster;
         this.changes = changes;
     }
@@ -78,7 +78,10 @@ final class PartitionHandlers {
         call.answerWith(Call.all(results, all -> new ElectLeadersResponseData().setReplicaElectionResults(all)));
     }
 
-    /** {@code onlyChanged}: who asks for all partitions does not want to hear of those that had the leader they ought to. */
+    /**
+     * {@code onlyChanged}: who asks for all partitions does not want to hear of those that had the leader they ought
+     * to.
+     */
     private static ReplicaElectionResult elected(
             String topic, List<Integer> numbers, PartitionChanges.Outcome outcome, boolean onlyChanged) {
         ReplicaElectionResult result = new ReplicaElectionResult().setTopic(topic);
@@ -130,7 +133,7 @@ final class PartitionHandlers {
         call.answerWith(Call.all(outcomes, PartitionHandlers::reassigned));
     }
 
-    /** What Kafka refuses and the SDK's API takes, where no replicas mean the end of a move. */
+    /** Refuses as Kafka does an assignment that the SDK's API takes, where an empty one ends a move. */
     private Optional<CommandReply> refusal(String topic, ReassignablePartition asked, boolean mayChangeCount) {
         List<Integer> replicas = asked.replicas();
         int number = asked.partitionIndex();

@@ -3,8 +3,8 @@ package io.lograft.broker.kafka;
 import io.lograft.access.Operation;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.Refusal;
-import io.lograft.broker.replica.Acks;
 import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.ProduceLimits;
 import io.lograft.model.BrokerId;
@@ -35,12 +35,12 @@ final class ProduceHandler implements RequestHandler {
 
     private static final int TOPIC_IDS = 13;
 
-    private final ClusterView cluster;
+    private final KafkaCluster cluster;
     private final ProduceIntake.Environment intakes;
     private final ProduceLimits limits;
     private final AtomicInteger connections = new AtomicInteger();
 
-    ProduceHandler(ClusterView cluster, ProduceIntake.Environment intakes, ProduceLimits limits) {
+    ProduceHandler(KafkaCluster cluster, ProduceIntake.Environment intakes, ProduceLimits limits) {
         this.cluster = cluster;
         this.intakes = intakes;
         this.limits = limits;
@@ -49,7 +49,7 @@ final class ProduceHandler implements RequestHandler {
     @Override
     public void handle(Call call) {
         ProduceRequestData request = call.request();
-        Optional<Acks> acks = acks(request.acks());
+        Optional<RequiredAcks> acks = acks(request.acks());
         ProduceIntake intake = call.connection()
                 .produceIntake(() -> new ProduceIntake(intakes, connections.getAndIncrement(), () -> {}));
         Answers answers = new Answers(call, request);
@@ -88,7 +88,9 @@ final class ProduceHandler implements RequestHandler {
         }
     }
 
-    /** The log keeps a batch in memory for a while and counts only its size, so a small one must not keep a large frame. */
+    /**
+     * The log keeps a batch in memory for a while and counts only its size, so a small one must not keep a large frame.
+     */
     static ByteBuffer forTheLog(ByteBuffer batch, int frameBytes) {
         return batch.remaining() >= frameBytes / 2
                 ? batch.slice()
@@ -102,11 +104,11 @@ final class ProduceHandler implements RequestHandler {
                         : Optional.empty());
     }
 
-    private static Optional<Acks> acks(short asked) {
+    private static Optional<RequiredAcks> acks(short asked) {
         return switch (asked) {
-            case ACKS_ALL -> Optional.of(Acks.ALL);
-            case 1 -> Optional.of(Acks.LEADER);
-            case 0 -> Optional.of(Acks.NONE);
+            case ACKS_ALL -> Optional.of(RequiredAcks.ALL);
+            case 1 -> Optional.of(RequiredAcks.LEADER);
+            case 0 -> Optional.of(RequiredAcks.NONE);
             default -> Optional.empty();
         };
     }

@@ -5,7 +5,9 @@ import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Gives idempotent producers their ids. A client that raised its epoch by itself, after a gap, is none the wiser here. */
+/**
+ * Gives idempotent producers their ids. A client that raised its epoch by itself, after a gap, is none the wiser here.
+ */
 final class ProducerIdHandler implements RequestHandler {
     private final ProducerIds ids;
 

@@ -5,8 +5,8 @@ import java.util.SequencedSet;
 import java.util.UUID;
 
 /**
- * Member ids that clients were told before their first join. A consumer that closes while its join waits can leave only if it
- * has an id; without one it would hold partitions until its session ends. Safe for use by several threads.
+ * Member ids that clients were told before their first join. A consumer that closes while its join waits can leave only
+ * if it has an id; without one it would hold partitions until its session ends. Safe for use by several threads.
  */
 final class PromisedIds {
     /** A client comes back at once. One whose id was forgotten is an unknown member, and asks for another. */

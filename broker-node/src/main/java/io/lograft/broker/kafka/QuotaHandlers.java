@@ -22,8 +22,10 @@ import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.DescribeClientQuotasRequest;
 import org.apache.kafka.common.requests.DescribeClientQuotasResponse;
 
-/** DescribeClientQuotas and AlterClientQuotas, for users and client ids. In these messages a name of null means each. */
-record QuotaHandlers(ClusterView cluster, AccessChanges changes) {
+/**
+ * DescribeClientQuotas and AlterClientQuotas, for users and client ids. In these messages a name of null means each.
+ */
+record QuotaHandlers(KafkaCluster cluster, AccessChanges changes) {
     void describe(Call call) {
         DescribeClientQuotasRequestData request = call.request();
         Map<ClientQuotaEntity, Map<String, Double>> found = new HashMap<>();

@@ -21,14 +21,14 @@ import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTo
 
 /** Deletes the oldest records of partitions that are led here. */
 final class RecordDeletionHandler implements RequestHandler {
-    private final ClusterView cluster;
+    private final KafkaCluster cluster;
     private final PartitionRegistry partitions;
     private final Leaderships leaderships;
     private final LeadershipBarrier barrier;
     private final ProduceLimits limits;
 
     RecordDeletionHandler(
-            ClusterView cluster,
+            KafkaCluster cluster,
             PartitionRegistry partitions,
             Leaderships leaderships,
             LeadershipBarrier barrier,

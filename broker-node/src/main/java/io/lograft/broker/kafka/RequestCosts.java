@@ -18,8 +18,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * What Kafka's requests cost of their callers' quotas. An answer tells how long the next request will be held, so that the
- * client waits by itself and counts no timeout.
+ * Charges Kafka's requests to their callers' quotas. An answer tells how long the next request will be held, so that
+ * the client waits by itself and counts no timeout.
  */
 final class RequestCosts {
     private RequestCosts() {}
@@ -50,11 +50,13 @@ final class RequestCosts {
      * again, so to write them would let it pass its quota by reconnecting.
      */
     static boolean isUnpaidWrite(Call call) {
-        return call.<ApiMessage>request() instanceof ProduceRequestData produce && produce.acks() != 0 && delayMs(call) > 0;
+        return call.<ApiMessage>request() instanceof ProduceRequestData produce
+                && produce.acks() != 0
+                && delayMs(call) > 0;
     }
 
     /** For a request that is about to be served. A fetch charges its records itself. */
-    static void charge(Call call, ClusterView cluster) {
+    static void charge(Call call, KafkaCluster cluster) {
         Quota.Kind kind = kind(call.api());
         Optional<Quota> quota = call.caller().quota(kind);
         if (quota.isPresent()
@@ -72,7 +74,7 @@ final class RequestCosts {
         }
     }
 
-    private static int cost(Call call, ClusterView cluster) {
+    private static int cost(Call call, KafkaCluster cluster) {
         return switch (call.<ApiMessage>request()) {
             case ProduceRequestData produce -> call.frameBytes();
             case CreateTopicsRequestData create ->

@@ -6,8 +6,8 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
- * The fields of one request, with a limit on the items of its lists. An item may take one byte in the frame and hundreds in
- * the request and its answer, so the size of a frame does not bound their memory.
+ * The fields of one request, with a limit on the items of its lists. An item may take one byte in the frame and
+ * hundreds in the request and its answer, so the size of a frame does not bound their memory.
  */
 final class RequestReader extends ByteBufferAccessor {
     /** Above the number of partitions that a broker can hold. */

@@ -63,11 +63,11 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The rule of every Kafka request, applied to one call; {@code docs/security.md} has the same for people. A request without
- * one is refused.
+ * The rule of every Kafka request, applied to one call; {@code docs/security.md} has the same for people. A request
+ * without one is refused.
  */
 record RequestRules(Call call) {
-    /** What a client needs in order to sign in. */
+    /** The requests that a client needs in order to sign in. */
     static final Set<ApiKeys> BEFORE_SIGN_IN =
             Set.of(ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
 
@@ -327,10 +327,10 @@ record RequestRules(Call call) {
         return call.caller().refusal(operation, Resource.topic(name));
     }
 
-    /** For the topic that {@link ClusterView#topic} finds: by its name, if the request has one. */
+    /** For the topic that {@link KafkaCluster#topic} finds: by its name, if the request has one. */
     static Optional<Refusal> ofTopic(Caller caller, Operation operation, String name, Uuid id) {
         return name != null && !name.isEmpty()
                 ? caller.refusal(operation, Resource.topic(name))
-                : caller.refusal(operation, ClusterView.topicId(id));
+                : caller.refusal(operation, KafkaCluster.topicId(id));
     }
 }

@@ -21,8 +21,10 @@ import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData.
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData.DescribeUserScramCredentialsResult;
 import org.apache.kafka.common.protocol.Errors;
 
-/** DescribeUserScramCredentials and AlterUserScramCredentials. The changes of one user are made together or not at all. */
-record ScramHandlers(ClusterView cluster, AccessChanges changes) {
+/**
+ * DescribeUserScramCredentials and AlterUserScramCredentials. The changes of one user are made together or not at all.
+ */
+record ScramHandlers(KafkaCluster cluster, AccessChanges changes) {
     /** Kafka numbers them from 1. */
     private static final List<Scram> MECHANISMS = List.of(Scram.SHA_256, Scram.SHA_512);
 

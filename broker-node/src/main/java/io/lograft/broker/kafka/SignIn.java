@@ -25,7 +25,7 @@ import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Who the client of one connection is: the owner of its certificate, or whom it signs in as by SASL. So one port serves what
+ * The identity of one connection's client: the owner of its certificate, or its SASL user. So one port serves what
  * Kafka has PLAINTEXT, SSL and SASL_SSL for. Owned by: the connection's network loop.
  */
 final class SignIn {
@@ -64,7 +64,7 @@ final class SignIn {
         return new Caller(gatekeeper, identity, clientId, request, false);
     }
 
-    /** True while the client is nobody, and has to be somebody. */
+    /** True while the client still has to sign in. */
     boolean isAwaited() {
         return gatekeeper.isEnforcing() && identity.isAnonymous();
     }
@@ -98,7 +98,10 @@ final class SignIn {
         return refusal.isEmpty();
     }
 
-    /** An idle client renews its token only before its next request (KIP-368), so an expired one ends only what is under way. */
+    /**
+     * An idle client renews its token only before its next request (KIP-368), so an expired one ends only what is under
+     * way.
+     */
     void judgeAgain(boolean isServing) {
         if (!identity.isAnonymous()
                 && (isServing || identity.expiresMs() > gatekeeper.clock().wallMs())) {

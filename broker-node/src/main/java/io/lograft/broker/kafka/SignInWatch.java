@@ -9,7 +9,10 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** Tells a connection's {@link SignIn} of its certificate, and has it judged again and again. Owned by: its network loop. */
+/**
+ * Tells a connection's {@link SignIn} of its certificate, and has it judged again and again. Owned by: its network
+ * loop.
+ */
 final class SignInWatch extends ChannelInboundHandlerAdapter {
     /** A stranger holds memory and a socket no longer than this. */
     private static final long SIGN_IN_MS_MAX = 30_000;

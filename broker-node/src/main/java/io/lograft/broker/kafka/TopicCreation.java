@@ -30,8 +30,8 @@ final class TopicCreation {
     }
 
     /**
-     * A client wants to use a topic that there is not. It is told that the topic has no leader yet and asks again; by then the
-     * topic is there.
+     * A client wants to use a topic that there is not. It is told that the topic has no leader yet and asks again; by
+     * then the topic is there.
      */
     Errors createUnasked(Caller caller, String name) {
         if (TopicRules.checkName(name).isPresent()) {

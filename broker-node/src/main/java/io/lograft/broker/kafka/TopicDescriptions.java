@@ -19,13 +19,16 @@ import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.Descr
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Describes topics page by page, in the order of their names, with the replicas that may lead though they are not in sync. */
+/**
+ * Describes topics page by page, in the order of their names, with the replicas that may lead though they are not in
+ * sync.
+ */
 final class TopicDescriptions implements RequestHandler {
     private static final int PARTITIONS_MAX = 2_000;
 
-    private final ClusterView cluster;
+    private final KafkaCluster cluster;
 
-    TopicDescriptions(ClusterView cluster) {
+    TopicDescriptions(KafkaCluster cluster) {
         this.cluster = cluster;
     }
 
@@ -87,7 +90,7 @@ final class TopicDescriptions implements RequestHandler {
                 return true;
             }
             described
-                    .setTopicId(ClusterView.uuid(topic.get().id()))
+                    .setTopicId(KafkaCluster.uuid(topic.get().id()))
                     .setIsInternal(topic.get().internal());
             int partitionCount = topic.get().partitions().size();
             int end = Math.min(partitionCount, Math.max(0, firstPartition) + room);

@@ -36,11 +36,11 @@ final class TopicHandlers {
     /** The first version that names topics by id, too. */
     private static final int DELETES_BY_ID = 6;
 
-    private final ClusterView cluster;
+    private final KafkaCluster cluster;
     private final TopicChanges changes;
     private final ConfigDescriptions descriptions;
 
-    TopicHandlers(ClusterView cluster, TopicChanges changes, ConfigDescriptions descriptions) {
+    TopicHandlers(KafkaCluster cluster, TopicChanges changes, ConfigDescriptions descriptions) {
         this.cluster = cluster;
         this.changes = changes;
         this.descriptions = descriptions;
@@ -124,7 +124,7 @@ final class TopicHandlers {
                 .setErrorCode(KafkaErrors.code(reply.error()))
                 .setErrorMessage(reply.isOk() ? null : reply.message());
         return reply.result() instanceof CommandReply.TopicOutcome outcome
-                ? result.setTopicId(ClusterView.uuid(outcome.id()))
+                ? result.setTopicId(KafkaCluster.uuid(outcome.id()))
                         .setConfigs(settingsOf(outcome))
                         .setNumPartitions(outcome.partitionCount())
                         .setReplicationFactor((short) outcome.replicationFactor())
@@ -165,7 +165,7 @@ final class TopicHandlers {
         Optional<TopicImage> known = cluster.topic(topic.name(), topic.topicId());
         DeletableTopicResult result = new DeletableTopicResult()
                 .setName(known.map(TopicImage::name).orElse(topic.name()))
-                .setTopicId(known.map(found -> ClusterView.uuid(found.id())).orElse(topic.topicId()));
+                .setTopicId(known.map(found -> KafkaCluster.uuid(found.id())).orElse(topic.topicId()));
         if (known.isEmpty() && !Uuid.ZERO_UUID.equals(topic.topicId())) {
             return CompletableFuture.completedFuture(result.setErrorCode(Errors.UNKNOWN_TOPIC_ID.code()));
         }

@@ -1,6 +1,6 @@
 package io.lograft.broker.kafka;
 
-/** What came over a connection is no request that can be answered; the connection ends. */
+/** A connection's bytes are no request that can be answered; the connection ends. */
 final class UnreadableRequestException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -1,6 +1,6 @@
 package io.lograft.broker.log;
 
-/** Invariants of our own code; always on. A failure is a bug, and nobody catches it. */
+/** Invariants of our own code; always on. A failure is a bug, and is never caught. */
 final class Check {
     private Check() {}
 

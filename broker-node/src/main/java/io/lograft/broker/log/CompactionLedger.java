@@ -27,15 +27,13 @@ final class CompactionLedger {
         this.nextHorizonMs = checkpoint.cleanedTo() == 0 ? Long.MAX_VALUE : files.readTombstoneHorizon();
     }
 
-    Optional<CompactionPolicy.Plan> plan(
-            List<Segment.View> sealed, long stableEnd, CleanupConfig cleanup, long nowMs) {
+    Optional<CompactionPolicy.Plan> plan(List<Segment.View> sealed, long stableEnd, CleanupConfig cleanup, long nowMs) {
         if (!cleanup.compacts()) {
             return Optional.empty();
         }
         List<SegmentShape> shapes = sealed.stream().map(Compaction::shapeOf).toList();
-        return Optional.of(
-                CompactionPolicy.plan(shapes, stableEnd, checkpoint.cleanedTo(), cleanup.compaction(), nowMs)
-                        .orOnceTombstonesMayGo(nextHorizonMs, nowMs));
+        return Optional.of(CompactionPolicy.plan(shapes, stableEnd, checkpoint.cleanedTo(), cleanup.compaction(), nowMs)
+                .orOnceTombstonesMayGo(nextHorizonMs, nowMs));
     }
 
     /** False, and nothing changes, unless the segments to be replaced are still there. */
@@ -44,9 +42,7 @@ final class CompactionLedger {
         List<Segment> old = replacement.old();
         int first = segments.indexOf(old.getFirst());
         int end = first + old.size();
-        if (first < 0
-                || end >= segments.size()
-                || !segments.subList(first, end).equals(old)) {
+        if (first < 0 || end >= segments.size() || !segments.subList(first, end).equals(old)) {
             return false;
         }
         // The checkpoint has to record the loss of tombstones before the swap removes them.

@@ -58,7 +58,8 @@ final class LogAppender {
 
     AppendResult appendAsFollower(ByteBuffer batches, long nowMs) throws IOException {
         List<BatchHeader> headers = new ArrayList<>();
-        String damage = BatchFrames.readAll(batches, contents.active().nextOffset(), contents.epochs().lastEpoch(), headers);
+        String damage = BatchFrames.readAll(
+                batches, contents.active().nextOffset(), contents.epochs().lastEpoch(), headers);
         if (damage != null && startsWithinFirst(batches)) {
             return appendAroundStart(batches, nowMs);
         }
@@ -69,7 +70,8 @@ final class LogAppender {
         for (List<BatchHeader> left = headers; !left.isEmpty(); ) {
             makeRoomFor(left.getFirst().sizeBytes(), left.getFirst().lastOffset(), nowMs);
             int room = contents.config().segmentBytes() - contents.active().sizeBytes();
-            List<BatchHeader> run = BatchFrames.firstThatFit(left, room, contents.active().baseOffset());
+            List<BatchHeader> run =
+                    BatchFrames.firstThatFit(left, room, contents.active().baseOffset());
             int size = BatchFrames.sizeBytes(run);
             contents.active().write(batches.slice(at, size), nowMs);
             run.forEach(header -> contents.note(header, nowMs));
@@ -104,8 +106,7 @@ final class LogAppender {
      * Batches are kept whole: the files begin with the one in which the log starts. The known high watermark reaches up
      * to the log start, so the log never ends before it, whatever becomes of the batch.
      */
-    private AppendResult appendAroundStart(ByteBuffer batches, long nowMs)
-            throws IOException {
+    private AppendResult appendAroundStart(ByteBuffer batches, long nowMs) throws IOException {
         int at = batches.position();
         List<BatchHeader> headers = new ArrayList<>();
         long base = BatchHeader.read(batches, at).baseOffset();
@@ -156,7 +157,8 @@ final class LogAppender {
             files.store().syncDirectory(files.directory());
             files.finishSwaps();
             files.nameIndexes(base, PartitionFiles.FIRST_SUFFIX);
-            Segment placed = Compaction.opened(files, base, written.nextOffset(), nowMs, contents.config().indexIntervalBytes());
+            Segment placed = Compaction.opened(
+                    files, base, written.nextOffset(), nowMs, contents.config().indexIntervalBytes());
             placed.firstAppendAt(nowMs);
             return placed;
         } catch (DiskFullException full) {

@@ -20,15 +20,15 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 
 /**
- * One log directory of the broker, locked by this process. Used by one thread at a time, except for {@link
- * #openPartition}, which several threads may call for different partitions before the first {@link #checkpoint}; the
- * logs in it belong to their loops. The order of a start: {@link #open}, compare {@link #identity}, {@link #lastStop};
- * {@link #beginWriting}; {@link #openPartition} for each of {@link #partitions}; {@link #lossesTold} once the cluster
- * no longer counts on lost records. The order of a clean stop: close each log cleanly, {@link #checkpoint} their last
- * values, {@link #closeCleanly}.
+ * One log directory of the broker, locked by this process. Used by one thread at a time, except for
+ * {@link #openPartition}, which several threads may call for different partitions before the first {@link #checkpoint};
+ * the logs in it belong to their loops. The order of a start: {@link #open}, compare {@link #identity},
+ * {@link #lastStop}; {@link #beginWriting}; {@link #openPartition} for each of {@link #partitions};
+ * {@link #lossesReported} once the cluster no longer counts on lost records. The order of a clean stop: close each log
+ * cleanly, {@link #checkpoint} their last values, {@link #closeCleanly}.
  *
  * <p>A process may die before it has reported its directory's losses. So nothing that shows a later one how the
- * directory was found is overwritten before {@link #lossesTold}: neither the boot id after an unclean stop of the
+ * directory was found is overwritten before {@link #lossesReported}: neither the boot id after an unclean stop of the
  * machine, nor the missing mark of a clean stop.
  */
 public final class LogDirectory implements AutoCloseable {
@@ -86,7 +86,8 @@ public final class LogDirectory implements AutoCloseable {
                     + " before the next start of the machine (remove " + FAILED_BOOT_ID + " to override)");
         }
         this.identity = IdentityFile.read(store);
-        this.lastStop = new LastStop(store.exists(CLEAN), !bootId.isEmpty() && bootId.equals(WholeFile.readText(store, BOOT_ID)));
+        this.lastStop = new LastStop(
+                store.exists(CLEAN), !bootId.isEmpty() && bootId.equals(WholeFile.readText(store, BOOT_ID)));
         this.recoveryPoints = OffsetTable.read(store, RECOVERY_POINTS);
         this.highWatermarks = OffsetTable.read(store, HIGH_WATERMARKS);
         this.logStarts = OffsetTable.read(store, LOG_STARTS);
@@ -153,7 +154,7 @@ public final class LogDirectory implements AutoCloseable {
      * To be called once the cluster no longer counts on records that this directory may have lost before it was opened:
      * a later start need not find that out again.
      */
-    public void lossesTold() throws IOException {
+    public void lossesReported() throws IOException {
         if (!isLossKnown) {
             WholeFile.replaceText(store, BOOT_ID, bootId);
             isLossKnown = true;

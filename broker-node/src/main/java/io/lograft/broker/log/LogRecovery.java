@@ -324,7 +324,8 @@ final class LogRecovery {
         long start = Math.min(startOf(trusted), end);
         EpochHistory epochs = trusted.isPresent()
                 ? LogReplay.replayEpochs(segments, trusted.get(), trustedTo, end)
-                : LogReplay.replayEpochs(segments, EpochHistory.EMPTY, segments.getFirst().baseOffset(), end);
+                : LogReplay.replayEpochs(
+                        segments, EpochHistory.EMPTY, segments.getFirst().baseOffset(), end);
         epochs = epochs.startingAt(start, end);
         EpochHistory inFile = written.orElse(EpochHistory.EMPTY);
         if (!known.isClean() && !epochs.equals(inFile)) {

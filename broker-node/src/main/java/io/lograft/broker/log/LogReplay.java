@@ -12,7 +12,8 @@ final class LogReplay {
     private LogReplay() {}
 
     /** Extends a history by the batches that begin between two offsets. */
-    static EpochHistory replayEpochs(List<Segment> segments, EpochHistory history, long from, long end) throws IOException {
+    static EpochHistory replayEpochs(List<Segment> segments, EpochHistory history, long from, long end)
+            throws IOException {
         EpochHistory[] result = {history};
         forEachBatch(segments, from, end, (batch, where) -> {
             if (batch.baseOffset() < from) {

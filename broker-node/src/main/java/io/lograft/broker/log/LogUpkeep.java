@@ -44,12 +44,14 @@ final class LogUpkeep {
     boolean tick(long nowMs) throws IOException {
         contents.segments().forEach(segment -> segment.notAppendedAfter(nowMs));
         // Most logs are idle, and all of them come here once a second. The steps that free space come first.
-        boolean hasExpired = contents.tail().expire(nowMs - contents.config().tail().age().toMillis());
+        boolean hasExpired =
+                contents.tail().expire(nowMs - contents.config().tail().age().toMillis());
         if (dropBelowStart() || hasExpired) {
             contents.publish();
         }
         boolean isSpent = !contents.active().isEmpty() && contents.active().nextOffset() <= start.offset();
-        boolean rolls = isSpent || contents.active().isOlderThan(contents.config().rollAgeMs(), nowMs);
+        boolean rolls =
+                isSpent || contents.active().isOlderThan(contents.config().rollAgeMs(), nowMs);
         if (rolls) {
             contents.roll();
             dropBelowStart();
@@ -69,14 +71,24 @@ final class LogUpkeep {
 
     Optional<CompactionPolicy.Plan> compactionPlan(long highWatermark, long nowMs) {
         return compactions.plan(
-                contents.sealed().views(), Math.min(highWatermark, ledger.recoveryPoint()), contents.config().cleanup(), nowMs);
+                contents.sealed().views(),
+                Math.min(highWatermark, ledger.recoveryPoint()),
+                contents.config().cleanup(),
+                nowMs);
     }
 
     Compaction beginCompaction(CompactionPolicy.Plan plan, long nowMs, Compaction.Means means) {
         compactions.begin(contents.truncations());
         var sources = Compaction.sources(contents.segments(), contents.sealed().views(), plan.end());
         return new Compaction(
-                new Compaction.Input(files, contents.config(), sources, plan, contents.producers().neededBelow(plan.end()), nowMs), means);
+                new Compaction.Input(
+                        files,
+                        contents.config(),
+                        sources,
+                        plan,
+                        contents.producers().neededBelow(plan.end()),
+                        nowMs),
+                means);
     }
 
     boolean replace(Compaction.Replacement replacement, long nowMs) throws IOException {

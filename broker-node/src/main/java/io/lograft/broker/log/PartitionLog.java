@@ -43,7 +43,8 @@ public final class PartitionLog {
         this.topicId = opened.metadata().topicId();
         this.contents = new LogContents(files, config, opened);
         this.ledger = contents.ledger();
-        CompactionLedger compactions = new CompactionLedger(files, contents.active().nextOffset());
+        CompactionLedger compactions =
+                new CompactionLedger(files, contents.active().nextOffset());
         this.appender = new LogAppender(name, contents);
         this.truncation = new LogTruncation(name, contents, compactions);
         this.upkeep = new LogUpkeep(contents, compactions);
@@ -87,11 +88,6 @@ public final class PartitionLog {
     public AppendResult.Appended appendWithItsTimes(ByteBuffer batch, BatchHeader header, int leaderEpoch, long nowMs)
             throws IOException {
         return appender.appendWithItsTimes(batch, header, leaderEpoch, nowMs);
-    }
-
-    /** The same for a caller that has not decoded the header. */
-    public AppendResult.Appended appendWithItsTimes(ByteBuffer batch, int leaderEpoch, long nowMs) throws IOException {
-        return appendWithItsTimes(batch, BatchHeader.read(batch, batch.position()), leaderEpoch, nowMs);
     }
 
     /**
@@ -346,7 +342,8 @@ public final class PartitionLog {
         round.run();
         Check.that(completeFlush(round), name + ": the last flush did not count");
         contents.active().forceAll();
-        ledger.closed(contents.segments(), contents.producers(), contents.epochs().lastEpoch());
+        ledger.closed(
+                contents.segments(), contents.producers(), contents.epochs().lastEpoch());
         contents.tail().clear();
         contents.publish();
         close();

@@ -62,9 +62,7 @@ final class SnapshotFiles {
 
     /** The summary of the segment that begins at this offset that goes furthest, but not beyond an offset. */
     Optional<SegmentSummary> newestSummary(long baseOffset, long to) throws IOException {
-        for (Long offset = offsets.floor(to);
-                offset != null && offset >= baseOffset;
-                offset = offsets.lower(offset)) {
+        for (Long offset = offsets.floor(to); offset != null && offset >= baseOffset; offset = offsets.lower(offset)) {
             Optional<SegmentSummary> summary = summaryAt(offset).filter(known -> known.baseOffset() == baseOffset);
             if (summary.isPresent()) {
                 return summary;

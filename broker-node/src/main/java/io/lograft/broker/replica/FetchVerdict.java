@@ -4,7 +4,7 @@ import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import java.util.Optional;
 
-/** What a fetch, or a question for the end offset, may get from this replica now. */
+/** A replica's answer to a fetch, or to a request for the end offset. */
 public sealed interface FetchVerdict {
 
     /**

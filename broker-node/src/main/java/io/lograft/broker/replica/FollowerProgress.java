@@ -6,12 +6,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What the leader knows about one follower in the present epoch. Owned by: partition loop.
+ * The leader's account of one follower in the present epoch. Owned by: partition loop.
  *
  * <pre>
  *   absent ──Follow──▶ following (position unknown) ──first ack──▶ following (position known)
  *     ▲                    │  ▲ Follow with a greater number           │
- *     └── stream closed, unfollowed, misbehaved, registered anew ──────┘
+ *     └── stream closed, unfollowed, misbehaved, registered again ─────┘
  * </pre>
  *
  * A position counts for the high watermark only once it was acknowledged under the newest Follow, that is after the
@@ -28,11 +28,13 @@ final class FollowerProgress {
     private StreamKind kind = StreamKind.CATCH_UP;
     private long number = UNKNOWN;
 
+    // As the follower has last acknowledged.
     private long logEndOffset = UNKNOWN;
     private long flushedOffset = UNKNOWN;
     private boolean osMode;
     private long recordedLogStart = UNKNOWN;
 
+    // As pushed to the follower; "sending" until the shell has confirmed it.
     private long sentOffset;
     private long tombstonesNeededFrom;
     private boolean sendPending;
@@ -42,11 +44,12 @@ final class FollowerProgress {
     private long sentHighWatermark = UNKNOWN;
     private long sentLogStart = UNKNOWN;
 
+    // Lag: a follower that reaches an earlier log end of the leader was caught up as of that time.
     private boolean caughtUp;
     private long lastCaughtUpMs;
     private long streamlessSinceMs;
-    private long markOffset = Long.MAX_VALUE;
-    private long markMs;
+    private long awaitedLeaderEndOffset = Long.MAX_VALUE;
+    private long awaitedSinceMs;
 
     FollowerProgress(BrokerId id, long brokerEpoch, long nowMs) {
         this.id = id;
@@ -88,7 +91,7 @@ final class FollowerProgress {
         return isFollowing() && streamId == stream && number == followNumber;
     }
 
-    /** The broker registered anew: nothing that its former self said counts any more. */
+    /** The follower's broker has registered again, which voids its earlier acknowledgements. */
     void reset(long newBrokerEpoch, long nowMs) {
         leave(nowMs);
         brokerEpoch = newBrokerEpoch;
@@ -112,7 +115,7 @@ final class FollowerProgress {
         streamWritable = true;
         sentHighWatermark = UNKNOWN;
         sentLogStart = UNKNOWN;
-        markOffset = Long.MAX_VALUE;
+        awaitedLeaderEndOffset = Long.MAX_VALUE;
         window.clear();
     }
 
@@ -128,7 +131,7 @@ final class FollowerProgress {
         }
     }
 
-    /** Ends the following; the follower is told, and asks anew after a pause. */
+    /** Ends the following; the follower is told, and asks again after a pause. */
     void refuse(long nowMs, ErrorCode code, String message, List<ReplicaEffect> effects) {
         effects.add(new ReplicaEffect.RefuseFollow(id, streamId, number, code, message));
         leave(nowMs);
@@ -179,20 +182,20 @@ final class FollowerProgress {
             return;
         }
         caughtUp = false;
-        if (position >= markOffset) {
+        if (position >= awaitedLeaderEndOffset) {
             // It has all that the leader had when the mark was set, so it was caught up as of then.
-            lastCaughtUpMs = Math.max(lastCaughtUpMs, markMs);
-            markOffset = leaderEndOffset;
-            markMs = nowMs;
-        } else if (markOffset == Long.MAX_VALUE) {
-            markOffset = leaderEndOffset;
-            markMs = nowMs;
+            lastCaughtUpMs = Math.max(lastCaughtUpMs, awaitedSinceMs);
+            awaitedLeaderEndOffset = leaderEndOffset;
+            awaitedSinceMs = nowMs;
+        } else if (awaitedLeaderEndOffset == Long.MAX_VALUE) {
+            awaitedLeaderEndOffset = leaderEndOffset;
+            awaitedSinceMs = nowMs;
         }
     }
 
     /**
-     * The leader is about to append: whoever had everything until now is measured from here, and so is everybody if it is
-     * the first record.
+     * The leader is about to append: the lag of a caught-up follower counts from now, as does every follower's at the
+     * first record.
      */
     void leaderAppends(long leaderEndOffset, long nowMs) {
         if (leaderEndOffset == 0) {
@@ -202,14 +205,14 @@ final class FollowerProgress {
         if (caughtUp) {
             caughtUp = false;
             lastCaughtUpMs = nowMs;
-            markOffset = leaderEndOffset;
-            markMs = nowMs;
+            awaitedLeaderEndOffset = leaderEndOffset;
+            awaitedSinceMs = nowMs;
         }
     }
 
     /**
-     * It is in the in-sync set from now on, as it has all that is committed. That may be less than the log end, and the
-     * last time that it had all of that may be long ago, from before it was away.
+     * It is in the in-sync set from now on, as it has all that is committed. Its position may be less than the log end,
+     * and the last time that it had all of that may be long ago, from before it was away.
      */
     void joined(long nowMs) {
         lastCaughtUpMs = Math.max(lastCaughtUpMs, nowMs);
@@ -225,7 +228,7 @@ final class FollowerProgress {
 
     // ---- tombstones
 
-    /** It has nothing that a tombstone below this offset deleted. */
+    /** The follower has no record that a tombstone below this offset deletes. */
     void needsTombstonesFrom(long offset) {
         tombstonesNeededFrom = offset;
     }
@@ -273,7 +276,7 @@ final class FollowerProgress {
         }
     }
 
-    /** What was sent to a follower and is not acknowledged yet: a ring of end offsets with sizes. */
+    /** The batches that were sent to a follower and are not acknowledged yet: a ring of end offsets with sizes. */
     private static final class SendWindow {
         private long[] endOffsets = new long[16];
         private int[] sizes = new int[16];
@@ -314,7 +317,7 @@ final class FollowerProgress {
             int capacity = endOffsets.length;
             long[] longerOffsets = Arrays.copyOf(endOffsets, capacity * 2);
             int[] longerSizes = Arrays.copyOf(sizes, capacity * 2);
-            // What had wrapped around goes behind the old end, so that the ring is in one piece again.
+            // Entries that had wrapped around go behind the old end, so that the ring is in one piece again.
             System.arraycopy(endOffsets, 0, longerOffsets, capacity, head);
             System.arraycopy(sizes, 0, longerSizes, capacity, head);
             endOffsets = longerOffsets;
@@ -322,7 +325,9 @@ final class FollowerProgress {
         }
     }
 
-    /** The least log start that the leader itself and all that count have recorded; {@code counted} has a bit for each. */
+    /**
+     * The least log start that the leader itself and all that count have recorded; {@code counted} has a bit for each.
+     */
     static long leastRecorded(long own, FollowerProgress[] followers, long counted) {
         long least = own;
         for (int i = 0; i < followers.length; i++) {

@@ -20,7 +20,7 @@ import java.util.Optional;
  * </pre>
  *
  * A replica outside the in-sync set first follows on the stream for those that catch up. Once it has reached the high
- * watermark it follows anew, on the other.
+ * watermark it follows again, on the other.
  */
 final class FollowerRole {
     private enum State {
@@ -48,9 +48,9 @@ final class FollowerRole {
     /** The high watermark before a start over that may still fail for want of room; -1 where there is none. */
     private long replacedHighWatermark = -1;
     /**
-     * Nothing in the log was deleted by a tombstone below this offset, as all of it came from leaders without such records
-     * since it started over. It lets a replica that is being refilled go on after an interruption, though it ends below
-     * tombstones that are gone. Kept in memory only: to forget it costs another start.
+     * Nothing in the log was deleted by a tombstone below this offset, as all of it came from leaders without such
+     * records since it started over. It lets a replica that is being refilled go on after an interruption, though it
+     * ends below tombstones that are gone. Kept in memory only: to forget it costs another start.
      */
     private long refilledBelow;
 
@@ -93,7 +93,7 @@ final class FollowerRole {
 
     /** Takes a newer configuration with some other broker as leader. */
     void configure(PartitionConfiguration newer, long nowMs, List<ReplicaEffect> effects) {
-        // The leader forgets followers of another broker epoch, so a new registration follows anew, too.
+        // The leader forgets followers of another broker epoch, so a new registration follows again, too.
         boolean followsOn = newer.leaderEpoch() == configuration.leaderEpoch()
                 && newer.selfBrokerEpoch() == configuration.selfBrokerEpoch();
         configuration = newer;
@@ -116,7 +116,7 @@ final class FollowerRole {
         }
     }
 
-    /** The replica no longer follows anybody. */
+    /** The replica no longer follows a leader. */
     void stop(List<ReplicaEffect> effects) {
         settleHighWatermark(effects);
         unfollow(effects);
@@ -207,8 +207,8 @@ final class FollowerRole {
     }
 
     /**
-     * What was appended last is not in the log, or a part of it only: ask anew after a pause. Where the disk is full the
-     * pause is so long that the leader proposes this replica out meanwhile, and goes on without it.
+     * The last append is missing from the log, wholly or in part: the follower asks again after a pause. Where the disk
+     * is full the pause is so long that the leader proposes this replica out meanwhile, and goes on without it.
      */
     void appendFailed(ErrorCode code, long nowMs, List<ReplicaEffect> effects) {
         if (code == ErrorCode.DISK_FULL) {
@@ -221,10 +221,10 @@ final class FollowerRole {
             refilledBelow = 0;
         }
         failedAtOffset = log.logEndOffset();
-        askAnew(nowMs, effects);
+        askAgain(nowMs, effects);
     }
 
-    private void askAnew(long nowMs, List<ReplicaEffect> effects) {
+    private void askAgain(long nowMs, List<ReplicaEffect> effects) {
         unfollow(effects);
         pause(nowMs);
     }
@@ -236,12 +236,12 @@ final class FollowerRole {
         }
         long target = event.truncateTo();
         if (!event.startOver() && target > log.logEndOffset()) {
-            askAnew(nowMs, effects);
+            askAgain(nowMs, effects);
             return Optional.empty();
         }
         if (followsAsEmpty && !isOutsideBothSets()) {
             // Let in meanwhile, on the strength of what it has.
-            askAnew(nowMs, effects);
+            askAgain(nowMs, effects);
             return Optional.empty();
         }
         boolean startsOver = event.startOver() || followsAsEmpty;
@@ -260,7 +260,7 @@ final class FollowerRole {
         } else {
             highWatermark.lowerTo(target);
             if (target < refilledBelow) {
-                // What comes now may be deleted by any tombstone that this leader has.
+                // The coming records may be deleted by any tombstone that this leader has.
                 refilledBelow = Math.min(refilledBelow, event.tombstonesGoneBelow());
             }
             if (target < log.logEndOffset()) {
@@ -276,7 +276,9 @@ final class FollowerRole {
         return Optional.empty();
     }
 
-    /** True where an unclean choice of leader came after the last record here, so that committed records may be gone. */
+    /**
+     * True where an unclean choice of leader came after the last record here, so that committed records may be gone.
+     */
     private boolean isUncleanSince() {
         return configuration.lastUncleanEpoch() > log.lastEpoch();
     }
@@ -306,7 +308,7 @@ final class FollowerRole {
             return;
         }
         if (event.fromOffset() != log.logEndOffset()) {
-            askAnew(nowMs, effects);
+            askAgain(nowMs, effects);
             return;
         }
         replacedHighWatermark = -1;

@@ -5,9 +5,9 @@ import java.util.List;
 
 /**
  * When a leader asks to be replaced: its disk is full, its own flush stands still, the in-sync set stays too small
- * although enough replicas are live, or its broker drains. It asks again after growing pauses, which outlast the leadership: two replicas that are no better
- * off pass leadership to and fro ever more rarely. The pauses are short again once it has led in peace for as long as
- * the last pause was. Owned by: partition loop.
+ * although enough replicas are live, or its broker drains. It asks again after growing pauses, which outlast the
+ * leadership: two replicas that are no better off pass leadership to and fro ever more rarely. The pauses are short
+ * again once it has led in peace for as long as the last pause was. Owned by: partition loop.
  */
 final class HandOver {
     private static final int PAUSE_FACTOR = 2;

@@ -21,7 +21,7 @@ final class HighWatermark {
         offset = Math.max(offset, target);
     }
 
-    /** The log was truncated to here: an unclean epoch, or a start anew outside both sets. */
+    /** The log was truncated to here: an unclean epoch, or a start over outside both sets. */
     void lowerTo(long target) {
         offset = Math.min(offset, target);
     }

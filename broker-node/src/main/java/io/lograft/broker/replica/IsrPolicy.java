@@ -5,7 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Which in-sync set the leader wants, and what it has proposed. Sets are bit masks over the replicas in assignment
+ * Decides which followers leave and join the in-sync set, and proposes that to the controller.
+ * Sets are bit masks over the replicas in assignment
  * order. Owned by: partition loop.
  *
  * <p>A proposal is over only when a higher partition epoch arrives: until then any of those sent under the present one
@@ -13,6 +14,8 @@ import java.util.List;
  */
 final class IsrPolicy {
     private final ReplicaSettings settings;
+    private final ReplicaLog log;
+    private final Followers followers;
     private long confirmed;
     private long proposed;
     private boolean outstanding;
@@ -22,7 +25,9 @@ final class IsrPolicy {
     private long lastProposedMs;
     private long pauseMs;
 
-    IsrPolicy(ReplicaSettings settings) {
+    IsrPolicy(ReplicaSettings settings, ReplicaLog log, Followers followers) {
+        this.log = log;
+        this.followers = followers;
         this.settings = settings;
     }
 
@@ -43,26 +48,79 @@ final class IsrPolicy {
         }
     }
 
-    /** Members whose position the high watermark must not pass: the confirmed set and whoever may have joined it. */
+    /**
+     * Members whose position the high watermark must not pass: the confirmed set and followers that may have joined it.
+     */
     long counted() {
         return confirmed | proposed;
     }
 
-    boolean isConfirmed(int index) {
-        return (confirmed & (1L << index)) != 0;
-    }
-
-    /** True where it is time to say which set is wanted: no proposal is out, or one has been for a while. */
-    boolean mayPropose(long nowMs) {
-        return !outstanding || nowMs >= lastLookMs + settings.proposalRetryMs();
+    /**
+     * Proposes a set without the followers that lag and with those that have caught up, unless a proposal is fresh.
+     *
+     * @param neededOffset the high watermark or this epoch's first offset, whichever is greater
+     */
+    void review(long neededOffset, long nowMs, List<ReplicaEffect> effects) {
+        FollowerProgress[] all = followers.all();
+        if (all.length == 1 || (outstanding && nowMs < nextDeadlineMs())) {
+            return;
+        }
+        long wanted = 0;
+        for (int i = 0; i < all.length; i++) {
+            boolean isMember =
+                    all[i] == null || (isConfirmed(i) ? nowMs < leavesAtMs(all[i]) : hasCaughtUp(i, neededOffset));
+            wanted |= isMember ? 1L << i : 0;
+        }
+        propose(wanted, followers.configuration(), nowMs, effects);
     }
 
     /**
-     * Proposes the wanted set where it differs from the confirmed one. A proposal that is out is replaced by another one or
-     * (where the confirmed set is wanted) withdrawn, and repeated after pauses that double: a controller that has not
-     * answered may have thousands to answer, and the same again would be more of them.
+     * No follower leaves before the first record: it lacks nothing, and brokers need different times to make the logs
+     * of a topic with thousands of partitions.
      */
-    void propose(long wanted, PartitionConfiguration configuration, long nowMs, List<ReplicaEffect> effects) {
+    private long leavesAtMs(FollowerProgress follower) {
+        return log.logEndOffset() == 0 ? Long.MAX_VALUE : follower.lagDeadlineMs(settings);
+    }
+
+    /**
+     * A follower that joins may lead next, so it needs every committed record and has to have recorded the log start.
+     */
+    private boolean hasCaughtUp(int index, long neededOffset) {
+        FollowerProgress follower = followers.all()[index];
+        PartitionConfiguration.Member member =
+                followers.configuration().replicas().get(index);
+        return member.admissible()
+                && member.brokerEpoch() == follower.brokerEpoch()
+                && follower.isFollowingInSync()
+                && followers.position(follower) >= neededOffset
+                && follower.recordedLogStart() >= log.recordedLogStartOffset();
+    }
+
+    /** The time of the next {@link #review} that may find something to do. */
+    long nextDeadlineMs() {
+        if (outstanding) {
+            return lastLookMs + settings.proposalRetryMs();
+        }
+        long deadlineMs = Long.MAX_VALUE;
+        FollowerProgress[] all = followers.all();
+        for (int i = 0; i < all.length; i++) {
+            if (all[i] != null && isConfirmed(i)) {
+                deadlineMs = Math.min(deadlineMs, leavesAtMs(all[i]));
+            }
+        }
+        return deadlineMs;
+    }
+
+    private boolean isConfirmed(int index) {
+        return (confirmed & (1L << index)) != 0;
+    }
+
+    /**
+     * Proposes the wanted set where it differs from the confirmed one. A proposal that is out is replaced by another
+     * one or (where the confirmed set is wanted) withdrawn, and repeated after pauses that double: a controller that
+     * has not answered may have thousands to answer, and the same again would be more of them.
+     */
+    private void propose(long wanted, PartitionConfiguration configuration, long nowMs, List<ReplicaEffect> effects) {
         if (!outstanding && wanted == confirmed) {
             return;
         }
@@ -88,27 +146,5 @@ final class IsrPolicy {
         }
         effects.add(new ReplicaEffect.ProposeIsr(
                 configuration.partitionEpoch(), configuration.leaderEpoch(), List.copyOf(members)));
-    }
-
-    /** When an outstanding proposal is to be looked at again; Long.MAX_VALUE where none is out. */
-    long retryDeadlineMs() {
-        return outstanding ? lastLookMs + settings.proposalRetryMs() : Long.MAX_VALUE;
-    }
-
-    /** True where a replica in the set is to leave it. */
-    boolean isLagging(FollowerProgress follower, long nowMs) {
-        return nowMs >= follower.lagDeadlineMs(settings);
-    }
-
-    /**
-     * True where a replica outside the set is to join it: it follows on the stream for replicas in sync and its
-     * position has reached the high watermark and this epoch's first offset, so it lacks nothing that is committed.
-     */
-    static boolean isJoining(
-            FollowerProgress follower, PartitionConfiguration.Member member, long position, long neededOffset) {
-        return member.admissible()
-                && member.brokerEpoch() == follower.brokerEpoch()
-                && follower.isFollowingInSync()
-                && position >= neededOffset;
     }
 }

@@ -6,8 +6,8 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Where a leader lets its log start, and the requests to delete records that wait until whoever may lead next has recorded
- * it. Never beyond the high watermark. Owned by: partition loop.
+ * Where a leader lets its log start, and the requests to delete records that wait until every replica that may lead
+ * next has recorded it. Never beyond the high watermark. Owned by: partition loop.
  */
 final class LeaderLogStart {
 
@@ -89,7 +89,7 @@ final class LeaderLogStart {
         return !waiting.isEmpty();
     }
 
-    /** Everybody who may lead next has recorded this log start: answers who waited for it or for less. */
+    /** Every replica that may lead next has recorded this log start: answers the requests up to it. */
     void recorded(long logStartOffset, List<ReplicaEffect> effects) {
         for (Iterator<Pending> i = waiting.iterator(); i.hasNext(); ) {
             Pending pending = i.next();
@@ -117,7 +117,7 @@ final class LeaderLogStart {
         }
     }
 
-    /** Leadership is over: nobody knows whether the next leader has heard. */
+    /** Leadership is over: the next leader may or may not know of the deletions. */
     void depose(List<ReplicaEffect> effects) {
         for (Pending pending : waiting) {
             refuse(

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the metadata say about one partition, as seen by one of the brokers.
+ * The metadata of one partition, as seen by one of the brokers.
  *
  * @param self the broker whose replica is told
  * @param selfBrokerEpoch broker epoch of this process; where the metadata name another for {@code self}, they speak of

@@ -161,8 +161,8 @@ public final class PartitionReplica {
     }
 
     /**
-     * Nothing may be acknowledged by the page cache before the log says os; and it says commit again only once all is on the
-     * disk that may have been acknowledged so, which from now on is nothing more.
+     * Nothing may be acknowledged by the page cache before the log says os; and it says commit again only once all is
+     * on the disk that may have been acknowledged so, which from now on is nothing more.
      */
     private void flushModeChanged(PartitionConfiguration newer, List<ReplicaEffect> effects) {
         commitsFrom = -1;
@@ -215,7 +215,7 @@ public final class PartitionReplica {
 
     private void appendFailed(AppendFailed event, long nowMs, List<ReplicaEffect> effects) {
         if (leader != null) {
-            leader.appendFailed(event, effects);
+            leader.writes().appendFailed(event, effects);
         } else if (follower != null) {
             follower.appendFailed(event.code(), nowMs, effects);
         }
@@ -248,7 +248,7 @@ public final class PartitionReplica {
     private void produced(Produced event, long nowMs, List<ReplicaEffect> effects) {
         ErrorCode code = leadershipError(event.clientLeaderEpoch());
         if (code == ErrorCode.NONE) {
-            leader.produced(event, nowMs, effects);
+            leader.writes().produced(event, nowMs, effects);
         } else {
             refuse(event, code, leadershipMessage(event.clientLeaderEpoch()), effects);
         }
@@ -318,7 +318,7 @@ public final class PartitionReplica {
     // ---- reads
 
     /**
-     * What a fetch gets.
+     * Decides whether an offset may be read.
      *
      * @param offset the next offset to read
      * @param clientLeaderEpoch the leader epoch that the client knows, -1 for no check
@@ -340,7 +340,7 @@ public final class PartitionReplica {
             return refuseFetch(ErrorCode.OFFSET_NOT_AVAILABLE, endNotKnown(), -1);
         }
         if (lastReadEpoch >= 0 && offset > log.logStartOffset()) {
-            EpochHistory history = EpochHistory.of(log);
+            LogLineage history = LogLineage.of(log);
             if (history.epochAt(offset - 1) != lastReadEpoch) {
                 if (configuration.lastUncleanEpoch() <= lastReadEpoch) {
                     // Nothing that was committed has been dropped since, so it is this log that is behind.
@@ -360,7 +360,7 @@ public final class PartitionReplica {
         return new FetchVerdict.Committed(highWatermark.offset(), log.logStartOffset(), configuration.leaderEpoch());
     }
 
-    /** What a question for the latest offset gets: the high watermark, to be confirmed by a barrier, or "not yet". */
+    /** Answers a request for the latest offset: the high watermark, to be confirmed by a barrier, or "not yet". */
     public FetchVerdict judgeEnd(int clientLeaderEpoch) {
         ErrorCode code = leadershipError(Math.max(clientLeaderEpoch, -1));
         if (code != ErrorCode.NONE) {
@@ -374,7 +374,7 @@ public final class PartitionReplica {
 
     /** The offset after the last record of this leader epoch or, where there is none, of the greatest below it. */
     public long endOfEpoch(int leaderEpoch) {
-        return EpochHistory.of(log).endOfUpTo(leaderEpoch);
+        return LogLineage.of(log).endOfUpTo(leaderEpoch);
     }
 
     private FetchVerdict refuseFetch(ErrorCode code, String message, long divergedAt) {

@@ -8,7 +8,7 @@ import java.util.Optional;
 public sealed interface ProduceOutcome {
 
     /**
-     * The batch is acknowledged as its {@link Acks} ask.
+     * The batch is acknowledged as its {@link RequiredAcks} ask.
      *
      * @param baseOffset offset of the first record
      * @param leaderEpoch epoch of the leader that answers
@@ -30,7 +30,7 @@ public sealed interface ProduceOutcome {
      * The batch is not acknowledged.
      *
      * @param message one sentence for a person, with the values that matter
-     * @param leader who leads, as far as this replica knows; empty while nobody does
+     * @param leader the leader, as far as this replica knows; empty while there is none
      * @param leaderEpoch epoch of that leader
      */
     record Refused(ErrorCode code, String message, Optional<BrokerId> leader, int leaderEpoch)

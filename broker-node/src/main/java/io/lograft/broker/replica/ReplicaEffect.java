@@ -12,6 +12,17 @@ import java.util.List;
  * delivered. Sending on a stream that is gone does nothing.
  */
 public sealed interface ReplicaEffect {
+    /** Changes the log; only these effects can fail. */
+    sealed interface OnLog extends ReplicaEffect {}
+
+    /** Answers a request. */
+    sealed interface ToClient extends ReplicaEffect {}
+
+    /** Concerns a replication stream. */
+    sealed interface ToPeer extends ReplicaEffect {}
+
+    /** Asks for a change of the metadata, or reports a failure. */
+    sealed interface ToController extends ReplicaEffect {}
 
     // ---- on the log
 
@@ -19,53 +30,51 @@ public sealed interface ReplicaEffect {
      * Append the batch of this request at the log end. In flush mode COMMIT the shell also starts a flush of whatever
      * was appended, here and in {@link AppendReplicated}, as soon as the flusher is free.
      */
-    record Append(long requestId, long baseOffset, int leaderEpoch) implements ReplicaEffect {}
+    record Append(long requestId, long baseOffset, int leaderEpoch) implements OnLog {}
 
     /** Append what the leader sent, after checking checksums, offsets and epochs (at most {@code leaderEpoch}). */
-    record AppendReplicated(Object payload, long fromOffset, long nextOffset, int leaderEpoch)
-            implements ReplicaEffect {}
+    record AppendReplicated(Object payload, long fromOffset, long nextOffset, int leaderEpoch) implements OnLog {}
 
     /** Drop everything from this offset on, durably, before the next effect. */
-    record TruncateTo(long offset) implements ReplicaEffect {}
+    record TruncateTo(long offset) implements OnLog {}
 
     /**
-     * Drop everything durably; the log starts and ends at this offset then, and knows of producers what the leader told.
-     * The new log start is recorded as after {@link AdvanceLogStart}.
+     * Drop everything durably; the log starts and ends at this offset then, and knows of producers what the leader
+     * told. The new log start is recorded as after {@link AdvanceLogStart}.
      *
      * @param tombstonesGoneBelow what it is filled with may lack tombstones below; to be remembered durably before
      */
-    record StartOverAt(long offset, Object producers, long tombstonesGoneBelow) implements ReplicaEffect {}
+    record StartOverAt(long offset, Object producers, long tombstonesGoneBelow) implements OnLog {}
 
     /**
-     * The log starts here from now on: what is below may be deleted, and nobody is to read it. Record it on the disk soon,
+     * The log starts here from now on: records below may be deleted, and must not be read. Record it on the disk soon,
      * then deliver {@link ReplicaEvent.LogStartRecorded}.
      */
-    record AdvanceLogStart(long offset) implements ReplicaEffect {}
+    record AdvanceLogStart(long offset) implements OnLog {}
 
     /**
      * The configured flush mode differs from the recorded one. OS is recorded durably before the next effect; COMMIT
      * once everything in the log is flushed.
      */
-    record RecordFlushMode(FlushMode mode) implements ReplicaEffect {}
+    record RecordFlushMode(FlushMode mode) implements OnLog {}
 
     /**
-     * The high watermark moved: publish it, wake readers. What is stored as a checkpoint should not be above the
-     * flushed offset, so that a power cut never makes it a lie.
+     * The high watermark moved: publish it, wake readers. Its checkpoint should not be above the flushed offset, so
+     * that a power cut never makes it a lie.
      */
     record HighWatermarkChanged(long highWatermark) implements ReplicaEffect {}
 
     // ---- to clients
 
     /** Answer a request; exactly one for each {@link ReplicaEvent.Produced}, acks=none included. */
-    record Complete(long requestId, ProduceOutcome outcome) implements ReplicaEffect {}
+    record Complete(long requestId, ProduceOutcome outcome) implements ToClient {}
 
     /**
      * Answer a request to delete records; exactly one for each {@link ReplicaEvent.DeletionRequested}.
      *
      * @param code NONE where the records are gone from every replica that may lead
      */
-    record CompleteDeletion(long requestId, ErrorCode code, String message, long logStartOffset)
-            implements ReplicaEffect {}
+    record CompleteDeletion(long requestId, ErrorCode code, String message, long logStartOffset) implements ToClient {}
 
     // ---- from the leader to followers
 
@@ -79,11 +88,11 @@ public sealed interface ReplicaEffect {
             boolean startOver,
             long highWatermark,
             long tombstonesGoneBelow)
-            implements ReplicaEffect {}
+            implements ToPeer {}
 
     /** Refuse a Follow, or end a following that went wrong. */
     record RefuseFollow(BrokerId follower, long streamId, long number, ErrorCode code, String message)
-            implements ReplicaEffect {}
+            implements ToPeer {}
 
     /**
      * Read whole batches from {@code fromOffset}, at most {@code maxBytes} of them but at least one unless
@@ -99,7 +108,7 @@ public sealed interface ReplicaEffect {
             int maxBytes,
             long highWatermark,
             long logStartOffset)
-            implements ReplicaEffect {}
+            implements ToPeer {}
 
     // ---- from a follower to its leader
 
@@ -107,10 +116,10 @@ public sealed interface ReplicaEffect {
      * The replica follows this broker from now on: keep both streams to it open, and deliver
      * {@link ReplicaEvent.LeaderStreamOpened} for each, at once where it is open already.
      */
-    record ConnectTo(BrokerId leader) implements ReplicaEffect {}
+    record ConnectTo(BrokerId leader) implements ToPeer {}
 
     /** The replica no longer needs the streams to this broker. */
-    record DisconnectFrom(BrokerId leader) implements ReplicaEffect {}
+    record DisconnectFrom(BrokerId leader) implements ToPeer {}
 
     /** Ask the leader to follow it from the log end. */
     record SendFollow(
@@ -122,7 +131,7 @@ public sealed interface ReplicaEffect {
             long logEndOffset,
             List<EpochStart> epochs,
             long refilledBelow)
-            implements ReplicaEffect {}
+            implements ToPeer {}
 
     /** Tell the leader how far the replica is. */
     record SendAck(
@@ -134,10 +143,10 @@ public sealed interface ReplicaEffect {
             long flushedOffset,
             boolean osMode,
             long recordedLogStart)
-            implements ReplicaEffect {}
+            implements ToPeer {}
 
     /** Tell the leader that the replica no longer follows on this stream. */
-    record SendUnfollow(BrokerId leader, long streamId, long number) implements ReplicaEffect {}
+    record SendUnfollow(BrokerId leader, long streamId, long number) implements ToPeer {}
 
     // ---- to the controller
 
@@ -145,11 +154,11 @@ public sealed interface ReplicaEffect {
     record IsrMember(BrokerId id, long brokerEpoch) {}
 
     /** Propose an in-sync set. Whether it was accepted is read from {@link ReplicaEvent.MetadataChanged} alone. */
-    record ProposeIsr(int partitionEpoch, int leaderEpoch, List<IsrMember> members) implements ReplicaEffect {}
+    record ProposeIsr(int partitionEpoch, int leaderEpoch, List<IsrMember> members) implements ToController {}
 
     /** Ask the controller to give leadership to another live member of the in-sync or the eligible set. */
-    record RequestHandOver(int leaderEpoch, String reason) implements ReplicaEffect {}
+    record RequestHandOver(int leaderEpoch, String reason) implements ToController {}
 
     /** An invariant is broken: stop this replica, loudly; delete nothing. */
-    record FailReplica(String reason) implements ReplicaEffect {}
+    record FailReplica(String reason) implements ToController {}
 }

@@ -71,7 +71,7 @@ public sealed interface ReplicaEvent {
     record Produced(
             long requestId,
             BatchHeader header,
-            Acks acks,
+            RequiredAcks acks,
             long deadlineMs,
             int clientLeaderEpoch,
             SentSequences sequences,
@@ -84,7 +84,7 @@ public sealed interface ReplicaEvent {
         public Produced(
                 long requestId,
                 BatchHeader header,
-                Acks acks,
+                RequiredAcks acks,
                 long deadlineMs,
                 int clientLeaderEpoch,
                 SentSequences sequences) {
@@ -92,7 +92,7 @@ public sealed interface ReplicaEvent {
         }
 
         /** Of a client that said nothing beside the batch. */
-        public Produced(long requestId, BatchHeader header, Acks acks, long deadlineMs, int clientLeaderEpoch) {
+        public Produced(long requestId, BatchHeader header, RequiredAcks acks, long deadlineMs, int clientLeaderEpoch) {
             this(requestId, header, acks, deadlineMs, clientLeaderEpoch, SentSequences.NONE);
         }
     }
@@ -166,7 +166,8 @@ public sealed interface ReplicaEvent {
     record FollowerStreamReady(BrokerId follower, long streamId) implements ToLeader {}
 
     /**
-     * What the last {@link ReplicaEffect.AppendTo} to this follower put on the stream; one for each such effect.
+     * The batches that the last {@link ReplicaEffect.AppendTo} to this follower put on the stream; one for each such
+     * effect.
      *
      * @param nextOffset offset after the last batch sent; the effect's {@code fromOffset} where nothing was
      * @param bytes size of the batches sent
@@ -180,14 +181,14 @@ public sealed interface ReplicaEvent {
     /** A stream to the broker asked for by {@link ReplicaEffect.ConnectTo} is open. */
     record LeaderStreamOpened(BrokerId leader, StreamKind kind, long streamId) implements ToFollower {}
 
-    /** That stream is gone; the shell tries to open it anew. */
+    /** The stream is gone; the shell tries to reopen it. */
     record LeaderStreamClosed(BrokerId leader, StreamKind kind, long streamId) implements ToFollower {}
 
     /**
      * The leader accepts a Follow.
      *
-     * @param producers with {@code startOver}: what the leader knows of producers from batches that the follower does not
-     *     get, opaque to the core; handed back in {@link ReplicaEffect.StartOverAt}
+     * @param producers with {@code startOver}: what the leader knows of producers from batches that the follower does
+     *     not get, opaque to the core; handed back in {@link ReplicaEffect.StartOverAt}
      * @param tombstonesGoneBelow the leader's log may lack tombstones below this
      */
     record FollowingReceived(

@@ -1,5 +1,6 @@
 package io.lograft.broker.replica;
 
+import io.lograft.broker.log.state.SequenceCheck;
 import io.lograft.model.EpochStart;
 import io.lograft.model.FlushMode;
 import io.lograft.record.BatchHeader;
@@ -7,7 +8,7 @@ import io.lograft.record.SentSequences;
 import java.util.List;
 
 /**
- * What a replica may ask its log. Read-only: the replica changes its log through effects alone, and as the shell
+ * A replica's read-only view of its log. Read-only: the replica changes its log through effects alone, and as the shell
  * executes those in order before it delivers the next event, the answers here are always current.
  */
 public interface ReplicaLog {
@@ -37,8 +38,8 @@ public interface ReplicaLog {
     FlushMode flushMode();
 
     /**
-     * Compaction may have removed tombstones below this offset, for good. A follower that ends before may have what they
-     * deleted, and would never hear of it.
+     * Compaction may have removed tombstones below this offset, for good. A follower that ends before may have what
+     * they deleted, and would never hear of it.
      */
     default long tombstonesGoneBelow() {
         return 0;
@@ -50,8 +51,8 @@ public interface ReplicaLog {
     }
 
     /**
-     * True where batches below the log start were lost before they were deleted, and with them what they told of producers:
-     * who leads with such a log cannot tell a retry of them from a gap.
+     * True where batches below the log start were lost before they were deleted, and with them what they told of
+     * producers: who leads with such a log cannot tell a retry of them from a gap.
      */
     default boolean hasLostProducers() {
         return false;

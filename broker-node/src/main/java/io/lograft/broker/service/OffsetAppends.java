@@ -4,8 +4,8 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.produce.ProduceCheck;
 import io.lograft.broker.produce.ProduceRules;
-import io.lograft.broker.replica.Acks;
 import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ProduceWork;
 import io.lograft.metadata.control.TopicRules;
@@ -94,7 +94,7 @@ public final class OffsetAppends {
             ProduceWork work = new ProduceWork(
                     batch.bytes(),
                     batch.header(),
-                    Acks.ALL,
+                    RequiredAcks.ALL,
                     System.nanoTime(),
                     request.timeoutMs(),
                     request.clientLeaderEpoch(),

@@ -5,8 +5,8 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.produce.ProduceCheck;
 import io.lograft.broker.produce.Rewinds;
-import io.lograft.broker.replica.Acks;
 import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ProduceWork;
@@ -48,7 +48,7 @@ public final class ProduceIntake {
     public record Batch(
             PartitionId partition,
             ByteBuffer bytes,
-            Acks acks,
+            RequiredAcks acks,
             long timeoutMs,
             int clientLeaderEpoch,
             SentSequences sequences) {

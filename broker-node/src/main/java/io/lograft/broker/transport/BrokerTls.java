@@ -39,8 +39,9 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 
 /**
- * TLS at a broker's ports. Each takes plaintext too, told apart by the first byte: so a cluster becomes secure without new
- * ports, probes need no certificate, and a client without TLS can be told what it lacks. Safe for use by several threads.
+ * TLS at a broker's ports. Each takes plaintext too, told apart by the first byte: so a cluster becomes secure without
+ * new ports, probes need no certificate, and a client without TLS can be told what it lacks. Safe for use by several
+ * threads.
  */
 public final class BrokerTls {
     private static final int TLS_HANDSHAKE = 0x16;
@@ -69,7 +70,7 @@ public final class BrokerTls {
         grpc = GrpcSslContexts.configure(server(chain -> {})).build();
         kafka = server(new KnownClients()).build();
         // Browsers offer every certificate that they have unless authorities are named, and only the JDK names them
-        // anew.
+        // afresh for each handshake.
         http = server(new KnownClients() {
                     @Override
                     public List<X509Certificate> issuers() {
@@ -150,7 +151,7 @@ public final class BrokerTls {
                             ? InternalProtocolNegotiators.serverTls(grpc)
                             : InternalProtocolNegotiators.serverPlaintext();
                     context.pipeline().addAfter(context.name(), null, way.newHandler(calls));
-                    // gRPC has fired it before there was anybody to take it.
+                    // gRPC has fired the event before this handler was there.
                     context.fireUserEventTriggered(InternalProtocolNegotiationEvent.getDefault());
                 });
             }
@@ -197,7 +198,9 @@ public final class BrokerTls {
         });
     }
 
-    /** A connection outlives its certificate and its authority. Its client comes back with those that it has by then. */
+    /**
+     * A connection outlives its certificate and its authority. Its client comes back with those that it has by then.
+     */
     private void closeWhenLapsed(Channel connection, SSLSession session) {
         Future<?> looks = connection
                 .eventLoop()
@@ -213,7 +216,10 @@ public final class BrokerTls {
         connection.closeFuture().addListener(closed -> looks.cancel(false));
     }
 
-    /** gRPC sends new calls elsewhere and lets those under way end. It would wait for streams for ever, so they are cut below it. */
+    /**
+     * gRPC sends new calls elsewhere and lets those under way end. It would wait for streams for ever, so they are cut
+     * below it.
+     */
     private static void closeSoon(Channel connection) {
         ChannelHandlerContext below = connection.pipeline().firstContext();
         connection.close();

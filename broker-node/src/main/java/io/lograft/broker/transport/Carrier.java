@@ -14,8 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Carries a connection byte by byte to another port of this broker, from its first bytes on. Each side is read while the
- * other takes more, so the slower one sets the pace. Last in the pipeline of one connection. Owned by: its network loop.
+ * Carries a connection byte by byte to another port of this broker, from its first bytes on. Each side is read while
+ * the other takes more, so the slower one sets the pace. Last in the pipeline of one connection. Owned by: its network
+ * loop.
  */
 final class Carrier extends ChannelInboundHandlerAdapter {
     private final Origins origins;

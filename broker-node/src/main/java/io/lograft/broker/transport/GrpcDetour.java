@@ -9,9 +9,9 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
 
 /**
- * Lets gRPC clients in by a port of another protocol. People give the one address that they know to all their tools, and
- * behind a mapped port it may be the only one that they reach. A connection that begins as HTTP/2 does is carried byte by byte
- * to the port for gRPC; any other stays where it is.
+ * Lets gRPC clients in by a port of another protocol. People give the one address that they know to all their tools,
+ * and behind a mapped port it may be the only one that they reach. A connection that begins as HTTP/2 does is carried
+ * byte by byte to the port for gRPC; any other stays where it is.
  *
  * <p>First in the pipeline of one connection. Owned by: the connection's network loop.
  */

@@ -32,14 +32,14 @@ import java.util.function.UnaryOperator;
  * everything, callbacks on its threads ({@code directExecutor}: so callbacks decode and hand over, they never block), a
  * fixed flow-control window of 1 MiB. {@code docs/benchmarks.md} has the measurements behind these values.
  */
-public final class GrpcTransport implements AutoCloseable {
+public final class GrpcTransport implements Dialer, AutoCloseable {
     /** Greatest size of one gRPC message from a client, in bytes. */
     public static final int MESSAGE_BYTES_MAX = 16 << 20;
 
     /**
-     * Greatest size of one that another broker answers with. A log may hold batches of up to 64 MiB that no client may send:
-     * from a time when they were taken, or from Kafka. One that did not fit would break the stream on which this broker
-     * follows all partitions of that leader, again and again.
+     * Greatest size of one that another broker answers with. A log may hold batches of up to 64 MiB that no client may
+     * send: from a time when they were taken, or from Kafka. One that did not fit would break the stream on which this
+     * broker follows all partitions of that leader, again and again.
      */
     static final int ANSWER_BYTES_MAX = 80 << 20;
 
@@ -123,10 +123,11 @@ public final class GrpcTransport implements AutoCloseable {
     }
 
     /**
-     * A channel to another broker; connects on first use, and again by itself. The caller shuts it down. A connection on
-     * which nothing is acknowledged any more ends after a few seconds (the kernel watches what was sent, pings watch an
-     * idle one): one that was cut would else be waited for as long as it was cut before.
+     * A channel to another broker; connects on first use, and again by itself. The caller shuts it down. A connection
+     * on which nothing is acknowledged any more ends after a few seconds (the kernel watches what was sent, pings watch
+     * an idle one): one that was cut would else be waited for as long as it was cut before.
      */
+    @Override
     public ManagedChannel channel(String host, int port) {
         return dialling.apply(NettyChannelBuilder.forAddress(host, port))
                 .eventLoopGroup(eventLoops)

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 
 /**
- * Where connections come from that this broker carries to another of its ports. Without it their clients would all seem to
- * be at loopback, and pass rules for that host. Safe for use by several threads.
+ * Where connections come from that this broker carries to another of its ports. Without it their clients would all seem
+ * to be at loopback, and pass rules for that host. Safe for use by several threads.
  */
 public final class Origins {
     /** Requests are still read, and asked about, after their connection has ended. */

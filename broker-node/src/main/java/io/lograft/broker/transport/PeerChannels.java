@@ -15,7 +15,7 @@ import java.util.function.Function;
 public final class PeerChannels implements AutoCloseable {
     private record Peer(InetSocketAddress address, ManagedChannel channel) {}
 
-    private final GrpcTransport transport;
+    private final Dialer dialer;
     private final Function<BrokerId, Optional<InetSocketAddress>> addresses;
     private final Map<BrokerId, Peer> peers = new HashMap<>();
 
@@ -24,8 +24,8 @@ public final class PeerChannels implements AutoCloseable {
      *
      * @param addresses the newest known address of a broker, unresolved; empty for an unknown one
      */
-    public PeerChannels(GrpcTransport transport, Function<BrokerId, Optional<InetSocketAddress>> addresses) {
-        this.transport = transport;
+    public PeerChannels(Dialer dialer, Function<BrokerId, Optional<InetSocketAddress>> addresses) {
+        this.dialer = dialer;
         this.addresses = addresses;
     }
 
@@ -41,7 +41,7 @@ public final class PeerChannels implements AutoCloseable {
                 peer.channel().shutdown();
             }
             InetSocketAddress at = address.get();
-            peer = new Peer(at, transport.channel(at.getHostString(), at.getPort()));
+            peer = new Peer(at, dialer.channel(at.getHostString(), at.getPort()));
             peers.put(broker, peer);
         }
         return Optional.of(peer.channel());

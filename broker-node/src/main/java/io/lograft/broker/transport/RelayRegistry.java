@@ -32,8 +32,8 @@ import java.util.stream.Stream;
  * {@code <service>/<method>}; only the services of clients are relayed, and a relayed call is never relayed again.
  * Flow control holds end to end: a message is asked for only once the one before it has been passed on.
  *
- * <p>Methods that no such service has are unknown here, too, and the descriptors of the others are made once, whichever broker
- * a call is for: interceptors keep something for each descriptor that they meet.
+ * <p>Methods that no such service has are unknown here, too, and the descriptors of the others are made once, whichever
+ * broker a call is for: interceptors keep something for each descriptor that they meet.
  */
 public final class RelayRegistry extends HandlerRegistry {
     /** Of the names of relayed methods. */

@@ -27,8 +27,9 @@ final class RelayedCall {
     }
 
     /**
-     * Opens the outgoing call and joins the two. The headers go out first: the outgoing call may end before {@code start}
-     * has returned, where its channel has just failed to connect, and then the incoming one is closed, too.
+     * Opens the outgoing call and joins the two. The headers go out first: the outgoing call may end before
+     * {@code start} has returned, where its channel has just failed to connect, and then the incoming one is closed,
+     * too.
      */
     static ServerCall.Listener<byte[]> start(
             ServerCall<byte[], byte[]> client, Channel channel, MethodDescriptor<byte[], byte[]> method) {
@@ -48,7 +49,7 @@ final class RelayedCall {
 
         /**
          * True where the next message may be asked for now. Readiness is looked up under the lock: were it looked up
-         * before, the call could become ready in between, and nobody would ask again.
+         * before, the call could become ready in between, and no further message would be requested.
          */
         synchronized boolean passed(BooleanSupplier readiness) {
             boolean isReady = readiness.getAsBoolean();

@@ -21,8 +21,8 @@ import java.util.List;
  * fault of the server that has no code (UNKNOWN), as the failure of a decoder reaches no interceptor. So the decoder
  * hands a failure on in place of the message; good messages are passed as they are, without a copy.
  *
- * <p>A service that has ended a call hears no more of what its client sends: what was on its way by then would have it end
- * the call a second time, which gRPC takes for a fault of ours. Safe for use by several threads.
+ * <p>A service that has ended a call hears no more of what its client sends: what was on its way by then would have it
+ * end the call a second time, which gRPC takes for a fault of ours. Safe for use by several threads.
  */
 public final class RequestGuard {
 
@@ -74,7 +74,10 @@ public final class RequestGuard {
         }
     }
 
-    /** Passes events on until a message is malformed, when the service is told that the client is gone, or the call is over. */
+    /**
+     * Passes events on until a message is malformed, when the service is told that the client is gone, or the call is
+     * over.
+     */
     private static final class Outer<Q, R> extends ServerCall.Listener<Object> {
         private final Inner<Q, R> call;
         private final ServerCall.Listener<Q> service;

@@ -77,9 +77,9 @@ class GatekeeperTest {
         PlaintextPeers peers = new PlaintextPeers(access);
         assertThat(List.of(peers.shouldAsk(), peers.shouldAsk(), peers.admitsAny(), peers.shouldAsk()))
                 .containsExactly(true, false, false, true);
-        peers.heard(2, true);
-        peers.heard(3, true);
-        peers.heard(3, false);
+        peers.record(2, true);
+        peers.record(3, true);
+        peers.record(3, false);
         assertThat(peers.admitted()).containsExactly(2);
         access.pass(10_000);
         assertThat(peers.admits(2)).isFalse();

@@ -289,7 +289,7 @@ class BrokerMainTest {
                 Optional.empty(),
                 Map.of(),
                 List.of("log.dirs=" + directory.resolve("a/log"), "metadata.dir=" + directory.resolve("a/meta")));
-        BrokerDirectories directories = new BrokerDirectories(config);
+        DirectoryLayout directories = new DirectoryLayout(config);
         directories.prepare();
         assertThat(directory.resolve("a/log")).isDirectory();
         assertThat(directory.resolve("a/meta")).isDirectory();

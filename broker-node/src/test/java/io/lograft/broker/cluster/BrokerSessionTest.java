@@ -109,9 +109,9 @@ final class BrokerSessionTest {
             assertThat(submit(voter.session, topic("a", 2, 2)).isOk()).isTrue();
             long former = broker.session.brokerEpoch();
 
-            broker.session.registerAnew("its disk has lost something");
+            broker.session.registerAgain("its disk has lost something");
             TestCluster.await("it has registered anew", () -> broker.session.brokerEpoch() > former);
-            broker.session.unfence(List.of());
+            broker.session.unfence(broker.session.brokerEpoch(), List.of());
             cluster.awaitLive(1, 2);
             long epoch = broker.session.brokerEpoch();
             assertThat(broker.events).containsExactly("registered", "disconnected", "registered");
@@ -151,7 +151,7 @@ final class BrokerSessionTest {
                     .forEach(wronglyLed::add));
 
             broker.losses = image -> LostReplicas.ofDamaged(image, self, own);
-            broker.session.registerAnew("its disk is another one");
+            broker.session.registerAgain("its disk is another one");
             TestCluster.await(
                     "all losses are told",
                     () -> own.stream()

@@ -57,7 +57,7 @@ class ConfigurationsTest {
         assertThat(Configurations.joining(moving(1_000, 1, 2)).replicas()).containsExactlyInAnyOrder(id(3), id(4));
         assertThat(Configurations.joining(moving(1_000, 1, 2)).bytesPerSecond()).isEqualTo(1_000);
         assertThat(Configurations.joining(moving(1_000, 2, 3)).replicas()).containsExactly(id(4));
-        assertThat(Configurations.joining(moving(0, 1, 2))).isEqualTo(ReplicaSpec.Joining.NOBODY);
+        assertThat(Configurations.joining(moving(0, 1, 2))).isEqualTo(ReplicaSpec.Joining.NONE);
     }
 
     /** From replicas 1 and 2 to 3 and 4. */

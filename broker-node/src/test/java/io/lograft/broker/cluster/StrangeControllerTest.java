@@ -7,6 +7,7 @@ import io.grpc.Server;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.machine.Interceptor;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.CommandReply;
@@ -88,12 +89,12 @@ final class StrangeControllerTest {
         session = new BrokerSession(
                 new SessionConfig(
                         new BrokerId(1),
-                        UUID.randomUUID(),
+                        UUID::randomUUID,
                         new BrokerAddress("127.0.0.1", server.getPort(), ""),
                         List.of(),
                         "",
                         List.of(new VoterAddress(new BrokerId(2), "127.0.0.1", 1, server.getPort())),
-                        new SessionConfig.Times(50, 5_000, 5_000)),
+                        new SessionConfig.Limits(50, 5_000, 5_000, 10)),
                 loop,
                 transport,
                 new SessionListener() {
@@ -107,13 +108,14 @@ final class StrangeControllerTest {
                     public void votersKnown(io.lograft.metadata.ratis.VoterSet voters, Set<BrokerId> stalled) {}
 
                     @Override
-                    public void clockHeard(long controllerWallMs, long agreedWallMs) {}
+                    public void clockReceived(long controllerWallMs, long agreedWallMs) {}
 
                     @Override
                     public void refused(io.lograft.wire.RemoteError error) {
                         fatal.add(new AssertionError(error.toString()));
                     }
-                });
+                },
+                Interceptor.none());
         session.start();
     }
 

@@ -2,7 +2,6 @@ package io.lograft.broker.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.lograft.broker.concurrent.Clock;
@@ -11,6 +10,7 @@ import io.lograft.broker.controller.BrokerFacts;
 import io.lograft.broker.controller.ControllerNode;
 import io.lograft.broker.controller.ControllerSettings;
 import io.lograft.broker.controller.LivenessSettings;
+import io.lograft.broker.machine.Interceptor;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.metadata.command.BrokerAddress;
@@ -29,7 +29,6 @@ import io.lograft.wire.RemoteError;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -235,20 +234,20 @@ final class TestCluster implements AutoCloseable {
             session = new BrokerSession(
                     new SessionConfig(
                             broker,
-                            UUID.randomUUID(),
+                            UUID::randomUUID,
                             new BrokerAddress("127.0.0.1", advertisedPortOfTheNext.orElseGet(server::getPort), ""),
                             List.of(directory),
                             clusterIdOfTheNext,
                             voters,
-                            new SessionConfig.Times(200, sessionTimeoutMs, 30_000)),
+                            new SessionConfig.Limits(200, sessionTimeoutMs, 30_000, LOST_MAX)),
                     loop,
                     transport,
                     this,
-                    LOST_MAX);
+                    Interceptor.none());
         }
 
         @Override
-        public void clockHeard(long wallMs, long agreedMs) {
+        public void clockReceived(long wallMs, long agreedMs) {
             agreedWallMs = agreedMs;
         }
 
@@ -262,7 +261,7 @@ final class TestCluster implements AutoCloseable {
         private final class Facts implements BrokerFacts {
             @Override
             public ProbeResponse identity() {
-                return TestBroker.this.identity();
+                return session.identity().build();
             }
 
             @Override
@@ -271,22 +270,9 @@ final class TestCluster implements AutoCloseable {
             }
         }
 
-        private ProbeResponse identity() {
-            UUID incarnation = session.incarnation();
-            ByteBuffer bytes = ByteBuffer.allocate(16)
-                    .putLong(incarnation.getMostSignificantBits())
-                    .putLong(incarnation.getLeastSignificantBits())
-                    .flip();
-            return ProbeResponse.newBuilder()
-                    .setBrokerId(id)
-                    .setBrokerEpoch(session.brokerEpoch())
-                    .setIncarnationId(ByteString.copyFrom(bytes))
-                    .build();
-        }
-
         private void start() throws IOException {
             node.start();
-            session.unfence(List.of());
+            session.unfence(0, List.of());
             session.start();
         }
 
@@ -323,13 +309,14 @@ final class TestCluster implements AutoCloseable {
         public void registered(long brokerEpoch, boolean isResumed) {
             events.add(isResumed ? "resumed" : "registered");
             if (!isResumed && losses != null) {
-                var unused = session.whenCaughtUp(brokerEpoch).thenRun(() -> session.unfence(losses.apply(image())));
+                var unused = session.whenCaughtUp(brokerEpoch)
+                        .thenRun(() -> session.unfence(brokerEpoch, losses.apply(image())));
             }
         }
 
         @Override
         public void votersKnown(VoterSet voters, Set<BrokerId> stalled) {
-            node.votersHeard(voters, stalled);
+            node.votersAnnounced(voters, stalled);
         }
 
         @Override

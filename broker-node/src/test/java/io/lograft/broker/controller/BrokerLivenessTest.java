@@ -58,8 +58,8 @@ final class BrokerLivenessTest {
     @Test
     void aSilentBrokerIsFencedAfterTheSessionTimeout() {
         openBoth();
-        liveness.heard(ONE, 2_000);
-        liveness.heard(TWO, 2_500);
+        liveness.messageReceived(ONE, 2_000);
+        liveness.messageReceived(TWO, 2_500);
         assertThat(liveness.nextDeadlineMs()).isEqualTo(5_000);
         assertThat(fencedAt(5_000)).containsExactly(ONE);
     }
@@ -87,7 +87,7 @@ final class BrokerLivenessTest {
         openBoth();
         liveness.broke(ONE, 1_000, effects);
         liveness.answered(ONE, ONE.epoch(), 1_100);
-        liveness.heard(TWO, 2_000);
+        liveness.messageReceived(TWO, 2_000);
         assertThat(fencedAt(4_099)).isEmpty();
         assertThat(fencedAt(4_100)).containsExactly(ONE);
     }
@@ -138,7 +138,7 @@ final class BrokerLivenessTest {
     @Test
     void fencingIsAskedForAgainUntilTheImageShowsIt() {
         openBoth();
-        liveness.heard(TWO, 2_900);
+        liveness.messageReceived(TWO, 2_900);
         assertThat(fencedAt(3_000)).containsExactly(ONE);
         assertThat(fencedAt(3_999)).isEmpty();
         assertThat(fencedAt(4_000)).containsExactly(ONE);

@@ -38,7 +38,7 @@ public final class QuorumRequestFuzz {
                         FuzzedBroker.SELF,
                         loop.loop(),
                         new VoterChanges(FuzzedBroker.SELF, loop.loop(), broker -> other, metadata::image),
-                        new QuorumCare(loop.loop(), message -> {}),
+                        new VoterAnnouncer(loop.loop(), message -> {}),
                         () -> Optional.of(quorum),
                         QuorumRequestFuzz::prepare);
                 FuzzedService calls = new FuzzedService(service.bindService(), loop::settle);

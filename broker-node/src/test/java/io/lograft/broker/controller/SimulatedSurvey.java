@@ -8,7 +8,7 @@ public final class SimulatedSurvey {
 
     /** A broker told its time of day. */
     public void heard(int broker, long wallMs, long nowMs) {
-        survey.heard(new BrokerId(broker), wallMs, nowMs);
+        survey.record(new BrokerId(broker), wallMs, nowMs);
     }
 
     /** What the controller tells the brokers. */

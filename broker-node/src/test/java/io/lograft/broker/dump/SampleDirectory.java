@@ -50,7 +50,7 @@ final class SampleDirectory {
         directory = LogDirectory.open(NioFileStore.createAt(root.getPath()), "boot-1");
         directory.recordIdentity(new LogDirectory.Identity("cluster-of-the-sample", "directory-1", 1, 4));
         directory.beginWriting();
-        directory.lossesTold();
+        directory.lossesReported();
         orders = directory.createPartition(ORDERS, ORDERS_ID, FlushMode.COMMIT, CONFIG);
         groups = directory.createPartition(GROUPS, new TopicId(7, 10), FlushMode.COMMIT, CONFIG);
     }

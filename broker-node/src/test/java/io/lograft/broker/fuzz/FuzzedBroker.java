@@ -5,6 +5,8 @@ import io.lograft.broker.api.NothingElse;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.concurrent.Workers;
+import io.lograft.broker.host.BareHost;
+import io.lograft.broker.host.ReplicaHost;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.log.PartitionLog;
@@ -13,15 +15,12 @@ import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.produce.ProduceRules;
 import io.lograft.broker.replica.PartitionConfiguration;
-import io.lograft.broker.replica.ReplicaSettings;
 import io.lograft.broker.replica.runtime.CollectedFailures;
 import io.lograft.broker.replica.runtime.DiskRoom;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.Ports;
-import io.lograft.broker.replica.runtime.ReplicaHost;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
-import io.lograft.broker.replica.runtime.RetentionPace;
 import io.lograft.broker.replica.runtime.UnansweredProposals;
 import io.lograft.broker.replica.transport.LeaderConnections;
 import io.lograft.broker.replica.transport.ReplicationServer;
@@ -72,8 +71,6 @@ public final class FuzzedBroker implements AutoCloseable {
     private static final PeerChannels NOBODY = new PeerChannels(null, broker -> Optional.empty());
 
     private static final FaultyFileStore DISK = disk();
-    private static final ReplicaHost.Settings SETTINGS =
-            new ReplicaHost.Settings(ReplicaSettings.DEFAULT, 1, new RetentionPace(300_000, () -> true));
 
     private final FuzzedLoop loop = new FuzzedLoop();
     private final PartitionRegistry registry = new PartitionRegistry();
@@ -84,7 +81,7 @@ public final class FuzzedBroker implements AutoCloseable {
     public FuzzedBroker() {
         ReplicaHost host = new ReplicaHost(
                 open(DISK.copy()),
-                new ReplicaHost.Setup(loops(), storage, storage, FuzzedLoop.STOPPED, SETTINGS, loop::broke),
+                BareHost.setup(loops(), storage),
                 registry,
                 new Ports(
                         followers,
@@ -96,12 +93,12 @@ public final class FuzzedBroker implements AutoCloseable {
                         new CollectedFailures(loop::broke),
                         new DiskRoom(),
                         BrokerMetrics.NONE));
-        loop.await(host.recover(name -> LogConfig.DEFAULTS));
-        host.configure(spec(LED, SELF));
-        host.configure(spec(OFFSETS, SELF));
-        host.configure(spec(FOLLOWED, OTHER));
-        host.configure(spec(REFILLED, OTHER));
-        loop.await(host.onDirectory(() -> {}));
+        loop.await(host.recover(LogConfig.DEFAULTS));
+        BareHost.configure(host, spec(LED, SELF));
+        BareHost.configure(host, spec(OFFSETS, SELF));
+        BareHost.configure(host, spec(FOLLOWED, OTHER));
+        BareHost.configure(host, spec(REFILLED, OTHER));
+
         settle();
     }
 
@@ -220,6 +217,6 @@ public final class FuzzedBroker implements AutoCloseable {
     @Override
     public void close() {
         loop.close();
-        storage.endWhenDone();
+        storage.close();
     }
 }

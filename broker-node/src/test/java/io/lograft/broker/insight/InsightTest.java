@@ -126,11 +126,9 @@ class InsightTest {
                 Map.of("retention.ms", "3600000"));
         TopicImage topic = image.topic("orders").orElseThrow();
 
-        assertThat(sources.ofTopic(image, topic))
-                .containsEntry("retention.ms", new SettingValue("3600000", "--set"));
+        assertThat(sources.ofTopic(image, topic)).containsEntry("retention.ms", new SettingValue("3600000", "--set"));
         setRetention(5);
-        assertThat(sources.ofTopic(image, topic))
-                .containsEntry("retention.ms", new SettingValue("5", "all brokers"));
+        assertThat(sources.ofTopic(image, topic)).containsEntry("retention.ms", new SettingValue("5", "all brokers"));
     }
 
     @Test

@@ -30,7 +30,7 @@ final class GroupListTest {
                             .setGroupId("alone")
                             .setGenerationIdOrMemberEpoch(-1)
                             .setTopics(List.of(new OffsetCommitRequestTopic()
-                                    .setTopicId(ClusterView.uuid(FuzzedBroker.TOPIC))
+                                    .setTopicId(KafkaCluster.uuid(FuzzedBroker.TOPIC))
                                     .setPartitions(List.of(new OffsetCommitRequestPartition()
                                             .setPartitionIndex(0)
                                             .setCommittedOffset(1))))));

@@ -1,12 +1,11 @@
 package io.lograft.broker.kafka;
 
-import io.lograft.access.Quota;
-import java.util.Optional;
-import io.lograft.broker.access.login.Logins;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.access.Quota;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
+import io.lograft.broker.access.login.Logins;
 import io.lograft.metadata.image.ClusterImage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -15,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -285,7 +285,8 @@ final class KafkaConnectionTest {
         access.put(new Quota(new Quota.Owner("", "test"), Quota.Kind.PRODUCER_BYTE_RATE, 100));
         access.caller("any", "test").charge(Quota.Kind.PRODUCER_BYTE_RATE, 1_000);
         FrameDecoder decoder = new FrameDecoder(memory, () -> FRAME_BYTES_MAX);
-        SignIn signIn = new SignIn(new Logins(access.gatekeeper, Optional.empty(), Runnable::run, Runnable::run), new EmbeddedChannel());
+        SignIn signIn = new SignIn(
+                new Logins(access.gatekeeper, Optional.empty(), Runnable::run, Runnable::run), new EmbeddedChannel());
         return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, memory, decoder, 0, signIn));
     }
 }

@@ -50,7 +50,7 @@ import org.apache.kafka.common.requests.DescribeAclsRequest;
 /** Ordinary requests about the topic and the groups of a {@link FuzzedBroker}. */
 final class SampleRequests {
     private static final String TOPIC = "orders";
-    private static final Uuid ID = ClusterView.uuid(FuzzedBroker.TOPIC);
+    private static final Uuid ID = KafkaCluster.uuid(FuzzedBroker.TOPIC);
     private static final String GROUP = "billing";
 
     private SampleRequests() {}

@@ -127,7 +127,7 @@ final class LogDirectoryTest {
         third.closeCleanly();
         LogDirectory fourth = opened("second boot");
         assertThat(fourth.lastStop()).isEqualTo(unsafe);
-        fourth.lossesTold();
+        fourth.lossesReported();
         store.crash(Loss.NONE, 0);
         assertThat(opened("second boot").lastStop()).isEqualTo(new LogDirectory.LastStop(false, true));
     }

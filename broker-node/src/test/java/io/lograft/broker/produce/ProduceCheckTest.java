@@ -59,13 +59,17 @@ class ProduceCheckTest {
         builder.append(NOW, "key".getBytes(UTF_8), null);
         builder.append(NOW, null, "value".getBytes(UTF_8));
         ByteBuffer batch = ByteBuffer.wrap(builder.build(BatchOptions.plain(codec)));
-        assertThat(new ProduceCheck(BROKER).finish(RecordBatch.at(batch, 0), NOW).fault()).isEmpty();
+        assertThat(new ProduceCheck(BROKER)
+                        .finish(RecordBatch.at(batch, 0), NOW)
+                        .fault())
+                .isEmpty();
         ProduceCheck check = new ProduceCheck(BROKER.requiringKeys());
         assertThat(check.finish(RecordBatch.at(batch, 0), NOW).fault()).hasValueSatisfying(fault -> {
             assertThat(fault.code()).isEqualTo(ErrorCode.INVALID_REQUEST);
             assertThat(fault.message()).contains("record 1 of the batch has no key");
         });
-        assertThat(check.finish(RecordBatch.at(batch(codec, NOW), 0), NOW).fault()).isEmpty();
+        assertThat(check.finish(RecordBatch.at(batch(codec, NOW), 0), NOW).fault())
+                .isEmpty();
     }
 
     private static List<String> values(ByteBuffer batch) {
@@ -98,7 +102,7 @@ class ProduceCheckTest {
         for (Compression codec : Compression.values()) {
             ByteBuffer batch = batch(codec, NOW);
             RecordBatch sent = RecordBatch.at(batch, 0);
-        BatchVerdict verdict = check.finish(sent, NOW);
+            BatchVerdict verdict = check.finish(sent, NOW);
 
             assertThat(verdict.fault()).isEmpty();
             BatchHeader header = verdict.batch().header();
@@ -188,11 +192,15 @@ class ProduceCheckTest {
     @Test
     void aTopicSaysHowFarItsTimestampsMayBeOff() {
         ProduceCheck check = check("message.timestamp.before.max.ms", "1000", "message.timestamp.after.max.ms", "50");
-        assertThat(check.finish(RecordBatch.at(batch(Compression.NONE, NOW - 1000), 0), NOW).fault())
+        assertThat(check.finish(RecordBatch.at(batch(Compression.NONE, NOW - 1000), 0), NOW)
+                        .fault())
                 .isEmpty();
-        assertThat(check.finish(RecordBatch.at(batch(Compression.NONE, NOW + 31), 0), NOW).fault()).isEmpty();
+        assertThat(check.finish(RecordBatch.at(batch(Compression.NONE, NOW + 31), 0), NOW)
+                        .fault())
+                .isEmpty();
         for (long outside : new long[] {NOW - 1001, NOW + 32}) {
-            assertThat(check.finish(RecordBatch.at(batch(Compression.NONE, outside), 0), NOW).fault())
+            assertThat(check.finish(RecordBatch.at(batch(Compression.NONE, outside), 0), NOW)
+                            .fault())
                     .hasValueSatisfying(fault -> assertThat(fault.code()).isEqualTo(ErrorCode.INVALID_TIMESTAMP));
         }
         ProduceRules stamped = BROKER.with(Map.of("message.timestamp.before.max.ms", "1000"), true);

@@ -15,7 +15,7 @@ final class FlushModeChangeTest {
         ReplicaFixture f = new ReplicaFixture().leading();
         f.follow(2, 1);
         f.follow(3, 1);
-        long request = f.produce(1, Acks.ALL);
+        long request = f.produce(1, RequiredAcks.ALL);
         f.inMode(FlushMode.OS).metadata(f.configuration(1, 1, 1, 1, 2, 3));
         assertThat(f.only(RecordFlushMode.class).mode()).isEqualTo(FlushMode.OS);
         f.ack(2, 1, 1, 0);
@@ -28,9 +28,9 @@ final class FlushModeChangeTest {
         ReplicaFixture f = new ReplicaFixture().inMode(FlushMode.OS).leading();
         f.follow(2, 1);
         f.follow(3, 1);
-        f.produce(1, Acks.ALL);
+        f.produce(1, RequiredAcks.ALL);
         f.inMode(FlushMode.COMMIT).metadata(f.configuration(1, 1, 1, 1, 2, 3));
-        long request = f.produce(1, Acks.ALL);
+        long request = f.produce(1, RequiredAcks.ALL);
         // A follower that has not heard of it yet.
         f.turn(new ReplicaEvent.FollowerAcked(broker(2), 20, 1, 1, 2, 0, true, 0));
         f.turn(new ReplicaEvent.FollowerAcked(broker(3), 30, 1, 1, 2, 2, true, 0));
@@ -44,10 +44,10 @@ final class FlushModeChangeTest {
     @Test
     void theLogSaysCommitOnceAllOfBeforeIsFlushed() {
         ReplicaFixture f = new ReplicaFixture().inMode(FlushMode.OS).leading();
-        f.produce(3, Acks.LEADER);
+        f.produce(3, RequiredAcks.LEADER);
         f.effects.clear();
         f.inMode(FlushMode.COMMIT).metadata(f.configuration(1, 1, 1, 1, 2, 3));
-        f.produce(2, Acks.LEADER);
+        f.produce(2, RequiredAcks.LEADER);
         assertThat(f.seen(RecordFlushMode.class)).isEmpty();
         f.log.flushedTo(2);
         f.turn(ReplicaEvent.Flushed.INSTANCE);
@@ -70,7 +70,7 @@ final class FlushModeChangeTest {
     @Test
     void whereItGoesBackAndForthTheLastChangeCounts() {
         ReplicaFixture f = new ReplicaFixture().inMode(FlushMode.OS).leading();
-        f.produce(3, Acks.LEADER);
+        f.produce(3, RequiredAcks.LEADER);
         f.inMode(FlushMode.COMMIT).metadata(f.configuration(1, 1, 1, 1, 2, 3));
         f.inMode(FlushMode.OS).metadata(f.configuration(1, 1, 1, 1, 2, 3));
         f.effects.clear();

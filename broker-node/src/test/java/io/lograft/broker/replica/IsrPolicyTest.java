@@ -19,7 +19,7 @@ class IsrPolicyTest {
     /** Both have the first record, before which nobody is proposed out. */
     private static ReplicaFixture leadingWithARecordEverywhere() {
         ReplicaFixture f = leadingWithBothFollowing();
-        f.produce(1, Acks.LEADER);
+        f.produce(1, RequiredAcks.LEADER);
         f.flush();
         f.ack(2, 1, 1, 1);
         f.ack(3, 1, 1, 1);
@@ -56,7 +56,7 @@ class IsrPolicyTest {
         f.tickAt(f.nowMs + 60_000);
         assertThat(f.seen(ProposeIsr.class)).isEmpty();
         long start = f.nowMs;
-        f.produce(1, Acks.LEADER);
+        f.produce(1, RequiredAcks.LEADER);
         f.flush();
         f.ack(2, 1, 1, 1);
         f.tickAt(start + 4_999);
@@ -70,7 +70,7 @@ class IsrPolicyTest {
         ReplicaFixture f = leadingWithBothFollowing();
         for (int i = 1; i <= 100; i++) {
             f.tickAt(f.nowMs + 100);
-            f.produce(1, Acks.LEADER);
+            f.produce(1, RequiredAcks.LEADER);
             f.flush();
             f.ack(2, 1, i, i);
             f.ack(3, 1, i - 1, i - 1);
@@ -82,7 +82,7 @@ class IsrPolicyTest {
     void whoeverIsProposedOutCountsUntilThatIsConfirmed() {
         ReplicaFixture f = leadingWithBothFollowing();
         f.turn(new ReplicaEvent.FollowerStreamClosed(broker(3), 30));
-        long request = f.produce(1, Acks.ALL);
+        long request = f.produce(1, RequiredAcks.ALL);
         f.flush();
         f.ack(2, 1, 1, 1);
         f.tickAt(f.nowMs + 1_000);
@@ -101,7 +101,7 @@ class IsrPolicyTest {
         f.follow(3, 1);
         f.ack(3, 1, 0, 0);
         assertThat(ids(f.only(ProposeIsr.class))).containsExactly(1, 2, 3);
-        long request = f.produce(1, Acks.ALL);
+        long request = f.produce(1, RequiredAcks.ALL);
         f.flush();
         f.ack(2, 1, 1, 1);
         assertThat(f.outcome(request)).isNull();
@@ -159,7 +159,7 @@ class IsrPolicyTest {
         f.turn(new ReplicaEvent.FollowerStreamClosed(broker(3), 30));
         f.tickAt(f.nowMs + 500);
         assertThat(ids(f.seen(ProposeIsr.class).getLast())).containsExactly(1, 2);
-        long request = f.produce(1, Acks.ALL);
+        long request = f.produce(1, RequiredAcks.ALL);
         f.flush();
         f.ack(2, 1, 1, 1);
         assertThat(f.outcome(request)).isNull();
@@ -183,7 +183,7 @@ class IsrPolicyTest {
     @Test
     void aNewLifeOfABrokerStartsFromNothing() {
         ReplicaFixture f = leadingWithBothFollowing();
-        long request = f.produce(1, Acks.ALL);
+        long request = f.produce(1, RequiredAcks.ALL);
         f.flush();
         f.ack(2, 1, 1, 1);
         f.ack(3, 1, 0, 0);

@@ -17,12 +17,12 @@ class LeaderLogStartTest {
         ReplicaFixture f = new ReplicaFixture().leading();
         f.follow(2, 1);
         f.follow(3, 1);
-        f.produce(10, Acks.LEADER);
+        f.produce(10, RequiredAcks.LEADER);
         f.flush();
         f.ack(2, 1, 10, 10);
         f.ack(3, 1, 10, 10);
         assertThat(f.replica.highWatermark()).isEqualTo(10);
-        f.produce(3, Acks.LEADER);
+        f.produce(3, RequiredAcks.LEADER);
         f.effects.clear();
         return f;
     }

@@ -33,7 +33,7 @@ class LeaderRoleTest {
         ReplicaFixture f = new ReplicaFixture().leading();
         f.follow(2, 1);
         f.follow(3, 1);
-        long request = f.produce(3, Acks.ALL);
+        long request = f.produce(3, RequiredAcks.ALL);
         assertThat(f.log.logEndOffset()).isEqualTo(3);
         f.flush();
         f.ack(2, 1, 3, 3);
@@ -50,7 +50,7 @@ class LeaderRoleTest {
         ReplicaFixture f = new ReplicaFixture().leading();
         f.follow(2, 1);
         f.follow(3, 1);
-        long request = f.produce(1, Acks.ALL);
+        long request = f.produce(1, RequiredAcks.ALL);
         f.ack(2, 1, 1, 1);
         f.ack(3, 1, 1, 1);
         assertThat(f.outcome(request)).isNull();
@@ -64,7 +64,7 @@ class LeaderRoleTest {
         assertThat(f.log.flushMode()).isEqualTo(FlushMode.OS);
         f.follow(2, 1);
         f.follow(3, 1);
-        long request = f.produce(1, Acks.ALL);
+        long request = f.produce(1, RequiredAcks.ALL);
         f.ack(2, 1, 1, 0);
         f.turn(new ReplicaEvent.FollowerAcked(broker(3), 30, 1, 1, 1, 0, false, 0));
         assertThat(f.outcome(request)).isNull();
@@ -76,7 +76,7 @@ class LeaderRoleTest {
     @Test
     void aBatchOfAnotherLogIsAppendedAtItsOffsetOnly() {
         ReplicaFixture f = new ReplicaFixture().leading();
-        f.produce(3, Acks.LEADER);
+        f.produce(3, RequiredAcks.LEADER);
         assertThat(refusal(f, f.produceAt(2, 1))).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
         assertThat(refusal(f, f.produceAt(4, 1))).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
         assertThat(f.log.logEndOffset()).isEqualTo(3);
@@ -88,8 +88,10 @@ class LeaderRoleTest {
     @Test
     void acksLeaderIsAnsweredAtOnce() {
         ReplicaFixture f = new ReplicaFixture().leading();
-        assertThat(acknowledged(f, f.produce(2, Acks.LEADER)).baseOffset()).isZero();
-        assertThat(acknowledged(f, f.produce(2, Acks.NONE)).baseOffset()).isEqualTo(2);
+        assertThat(acknowledged(f, f.produce(2, RequiredAcks.LEADER)).baseOffset())
+                .isZero();
+        assertThat(acknowledged(f, f.produce(2, RequiredAcks.NONE)).baseOffset())
+                .isEqualTo(2);
     }
 
     @Test
@@ -97,7 +99,7 @@ class LeaderRoleTest {
         ReplicaFixture f = new ReplicaFixture().leading();
         f.follow(2, 1);
         f.effects.clear();
-        f.produce(1, Acks.ALL);
+        f.produce(1, RequiredAcks.ALL);
         ReplicaEffect.AppendTo push = f.only(ReplicaEffect.AppendTo.class);
         assertThat(push.follower()).isEqualTo(broker(2));
         assertThat(push.fromOffset()).isZero();
@@ -109,7 +111,7 @@ class LeaderRoleTest {
         f.follow(2, 1);
         f.effects.clear();
         for (int i = 0; i < 30; i++) {
-            f.produce(2, Acks.LEADER); // 101 bytes each, the window has 1000
+            f.produce(2, RequiredAcks.LEADER); // 101 bytes each, the window has 1000
         }
         long sent = f.seen(ReplicaEffect.AppendTo.class).getLast().fromOffset();
         assertThat(sent).isLessThan(24);
@@ -124,7 +126,7 @@ class LeaderRoleTest {
         f.follow(2, 1);
         f.on(new ReplicaEvent.Sent(broker(2), 20, 1, 0, 0, false));
         f.effects.clear();
-        f.produce(1, Acks.ALL);
+        f.produce(1, RequiredAcks.ALL);
         assertThat(f.seen(ReplicaEffect.AppendTo.class)).isEmpty();
         f.turn(new ReplicaEvent.FollowerStreamReady(broker(2), 20));
         assertThat(f.only(ReplicaEffect.AppendTo.class).maxBytes()).isPositive();
@@ -135,7 +137,7 @@ class LeaderRoleTest {
         ReplicaFixture f = new ReplicaFixture().leading();
         f.follow(2, 1);
         f.follow(3, 1);
-        f.produce(1, Acks.ALL);
+        f.produce(1, RequiredAcks.ALL);
         f.flush();
         f.ack(2, 1, 1, 1);
         f.effects.clear();
@@ -150,10 +152,10 @@ class LeaderRoleTest {
         ReplicaFixture f = new ReplicaFixture().leading();
         f.follow(2, 1);
         f.follow(3, 1);
-        long waiting = f.produce(1, Acks.ALL);
+        long waiting = f.produce(1, RequiredAcks.ALL);
         f.metadata(f.configuration(1, 1, 2, Set.of(1), Set.of(2, 3)));
         assertThat(refusal(f, waiting)).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
-        assertThat(refusal(f, f.produce(1, Acks.ALL))).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+        assertThat(refusal(f, f.produce(1, RequiredAcks.ALL))).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
         f.flush();
         assertThat(f.replica.highWatermark()).isZero();
         assertThat(f.log.logEndOffset()).isEqualTo(1);
@@ -166,10 +168,10 @@ class LeaderRoleTest {
         f.follow(2, 1);
         f.ack(2, 1, 0, 0);
         f.nowMs += 20_000;
-        f.produce(1, Acks.ALL);
+        f.produce(1, RequiredAcks.ALL);
         f.flush();
         f.ack(2, 1, 1, 1);
-        f.produce(1, Acks.ALL);
+        f.produce(1, RequiredAcks.ALL);
         f.follow(3, 1);
         f.ack(3, 1, 1, 1);
         assertThat(f.only(ReplicaEffect.ProposeIsr.class).members())
@@ -191,7 +193,7 @@ class LeaderRoleTest {
         assertThat(f.replica.nextDeadlineMs()).isEqualTo(Long.MAX_VALUE);
         f.tickAt(f.nowMs + 60_000);
         assertThat(f.seen(ReplicaEffect.ProposeIsr.class)).isEmpty();
-        f.produce(1, Acks.ALL);
+        f.produce(1, RequiredAcks.ALL);
         f.flush();
         f.ack(2, 1, 1, 1);
         f.tickAt(f.nowMs + 999);
@@ -205,12 +207,12 @@ class LeaderRoleTest {
     @Test
     void aDeposedLeaderDoesNotKnowTheOutcomeButWhomToAsk() {
         ReplicaFixture f = new ReplicaFixture().leading();
-        long waiting = f.produce(1, Acks.ALL);
+        long waiting = f.produce(1, RequiredAcks.ALL);
         f.metadata(f.configuration(2, 2, 2, 2, 3));
         assertThat(refusal(f, waiting)).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
         assertThat(((Refused) f.outcome(waiting)).leader()).isEqualTo(Optional.of(broker(2)));
         assertThat(((Refused) f.outcome(waiting)).leaderEpoch()).isEqualTo(2);
-        long late = f.produce(1, Acks.ALL);
+        long late = f.produce(1, RequiredAcks.ALL);
         assertThat(((Refused) f.outcome(late)).leader()).isEqualTo(Optional.of(broker(2)));
         assertThat(refusal(f, late)).isEqualTo(ErrorCode.NOT_LEADER);
     }
@@ -221,27 +223,28 @@ class LeaderRoleTest {
         f.follow(2, 1);
         f.follow(3, 1);
         SimBatch batch = SimBatch.fromClient(9, 0, 0, 2, "x");
-        long first = f.produce(batch, Acks.ALL);
-        long retry = f.produce(batch, Acks.ALL);
+        long first = f.produce(batch, RequiredAcks.ALL);
+        long retry = f.produce(batch, RequiredAcks.ALL);
         f.flush();
         f.ack(2, 1, 2, 2);
         assertThat(f.outcome(retry)).isNull();
         f.ack(3, 1, 2, 2);
         assertThat(acknowledged(f, first).duplicate()).isFalse();
         assertThat(acknowledged(f, retry).duplicate()).isTrue();
-        assertThat(acknowledged(f, f.produce(batch, Acks.ALL)).baseOffset()).isZero();
+        assertThat(acknowledged(f, f.produce(batch, RequiredAcks.ALL)).baseOffset())
+                .isZero();
         assertThat(f.log.logEndOffset()).isEqualTo(2);
-        assertThat(refusal(f, f.produce(SimBatch.fromClient(9, 0, 7, 1, "gap"), Acks.ALL)))
+        assertThat(refusal(f, f.produce(SimBatch.fromClient(9, 0, 7, 1, "gap"), RequiredAcks.ALL)))
                 .isEqualTo(ErrorCode.OUT_OF_ORDER_SEQUENCE);
     }
 
     @Test
     void tooManyWaitingRequestsMakeItBusyAndOldOnesTimeOut() {
         ReplicaFixture f = new ReplicaFixture().leading();
-        long first = f.produce(1, Acks.ALL);
-        f.produce(1, Acks.ALL);
-        f.produce(1, Acks.ALL);
-        assertThat(refusal(f, f.produce(1, Acks.ALL))).isEqualTo(ErrorCode.BUSY);
+        long first = f.produce(1, RequiredAcks.ALL);
+        f.produce(1, RequiredAcks.ALL);
+        f.produce(1, RequiredAcks.ALL);
+        assertThat(refusal(f, f.produce(1, RequiredAcks.ALL))).isEqualTo(ErrorCode.BUSY);
         assertThat(f.replica.nextDeadlineMs()).isLessThanOrEqualTo(f.nowMs + 30_000);
         f.tickAt(f.nowMs + 30_000);
         assertThat(refusal(f, first)).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
@@ -251,10 +254,11 @@ class LeaderRoleTest {
     void aFailedAppendIsAnsweredAndLeavesNoTrace() {
         ReplicaFixture f = new ReplicaFixture().leading();
         f.nextAppendFailure = new ReplicaEvent.AppendFailed(ErrorCode.DISK_FULL, "full");
-        assertThat(refusal(f, f.produce(1, Acks.ALL))).isEqualTo(ErrorCode.DISK_FULL);
+        assertThat(refusal(f, f.produce(1, RequiredAcks.ALL))).isEqualTo(ErrorCode.DISK_FULL);
         f.nextAppendFailure = new ReplicaEvent.AppendFailed(ErrorCode.DISK_FULL, "full");
-        assertThat(refusal(f, f.produce(1, Acks.LEADER))).isEqualTo(ErrorCode.DISK_FULL);
-        assertThat(acknowledged(f, f.produce(1, Acks.LEADER)).baseOffset()).isZero();
+        assertThat(refusal(f, f.produce(1, RequiredAcks.LEADER))).isEqualTo(ErrorCode.DISK_FULL);
+        assertThat(acknowledged(f, f.produce(1, RequiredAcks.LEADER)).baseOffset())
+                .isZero();
     }
 
     @Test
@@ -304,7 +308,7 @@ class LeaderRoleTest {
         ReplicaFixture f = new ReplicaFixture().leading();
         f.follow(2, 2);
         f.follow(3, 1);
-        long request = f.produce(1, Acks.ALL);
+        long request = f.produce(1, RequiredAcks.ALL);
         f.flush();
         f.ack(3, 1, 1, 1);
         f.ack(2, 1, 1, 1);
@@ -326,7 +330,7 @@ class LeaderRoleTest {
     @Test
     void aLeaderWhoseFlushStandsStillAsksForAHandOver() {
         ReplicaFixture f = new ReplicaFixture().leading();
-        f.produce(1, Acks.LEADER);
+        f.produce(1, RequiredAcks.LEADER);
         f.tickAt(f.nowMs + 4_999);
         assertThat(f.seen(ReplicaEffect.RequestHandOver.class)).isEmpty();
         f.tickAt(f.nowMs + 1);
@@ -337,12 +341,12 @@ class LeaderRoleTest {
     void aLeaderWithoutRoomRefusesAndAsksForAHandOverAtOnceAndGoesOnByItself() {
         ReplicaFixture f = new ReplicaFixture().leading();
         f.nextAppendFailure = new ReplicaEvent.AppendFailed(ErrorCode.DISK_FULL, "no space left");
-        assertThat(refusal(f, f.produce(1, Acks.ALL))).isEqualTo(ErrorCode.DISK_FULL);
+        assertThat(refusal(f, f.produce(1, RequiredAcks.ALL))).isEqualTo(ErrorCode.DISK_FULL);
         assertThat(f.only(ReplicaEffect.RequestHandOver.class).reason()).contains("disk is full");
         f.nextAppendFailure = new ReplicaEvent.AppendFailed(ErrorCode.DISK_FULL, "no space left");
-        assertThat(refusal(f, f.produce(1, Acks.ALL))).isEqualTo(ErrorCode.DISK_FULL);
+        assertThat(refusal(f, f.produce(1, RequiredAcks.ALL))).isEqualTo(ErrorCode.DISK_FULL);
         assertThat(f.seen(ReplicaEffect.RequestHandOver.class)).hasSize(1);
-        assertThat(f.outcome(f.produce(1, Acks.LEADER))).isInstanceOf(ProduceOutcome.Acknowledged.class);
+        assertThat(f.outcome(f.produce(1, RequiredAcks.LEADER))).isInstanceOf(ProduceOutcome.Acknowledged.class);
         f.flush();
         f.tickAt(f.nowMs + 60_000);
         assertThat(f.seen(ReplicaEffect.RequestHandOver.class)).hasSize(1);
@@ -398,10 +402,10 @@ class LeaderRoleTest {
     @Test
     void storageFailureEndsEverything() {
         ReplicaFixture f = new ReplicaFixture().leading();
-        long waiting = f.produce(1, Acks.ALL);
+        long waiting = f.produce(1, RequiredAcks.ALL);
         f.turn(new ReplicaEvent.StorageFailed("fsync failed"));
         assertThat(refusal(f, waiting)).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
-        assertThat(refusal(f, f.produce(1, Acks.ALL))).isEqualTo(ErrorCode.STORAGE_ERROR);
+        assertThat(refusal(f, f.produce(1, RequiredAcks.ALL))).isEqualTo(ErrorCode.STORAGE_ERROR);
         assertThat(f.replica.isLeader()).isFalse();
     }
 }

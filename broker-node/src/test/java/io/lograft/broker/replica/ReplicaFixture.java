@@ -194,11 +194,11 @@ final class ReplicaFixture {
     }
 
     /** A batch without producer, of so many records. Returns the request's id. */
-    long produce(int records, Acks acks) {
+    long produce(int records, RequiredAcks acks) {
         return produce(SimBatch.fromClient(-1, -1, -1, records, "p" + nextRequestId), acks);
     }
 
-    long produce(SimBatch batch, Acks acks) {
+    long produce(SimBatch batch, RequiredAcks acks) {
         long id = nextRequestId++;
         requests.put(id, batch);
         turn(new ReplicaEvent.Produced(id, batch.header(), acks, nowMs + 30_000, -1));
@@ -211,7 +211,7 @@ final class ReplicaFixture {
         SimBatch batch = SimBatch.fromClient(-1, -1, -1, records, "p" + id);
         requests.put(id, batch);
         turn(new ReplicaEvent.Produced(
-                id, batch.header(), Acks.LEADER, nowMs + 30_000, -1, SentSequences.NONE, offset));
+                id, batch.header(), RequiredAcks.LEADER, nowMs + 30_000, -1, SentSequences.NONE, offset));
         return id;
     }
 

@@ -5,7 +5,7 @@ import io.lograft.broker.log.io.ForwardingStore;
 import io.lograft.broker.log.io.LogFile;
 import java.io.IOException;
 
-/** For deliberate mistakes: a disk whose user forgets to force files, or to sync directories. */
+/** For deliberate mistakes: a disk whose user forgets to force segments, or to sync directories. */
 final class CarelessStore extends ForwardingStore {
     private final Mutation mutation;
 
@@ -19,7 +19,7 @@ final class CarelessStore extends ForwardingStore {
         return new ForwardingFile(super.open(path, mode)) {
             @Override
             public void force() throws IOException {
-                if (mutation != Mutation.FSYNC_SKIPPED) {
+                if (mutation != Mutation.FSYNC_SKIPPED || !path.endsWith(".log")) {
                     super.force();
                 }
             }

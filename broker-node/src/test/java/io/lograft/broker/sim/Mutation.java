@@ -17,7 +17,7 @@ enum Mutation {
     DIRECTORY_SYNC_SKIPPED(10),
     /** After a power cut a broker takes its logs for cleanly closed. */
     RECOVERY_SKIPPED(20),
-    /** A follower keeps what it was told to truncate. */
+    /** A follower keeps what it was told to truncate, and takes that for the leader's batches. */
     TRUNCATION_SKIPPED(60),
     /** A new follower truncates to its high watermark instead of asking where the logs agree. */
     TRUNCATE_TO_HIGH_WATERMARK(10),
@@ -73,6 +73,18 @@ enum Mutation {
     /** A broker that finds a log damaged does not say so, and makes the replica anew. */
     DAMAGE_NOT_TOLD(150),
 
+    // ---- the life of a replica, the session, a turn
+    /** A broker that is let in deletes its recovered logs as if the metadata did not know them. */
+    RECOVERED_LOGS_TAKEN_FOR_UNKNOWN(20),
+    /** A damaged replica is replaced at once, under the registration that it followed under. */
+    REPLACED_WITHIN_A_REGISTRATION(100),
+    /** A replica that has moved starts on an empty log instead of its copy. */
+    MOVED_COPY_DROPPED(20),
+    /** A repeated request to be let in no longer names the lost replicas. */
+    LOSSES_SENT_ONCE(1_000),
+    /** A turn goes on after an append that failed. */
+    FAILED_APPEND_IGNORED(100),
+
     // ---- tails that a power cut took
 
     /** A broker that lost its tails does not say how much it has left. */
@@ -80,7 +92,7 @@ enum Mutation {
     /** Whoever is back first leads, though others that were in sync may have more. */
     LAST_IN_SYNC_NOT_AWAITED(100),
     /** A reader does not say what it has read last. */
-    LAST_READ_EPOCH_NOT_TOLD(300),
+    LAST_READ_EPOCH_NOT_TOLD(1_000),
 
     // ---- other replicas
 

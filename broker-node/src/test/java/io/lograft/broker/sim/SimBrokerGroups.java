@@ -1,6 +1,7 @@
 package io.lograft.broker.sim;
 
-import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.ClockAgreement;
+import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Refused;
@@ -11,9 +12,7 @@ import io.lograft.broker.group.runtime.SimulatedShard;
 import io.lograft.broker.group.sim.SimCoordination;
 import io.lograft.broker.group.sim.SimGroupClients;
 import io.lograft.broker.log.LogRead;
-import io.lograft.broker.replica.Acks;
 import io.lograft.broker.replica.ProduceOutcome;
-import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.runtime.ProduceWork;
 import io.lograft.broker.replica.runtime.ReadView;
 import io.lograft.broker.sim.world.SimWorld;
@@ -21,7 +20,6 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -47,7 +45,7 @@ final class SimBrokerGroups implements SimCoordination {
     private final int clientId;
     private final SimGroupClients clients;
     /** In the order in which they came, so that a seed leads to the same run every time. */
-    private final Map<SimReplica, Seat> seats = new LinkedHashMap<>();
+    private final Map<ReplicaWatch, Seat> seats = new LinkedHashMap<>();
 
     private final Map<Object, CompletableFuture<Void>> connections = new HashMap<>();
     /** By client: the broker that it takes for its coordinator. */
@@ -66,10 +64,6 @@ final class SimBrokerGroups implements SimCoordination {
         this.clients = clients;
     }
 
-    boolean isHeldBy(PartitionId other) {
-        return partition.equals(other);
-    }
-
     SimGroupClients clients() {
         return clients;
     }
@@ -77,16 +71,17 @@ final class SimBrokerGroups implements SimCoordination {
     // ---- replicas
 
     /** A process has a replica of the partition. */
-    void added(SimReplica replica) {
-        Loop loop = new Loop(replica);
+    void added(ReplicaWatch replica) {
+        ClockAgreement clocks = replica.process().member().clocks();
+        Loop loop = new Loop(replica.process().threads().loop("group", clocks), clocks);
         SimulatedShard shard = new SimulatedShard(new Replica(replica, cluster.mutation()), loop, this::newCore);
         seats.put(replica, new Seat(shard, loop));
-        replica.watch(shard::viewChanged);
+        replica.runtime().watch(shard::viewChanged);
         shard.viewChanged();
     }
 
     /** The replica runs no more. */
-    void removed(SimReplica replica) {
+    void removed(ReplicaWatch replica) {
         Seat seat = seats.remove(replica);
         if (seat != null) {
             seat.loop().execute(seat.shard()::close);
@@ -129,7 +124,7 @@ final class SimBrokerGroups implements SimCoordination {
         return known.computeIfAbsent(client, fresh -> {
             int asked = world.between(1, cluster.size());
             return Optional.ofNullable(cluster.process(asked))
-                    .flatMap(process -> process.session().image().partition(partition))
+                    .flatMap(process -> process.member().session().image().partition(partition))
                     .filter(PartitionImage::hasLeader)
                     .map(PartitionImage::leader)
                     .orElse(asked);
@@ -143,7 +138,7 @@ final class SimBrokerGroups implements SimCoordination {
         }
         Consumer<GroupReply> reply =
                 told -> cluster.network().pipe(broker, clientId).send(() -> answer.accept(told));
-        SimReplica replica = process.replica(partition);
+        ReplicaWatch replica = process.replica(partition);
         Seat seat = replica == null ? null : seats.get(replica);
         if (seat == null) {
             reply.accept(new Refused(ErrorCode.NOT_COORDINATOR, "broker " + broker + " has no replica"));
@@ -190,7 +185,7 @@ final class SimBrokerGroups implements SimCoordination {
         SimProcess process = cluster.partitionImage(partition)
                 .map(image -> cluster.process(image.leader()))
                 .orElse(null);
-        SimReplica replica = process == null ? null : process.replica(partition);
+        ReplicaWatch replica = process == null ? null : process.replica(partition);
         Seat seat = replica == null ? null : seats.get(replica);
         List<Collection<GroupOverview>> known = new ArrayList<>();
         if (seat != null) {
@@ -205,62 +200,25 @@ final class SimBrokerGroups implements SimCoordination {
 
     // ---- ports
 
-    /** Runs tasks of one process in their order, while it lives and is not stopped. */
-    private final class Loop implements SimulatedShard.Loop {
-        private final SimProcess process;
-        private final Clock clock;
-        private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
-
-        Loop(SimReplica replica) {
-            process = replica.process();
-            int bootMs = world.between(0, 1_000_000);
-            clock = new Clock() {
-                @Override
-                public long nowMs() {
-                    return bootMs + world.nowMs();
-                }
-
-                @Override
-                public long wallMs() {
-                    return process.machine().wallMs();
-                }
-            };
-        }
-
+    private record Loop(EventLoop loop, ClockAgreement clock) implements SimulatedShard.Loop {
         @Override
         public boolean isClockSound() {
-            return process.machine().isClockSound();
+            return clock.isSound();
         }
 
         @Override
         public void execute(Runnable task) {
-            tasks.add(task);
-            world.after(world.between(0, 1), this::runNext);
-        }
-
-        private void runNext() {
-            if (!process.isAlive()) {
-                tasks.clear();
-            } else if (process.isPaused()) {
-                world.after(process.resumeAtMs() - world.nowMs(), this::runNext);
-            } else if (!tasks.isEmpty()) {
-                tasks.poll().run();
-            }
+            loop.execute(task);
         }
 
         @Override
         public void schedule(long delayMs, Runnable task) {
-            world.after(Math.max(0, delayMs), () -> execute(task));
-        }
-
-        @Override
-        public Clock clock() {
-            return clock;
+            loop.schedule(delayMs, task);
         }
     }
 
     /** What the shard sees of a replica. */
-    private record Replica(SimReplica replica, Mutation mutation) implements SimulatedShard.Replica {
+    private record Replica(ReplicaWatch replica, Mutation mutation) implements SimulatedShard.Replica {
         @Override
         public String name() {
             return replica.toString();
@@ -268,7 +226,7 @@ final class SimBrokerGroups implements SimCoordination {
 
         @Override
         public ReadView view() {
-            return replica.view();
+            return replica.runtime().view();
         }
 
         @Override
@@ -280,35 +238,22 @@ final class SimBrokerGroups implements SimCoordination {
 
         @Override
         public LogRead read(long offset, int maxBytes, long endOffset) throws IOException {
-            return replica.log().readCommitted(offset, maxBytes, endOffset);
+            return replica.runtime().read(offset, maxBytes, endOffset);
         }
 
         @Override
         public boolean produce(ProduceWork work) {
-            if (replica.isGone()) {
-                work.reply()
-                        .complete(
-                                new ProduceOutcome.Refused(
-                                        ErrorCode.NOT_LEADER, replica + " is no longer here", Optional.empty(), -1),
-                                -1);
-                return true;
+            if (mutation != Mutation.GROUP_ANSWERS_NOT_HELD) {
+                return replica.runtime().produce(work);
             }
-            Consumer<ProduceOutcome> answer = outcome -> work.reply().complete(outcome, -1);
-            boolean isHeld = mutation != Mutation.GROUP_ANSWERS_NOT_HELD;
-            long deadlineMs = replica.process().nowMs() + work.timeoutMs();
-            replica.produce(
-                    new SimReplica.Request(work.batch(), isHeld ? answer : ignored -> {}),
-                    requestId -> new ReplicaEvent.Produced(
-                            requestId, work.header(), Acks.ALL, deadlineMs, work.clientLeaderEpoch()));
-            if (!isHeld) {
-                answer.accept(new ProduceOutcome.Acknowledged(0, view().leaderEpoch(), 0, 1, 1, false));
-            }
+            replica.produce(work.batch(), work.clientLeaderEpoch(), work.sequences(), ignored -> {});
+            work.reply().complete(new ProduceOutcome.Acknowledged(0, view().leaderEpoch(), 0, 1, 1, false), -1);
             return true;
         }
 
         @Override
         public void readFailed(IOException failed) {
-            replica.process().machine().failed(replica.process(), failed);
+            replica.runtime().readFailed(failed);
         }
     }
 }

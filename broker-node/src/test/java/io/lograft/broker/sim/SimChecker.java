@@ -79,7 +79,7 @@ final class SimChecker {
         }
 
         /** True where this replica cannot know yet what the last unclean leader has dropped. */
-        boolean isBehind(SimReplica replica, PartitionConfiguration configuration) {
+        boolean isBehind(ReplicaWatch replica, PartitionConfiguration configuration) {
             return !cuts.isEmpty()
                     && (configuration.leaderEpoch() < cuts.lastKey()
                             || (!replica.core().isLeader() && replica.content().lastEpoch() < cuts.lastKey()));
@@ -136,7 +136,7 @@ final class SimChecker {
     // ---- while it runs
 
     /** R2: a batch was appended; whoever has one of that offset and epoch has the same log up to there. */
-    void appended(SimReplica replica, SimBatch batch) {
+    void appended(ReplicaWatch replica, SimBatch batch) {
         long hash = replica.content().prefixHash(batch.header().nextOffset());
         Position position =
                 new Position(batch.header().baseOffset(), batch.header().leaderEpoch());
@@ -145,7 +145,7 @@ final class SimChecker {
     }
 
     /** A log is to start at this offset: only what is committed is ever deleted. */
-    void logStartMoves(SimReplica replica, long offset) {
+    void logStartMoves(ReplicaWatch replica, long offset) {
         Truth truth = truth(replica.partition());
         check(
                 offset <= truth.committedEnd && offset <= replica.core().highWatermark(),
@@ -244,7 +244,7 @@ final class SimChecker {
     }
 
     /** A replica is about to tell others how far its high watermark is; a leader's is what is committed. */
-    void committed(SimReplica replica) {
+    void committed(ReplicaWatch replica) {
         Truth truth = truth(replica.partition());
         long highWatermark = replica.core().highWatermark();
         if (isBehind(truth, replica)) {
@@ -258,7 +258,7 @@ final class SimChecker {
     }
 
     /** A replica has taken an event and its effects are done. */
-    void changed(SimReplica replica) {
+    void changed(ReplicaWatch replica) {
         PartitionConfiguration configuration = replica.core().configuration().orElse(null);
         if (configuration == null) {
             return;
@@ -296,7 +296,7 @@ final class SimChecker {
         return end < log.logStartOffset() || truth.hashes.getOrDefault(end, -2L) == log.prefixHash(end);
     }
 
-    private void leads(SimReplica replica, Truth truth, int epoch, long highWatermark) {
+    private void leads(ReplicaWatch replica, Truth truth, int epoch, long highWatermark) {
         Integer leader = truth.leaders.putIfAbsent(epoch, replica.process().id());
         check(
                 leader == null || leader == replica.process().id(),
@@ -324,7 +324,7 @@ final class SimChecker {
         }
     }
 
-    private void commit(SimReplica leader, Truth truth, long end) {
+    private void commit(ReplicaWatch leader, Truth truth, long end) {
         SimLog log = leader.content();
         long offset = truth.committedEnd;
         check(
@@ -367,7 +367,7 @@ final class SimChecker {
     }
 
     /** P1 and R8: whoever may lead next has what was just committed, in the way that the flush mode asks for. */
-    private void held(SimReplica leader, BrokerId member, long end) {
+    private void held(ReplicaWatch leader, BrokerId member, long end) {
         SimStorage storage = cluster.machine(member.value()).storage();
         if (storage.isLost(leader.partition())) {
             return;
@@ -470,7 +470,7 @@ final class SimChecker {
                     "P6",
                     () -> partition + " had an unclean leader");
             SimProcess process = cluster.process(image.leader());
-            SimReplica leader = process == null ? null : process.replica(partition);
+            ReplicaWatch leader = process == null ? null : process.replica(partition);
             if (leader == null || !leader.core().isLeader()) {
                 return partition + " is not led by broker " + image.leader() + " yet";
             }
@@ -501,7 +501,7 @@ final class SimChecker {
     /** A replica that the metadata do not have where it is; null where there is none. */
     private String strayReplica() {
         for (SimMachine machine : cluster.machines()) {
-            for (SimReplica replica : machine.process().replicas()) {
+            for (ReplicaWatch replica : machine.process().replicas()) {
                 boolean isKnown = cluster.partitionImage(replica.partition())
                         .filter(image -> image.isReplica(machine.process().brokerId()))
                         .isPresent();
@@ -513,7 +513,7 @@ final class SimChecker {
         return null;
     }
 
-    private static boolean isBehind(Truth truth, SimReplica replica) {
+    private static boolean isBehind(Truth truth, ReplicaWatch replica) {
         return replica.core()
                 .configuration()
                 .filter(configuration -> truth.isBehind(replica, configuration))

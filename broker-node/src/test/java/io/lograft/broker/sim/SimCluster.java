@@ -1,22 +1,23 @@
 package io.lograft.broker.sim;
 
-import io.lograft.broker.controller.SimulatedSurvey;
 import io.lograft.broker.group.sim.SimGroupClients;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
+import io.lograft.broker.sim.world.TracedLog;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
-import java.io.IOException;
+import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -40,7 +41,6 @@ final class SimCluster {
     private static final int RUNS_PER_REASSIGNMENTS = 5;
 
     private static final int REPLICAS = 3;
-    private static final long CLOCKS_EVERY_MS = 1_000;
 
     private final SimWorld world;
     private final SimNetwork network;
@@ -56,7 +56,6 @@ final class SimCluster {
 
     private final RetentionConfig retention;
     private final List<SimMachine> machines = new ArrayList<>();
-    private final SimulatedSurvey clocks = new SimulatedSurvey();
     private final SimQuorum quorum;
     private final List<PartitionId> partitions = new ArrayList<>();
     private final List<SimProducer> producers = new ArrayList<>();
@@ -66,13 +65,13 @@ final class SimCluster {
     private final boolean hasGroups;
     private Optional<SimBrokerGroups> groups = Optional.empty();
     private Optional<SimOperator> operator = Optional.empty();
-    private long nextId;
     private long topics;
     private int nextClient = SimNetwork.FIRST_CLIENT;
     private boolean isHealed;
 
     SimCluster(long seed, Mutation mutation, boolean traced) {
-        this.world = new SimWorld(seed, traced);
+        // Scrambled, as the first draws of neighbouring seeds are nearly the same.
+        this.world = new SimWorld(new SplittableRandom(seed).nextLong(), traced);
         this.network = new SimNetwork(world);
         this.checker = new SimChecker(this);
         this.mutation = mutation;
@@ -88,8 +87,10 @@ final class SimCluster {
                 mutation == Mutation.NONE ? seed % RUNS_PER_REASSIGNMENTS == 3 : mutation.concernsReassignments();
         this.replicasMin = !reassigns ? REPLICAS : world.chance(0.6) ? 2 : 1;
         int brokers = reassigns ? Math.max(drawnBrokers, world.between(3, 5)) : drawnBrokers;
+        boolean hasSeveralDisks =
+                mutation == Mutation.NONE ? world.chance(0.3) : mutation == Mutation.MOVED_COPY_DROPPED;
         for (int id = 1; id <= brokers; id++) {
-            machines.add(new SimMachine(this, id));
+            machines.add(new SimMachine(this, id, hasSeveralDisks ? world.between(2, 3) : 1));
         }
         this.quorum = new SimQuorum(this);
         this.changesSettings = mutation == Mutation.NONE ? seed % RUNS_PER_CHANGES == 1 : mutation.concernsSettings();
@@ -100,8 +101,12 @@ final class SimCluster {
 
     /** Runs to the end; throws a {@link SimulationFailure} where something is broken. Returns what was done. */
     SimReport run() {
+        return TracedLog.during(world, this::runThrough);
+    }
+
+    private SimReport runThrough() {
         machines.forEach(SimMachine::start);
-        compareClocks();
+
         await("the brokers to start", () -> liveBrokers() == machines.size());
         await("the topic to be made", this::makeTopic);
         long faultsEndMs = world.nowMs() + world.between(8_000, 30_000);
@@ -118,19 +123,10 @@ final class SimCluster {
         heal();
         awaitRest();
         groups.ifPresent(this::requireProgress);
-        verifyFiles();
+        machines.forEach(machine ->
+                machine.process().replicas().forEach(replica -> replica.log().verify()));
         long commits = groups.map(some -> some.clients().acknowledgedCommits()).orElse(0L);
         return new SimReport(world.nowMs(), world.steps(), checker.acknowledgedBatches(), commits, world.digest());
-    }
-
-    /** As the controller does with the heartbeats of the brokers that run. */
-    private void compareClocks() {
-        List<SimMachine> running =
-                machines.stream().filter(SimMachine::isRunning).toList();
-        running.forEach(machine -> clocks.heard(machine.id(), machine.ownWallMs(), world.nowMs()));
-        long agreedWallMs = clocks.agreedWallMs(world.nowMs());
-        running.forEach(machine -> machine.clocksCompared(running.getFirst().ownWallMs(), agreedWallMs));
-        world.after(CLOCKS_EVERY_MS, this::compareClocks);
     }
 
     private interface Condition {
@@ -245,7 +241,7 @@ final class SimCluster {
     }
 
     /** A process runs another replica. */
-    void replicaAdded(SimReplica replica) {
+    void replicaAdded(ReplicaWatch replica) {
         groups.filter(some -> holdsGroups(replica.partition())).ifPresent(some -> some.added(replica));
     }
 
@@ -296,7 +292,11 @@ final class SimCluster {
             if (world.nowMs() >= limitMs) {
                 throw new SimulationFailure("no rest within " + restMs + " ms after the faults: " + unrest);
             }
-            // What a fault had scheduled may still come: a broker that was to be drained is stopped now.
+            // A fault may have left a broker stopping, or running without one of its disks.
+            machines.stream()
+                    .filter(machine ->
+                            machine.isRunning() && !machine.process().storages().isComplete())
+                    .forEach(SimMachine::crash);
             machines.forEach(SimMachine::start);
             machines.forEach(SimMachine::healDisk);
             network.healAll();
@@ -308,7 +308,7 @@ final class SimCluster {
             return "the topic is not made yet";
         }
         for (SimMachine machine : machines) {
-            if (!machine.isRunning() || !machine.process().host().isSettled()) {
+            if (!machine.isRunning() || !machine.process().isSettled()) {
                 return "broker " + machine.id() + " does not take part yet";
             }
         }
@@ -332,20 +332,6 @@ final class SimCluster {
             }
         }
         return groups.flatMap(some -> some.clients().unrest()).orElse(null);
-    }
-
-    private void verifyFiles() {
-        for (SimMachine machine : machines) {
-            if (!machine.isRunning()) {
-                continue;
-            }
-            try {
-                machine.process().host().verify();
-            } catch (IOException failed) {
-                throw new SimulationFailure(
-                        "R6 broken: the logs of broker " + machine.id() + " cannot be read: " + failed);
-            }
-        }
     }
 
     // ---- parts
@@ -414,7 +400,7 @@ final class SimCluster {
             wantedMode = mode;
             if (mode == FlushMode.OS) {
                 // What page caches hold may count from now on, so no power goes that was to go soon.
-                machines.forEach(machine -> machine.storage().failNoMore());
+                machines.forEach(machine -> machine.storage().disks().forEach(SimDisk::failNoMore));
             }
         }
     }
@@ -460,16 +446,19 @@ final class SimCluster {
         return partition.topic().low() + "." + partition.partition();
     }
 
-    /** The directory of a partition's log. */
-    static String directoryOf(PartitionId partition) {
-        return TOPIC + "-" + partition.partition();
+    static TopicPartition topicPartition(PartitionId partition) {
+        return new TopicPartition(TOPIC, partition.partition());
+    }
+
+    FlushMode wantedMode() {
+        return wantedMode;
+    }
+
+    boolean isHealed() {
+        return isHealed;
     }
 
     int freshClient() {
         return nextClient++;
-    }
-
-    long freshId() {
-        return ++nextId;
     }
 }

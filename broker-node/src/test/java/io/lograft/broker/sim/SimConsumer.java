@@ -6,8 +6,6 @@ import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -49,7 +47,8 @@ final class SimConsumer {
         if (isGone) {
             return;
         }
-        world.after(world.between(5, 60), this::ask);
+        // Now and then it stays away until a new leader has written past its position.
+        world.after(world.between(5, world.chance(0.005) ? 10_000 : 60), this::ask);
         PartitionImage known = cluster.partitionImage(partition).orElse(null);
         if (known == null || !known.hasLeader()) {
             return;
@@ -62,7 +61,7 @@ final class SimConsumer {
 
     private void arrive(int broker, int epoch) {
         SimProcess process = cluster.process(broker);
-        SimReplica replica = process == null ? null : process.replica(partition);
+        ReplicaWatch replica = process == null ? null : process.replica(partition);
         if (replica == null || process.isPaused() || isGone) {
             return;
         }
@@ -136,18 +135,10 @@ final class SimConsumer {
         lastReadEpoch = -1;
     }
 
-    private List<SimBatch> committed(SimReplica replica, long highWatermark) {
-        List<SimBatch> batches = new ArrayList<>();
-        try {
-            for (SimBatch batch : SimBatch.decode(replica.log().read(position, 2_000))) {
-                if (batch.header().nextOffset() <= highWatermark) {
-                    batches.add(batch);
-                }
-            }
-        } catch (IOException failed) {
-            replica.process().machine().failed(replica.process(), failed);
-        }
-        return batches;
+    private List<SimBatch> committed(ReplicaWatch replica, long highWatermark) {
+        return replica.log().batches(position, 2_000).stream()
+                .filter(batch -> batch.header().nextOffset() <= highWatermark)
+                .toList();
     }
 
     private void read(long from, List<SimBatch> batches) {

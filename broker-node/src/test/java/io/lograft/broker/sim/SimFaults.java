@@ -1,16 +1,20 @@
 package io.lograft.broker.sim;
 
-import io.lograft.broker.log.io.CheckpointFile;
+import io.lograft.broker.host.LogStorage;
 import io.lograft.broker.sim.world.SimWorld;
-import io.lograft.broker.sim.world.SimulationFailure;
+import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
+import java.io.EOFException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /** What goes wrong, drawn from the seed: the mix, and when and to whom. */
 final class SimFaults {
@@ -73,12 +77,56 @@ final class SimFaults {
     /** Together with lost tails the loss of a disk would leave the choice of a leader to an operator. */
     private boolean isOfThisRun(Fault fault) {
         return switch (fault) {
-            case WIPE, FLIPPED_BIT, OLD_COPY, DAMAGE_IS_READ -> !cluster.losesTails();
+            case WIPE, FLIPPED_BIT, DAMAGE_IS_READ -> !cluster.losesTails();
+            case OLD_COPY -> !cluster.losesTails() && !hasSeveralDisks();
             default -> true;
         };
     }
 
+    /** The faults that a rare mistake needs are frequent in its runs, so that few seeds find it. */
+    private static List<Fault> revealing(Mutation mutation) {
+        List<Fault> needed = switch (mutation) {
+            case REGISTRATION_RECORDED_TOO_EARLY -> List.of(Fault.OLD_COPY, Fault.CRASH, Fault.SLOW_QUORUM);
+            case FSYNC_SKIPPED -> List.of(Fault.POWER_CUT);
+            case FAILED_APPEND_IGNORED -> List.of(Fault.DISK_FULL);
+            case COMMIT_SAID_TOO_EARLY -> List.of(Fault.CHANGE_SETTINGS, Fault.SLOW_FSYNC, Fault.POWER_CUT_OF_ALL);
+            case LOSSES_SENT_ONCE -> List.of(Fault.WIPE, Fault.CHANGE_CONTROLLER, Fault.SLOW_QUORUM);
+            case LOST_REPLICAS_NOT_TOLD -> List.of(Fault.WIPE, Fault.CRASH);
+            case OLD_COPY_NOT_NOTICED -> List.of(Fault.OLD_COPY, Fault.CRASH);
+            case DAMAGE_NOT_TOLD, REPLACED_WITHIN_A_REGISTRATION -> List.of(Fault.DAMAGE_IS_READ);
+            case LOG_START_NOT_RECORDED -> List.of(Fault.DELETE_RECORDS, Fault.CRASH);
+            case TOPIC_ID_NOT_CHECKED -> List.of(Fault.TOPIC_ANEW);
+            default -> List.of();
+        };
+        return needed.stream()
+                .flatMap(fault -> Collections.nCopies(15, fault).stream())
+                .toList();
+    }
+
+    private boolean hasSeveralDisks() {
+        return cluster.machine(1).storage().disks().size() > 1;
+    }
+
+    /** An operator moves replicas between the disks of their brokers, while the faults go on. */
+    private void moveReplicas() {
+        if (world.nowMs() >= endMs) {
+            return;
+        }
+        SimProcess process = cluster.process(world.between(1, cluster.size()));
+        if (process != null && !cluster.partitions().isEmpty()) {
+            List<LogStorage> directories = process.storages().opened();
+            DirectoryId target =
+                    directories.get(world.between(0, directories.size() - 1)).directoryId();
+            process.member().moves().move(SimCluster.topicPartition(anyPartition()), target.toString());
+        }
+        world.after(world.between(20, 2 * pauseMaxMs), this::moveReplicas);
+    }
+
     void begin() {
+        if (hasSeveralDisks()) {
+            moveReplicas();
+        }
+        mix.addAll(revealing(cluster.mutation()));
         if (cluster.losesTails()) {
             mix.addAll(List.of(Fault.POWER_CUT_OF_ALL, Fault.POWER_CUT));
         }
@@ -98,11 +146,15 @@ final class SimFaults {
         Fault fault = mix.get(world.between(0, mix.size() - 1));
         SimMachine machine = cluster.machine(world.between(1, cluster.size()));
         world.trace(() -> "FAULT " + fault + " at broker " + machine.id());
-        strike(fault, machine);
+        try {
+            strike(fault, machine);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
         world.after(world.between(20, pauseMaxMs), this::next);
     }
 
-    private void strike(Fault fault, SimMachine machine) {
+    private void strike(Fault fault, SimMachine machine) throws IOException {
         switch (fault) {
             case CRASH, POWER_CUT_OF_ALL, POWER_CUT, POWER_CUT_IN_AN_OPERATION, PAUSE, DRAIN, CRASH_CONTROLLER ->
                 strikeProcess(fault, machine);
@@ -119,7 +171,7 @@ final class SimFaults {
                 strikeNetwork(fault, machine);
             case BREAK_SESSION -> {
                 if (machine.isRunning()) {
-                    machine.process().session().breakSession();
+                    machine.process().breakSession();
                 }
             }
             case SLOW_SESSIONS -> cluster.network().delaySessions(world.between(20, 2_000));
@@ -148,11 +200,11 @@ final class SimFaults {
         int leader =
                 cluster.partitionImage(partition).map(PartitionImage::leader).orElse(-1);
         SimProcess process = world.chance(0.9) ? cluster.process(leader) : machine.process();
-        SimReplica replica = process == null ? null : process.replica(partition);
+        ReplicaWatch replica = process == null ? null : process.replica(partition);
         if (replica != null) {
             long end = cluster.checker().committedEnd(partition);
             long before = world.chance(0.2) ? -1 : world.between(0, (int) end + 3);
-            replica.delete(before, done -> {
+            replica.runtime().deleteRecords(before, 5_000, done -> {
                 if (done.code() == ErrorCode.NONE) {
                     int epoch = replica.core().configuration().orElseThrow().leaderEpoch();
                     cluster.checker().deleted(partition, epoch, Math.max(before, 0));
@@ -169,13 +221,11 @@ final class SimFaults {
                 machine.crash();
                 cluster.restartLater(machine);
             }
-            case CRASH_CONTROLLER -> {
-                SimController controller = cluster.quorum().current();
-                if (controller != null && controller.host().isAlive()) {
-                    controller.host().machine().crash();
-                    cluster.restartLater(controller.host().machine());
-                }
-            }
+            case CRASH_CONTROLLER ->
+                cluster.quorum()
+                        .controller()
+                        .filter(SimProcess::isAlive)
+                        .ifPresent(controller -> strikeProcess(Fault.CRASH, controller.machine()));
             case POWER_CUT_OF_ALL -> {
                 if (cluster.mayLosePower()) {
                     cluster.machines().forEach(SimMachine::losePower);
@@ -190,7 +240,7 @@ final class SimFaults {
             }
             case POWER_CUT_IN_AN_OPERATION -> {
                 if (cluster.mayLosePower()) {
-                    machine.storage().losePowerSoon();
+                    machine.storage().anyDisk().losePowerSoon();
                 }
             }
             case PAUSE -> {
@@ -198,61 +248,46 @@ final class SimFaults {
                     machine.process().pauseUntil(world.nowMs() + world.between(50, 6_000));
                 }
             }
-            case DRAIN -> drain(machine);
+            case DRAIN ->
+                Optional.ofNullable(machine.process()).ifPresent(process -> process.stop(world.between(100, 1_000)));
             default -> throw new IllegalStateException("no fault of a process: " + fault);
         }
     }
 
-    /** An orderly stop and start. */
-    private void drain(SimMachine machine) {
-        if (!machine.isRunning()) {
-            return;
-        }
-        SimProcess process = machine.process();
-        process.session().drain();
-        world.after(world.between(100, 1_000), () -> {
-            if (machine.process() != process) {
-                return;
-            }
-            if (process.isPaused() || machine.isDiskStuck()) {
-                machine.crash();
-            } else {
-                process.stopCleanly();
-            }
-            cluster.restartLater(machine);
-        });
-    }
-
     // ---- disks
 
-    private void strikeDisk(Fault fault, SimMachine machine) {
+    private void strikeDisk(Fault fault, SimMachine machine) throws IOException {
         switch (fault) {
             case WIPE -> {
                 if (isDispensable(machine)) {
-                    machine.wipe();
+                    machine.crash();
+                    SimDisk disk = machine.storage().anyDisk();
+                    machine.storage().loseAllOn(disk);
+                    disk.wipe();
                     cluster.restartLater(machine);
                 }
             }
             case FLIPPED_BIT -> {
                 if (isDispensable(machine)) {
                     machine.crash();
-                    flipBit(machine);
+                    machine.storage().flipBit(anyPartition());
                     cluster.restartLater(machine);
                 }
             }
             case DAMAGE_IS_READ -> {
-                if (machine.isRunning() && isDispensable(machine)) {
-                    machine.process().host().giveUp(anyPartition());
+                if (machine.isRunning() && !machine.process().isPaused() && isDispensable(machine)) {
+                    Optional.ofNullable(machine.process().replica(anyPartition()))
+                            .ifPresent(replica -> replica.runtime().readFailed(new EOFException("the log is damaged")));
                 }
             }
             case OLD_COPY -> oldCopy(machine);
             case DISK_FULL -> {
-                machine.storage().leaveRoom(world.between(0, 5_000));
+                machine.storage().anyDisk().leaveRoom(world.between(0, 5_000));
                 world.after(world.between(200, 6_000), machine::healDisk);
             }
             case DISK_FAILS -> {
                 if (cluster.mayLosePower()) {
-                    machine.storage().failSoon();
+                    machine.storage().anyDisk().failSoon();
                 }
             }
             case SLOW_FSYNC -> {
@@ -272,47 +307,29 @@ final class SimFaults {
         return cluster.partitions().get(world.between(0, cluster.partitions().size() - 1));
     }
 
-    private void flipBit(SimMachine machine) {
-        if (cluster.partitions().isEmpty()) {
-            return;
-        }
-        PartitionId partition = anyPartition();
-        if (machine.storage().content(partition) == null) {
-            return;
-        }
-        try {
-            String name = "events " + partition.partition() + " ";
-            long recoveryPoint =
-                    CheckpointFile.read(machine.storage().files(), "recovery-point-offset-checkpoint").stream()
-                            .flatMap(List::stream)
-                            .filter(line -> line.startsWith(name))
-                            .mapToLong(line -> Long.parseLong(line.substring(name.length())))
-                            .findFirst()
-                            .orElse(0);
-            boolean isFlipped = machine.storage().flipBit(partition, SimCluster.directoryOf(partition), recoveryPoint);
-            world.trace(() -> "a bit is flipped at broker " + machine.id() + ": " + isFlipped);
-        } catch (IOException failed) {
-            throw new SimulationFailure("the disk of broker " + machine.id() + " cannot be read: " + failed);
-        }
-    }
-
     /** Clones the disk, or puts the clone back, if it is of an earlier registration. */
-    private void oldCopy(SimMachine machine) {
+    private void oldCopy(SimMachine machine) throws IOException {
+        SimDisk disk = machine.storage().anyDisk();
         long lastUnfenced = cluster.quorum()
                 .image()
                 .broker(new BrokerId(machine.id()))
                 .map(BrokerImage::lastUnfencedEpoch)
                 .orElse(-1L);
-        long copied = machine.storage().copyBrokerEpoch();
+        long copied = disk.copyBrokerEpoch();
+        if (machine.storage().hasFlippedBits()) {
+            return;
+        }
         if (copied < 0) {
-            machine.storage().copy();
+            disk.copy();
             // The next registration makes the copy an old one.
             if (world.chance(0.5)) {
                 machine.crash();
                 cluster.restartLater(machine);
             }
         } else if (copied < lastUnfenced && isDispensable(machine)) {
-            machine.putCopyBack();
+            machine.crash();
+            machine.storage().loseAllOn(disk);
+            disk.putCopyBack();
             cluster.restartLater(machine);
         }
     }
@@ -326,7 +343,7 @@ final class SimFaults {
         boolean otherLoss = cluster.machines().stream()
                 .filter(other -> other != machine)
                 .anyMatch(other -> other.storage().hasLosses()
-                        || (other.isRunning() && other.process().host().hasGivenUp()));
+                        || (other.isRunning() && other.process().watch().hasGivenUp()));
         if (otherLoss || cluster.minimum() < 2 || cluster.partitions().isEmpty()) {
             return false;
         }
@@ -356,21 +373,14 @@ final class SimFaults {
                 }
                 healLater();
             }
-            case CUT_FROM_CONTROLLER -> {
-                SimController controller = cluster.quorum().current();
-                if (controller != null) {
-                    cutBothWays(machine.id(), controller.host().id());
+            case CUT_FROM_CONTROLLER ->
+                cluster.quorum().controller().ifPresent(controller -> {
+                    cutBothWays(machine.id(), controller.id());
                     healLater();
-                }
-            }
+                });
             case HEAL_NETWORK -> cluster.network().healAll();
-            case BREAK_STREAM -> {
-                SimStream stream =
-                        machine.isRunning() ? machine.process().links().any() : null;
-                if (stream != null) {
-                    stream.breakNow();
-                }
-            }
+            case BREAK_STREAM ->
+                Optional.ofNullable(machine.process()).ifPresent(SimProcess::breakAnyReplicationStream);
             default -> throw new IllegalStateException("no fault of the network: " + fault);
         }
     }

@@ -1,30 +1,23 @@
 package io.lograft.broker.sim;
 
+import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.log.state.SequenceCheck;
 import io.lograft.broker.replica.ReplicaLog;
-import io.lograft.broker.replica.SequenceCheck;
 import io.lograft.model.EpochStart;
-import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.SentSequences;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.LongUnaryOperator;
 
 /** A log in memory, with what of it is on disk. Not for more than one thread. */
 public final class SimLog implements ReplicaLog {
-    private static final int REMEMBERED_BATCHES = 5;
-
-    /** What is known of one producer: its newest batches, the last of them last. */
-    private record Producer(short epoch, List<BatchHeader> batches) {}
 
     private final List<SimBatch> batches = new ArrayList<>();
     /** For each batch a hash of everything up to its end. */
     private final List<Long> prefixHashes = new ArrayList<>();
 
-    private final Map<Long, Producer> producers = new HashMap<>();
     /** What everything below an offset has for a hash, where the log itself does not go back so far. */
     private LongUnaryOperator hashes;
 
@@ -35,7 +28,6 @@ public final class SimLog implements ReplicaLog {
     private long recordedLogStart;
     private long flushed;
     private FlushMode flushMode;
-    private boolean sequencesChecked = true;
     private long compactedBelow;
     private long tombstonesGoneBelow;
     private boolean hasLostProducers;
@@ -127,33 +119,9 @@ public final class SimLog implements ReplicaLog {
 
     @Override
     public SequenceCheck checkSequence(BatchHeader header, SentSequences sent) {
-        if (!header.hasProducer() || !sequencesChecked) {
-            return SequenceCheck.NEW;
-        }
-        Producer known = producers.get(header.producerId());
-        if (known == null || header.producerEpoch() > known.epoch) {
-            return header.baseSequence() == 0
-                    ? SequenceCheck.NEW
-                    : new SequenceCheck.Refused(ErrorCode.UNKNOWN_PRODUCER, "sequence " + header.baseSequence());
-        }
-        if (header.producerEpoch() < known.epoch) {
-            return new SequenceCheck.Refused(ErrorCode.PRODUCER_FENCED, "epoch is " + known.epoch);
-        }
-        for (BatchHeader batch : known.batches) {
-            if (batch.baseSequence() == header.baseSequence() && batch.lastSequence() == header.lastSequence()) {
-                return new SequenceCheck.Duplicate(batch.baseOffset(), batch.lastOffset());
-            }
-        }
-        int expected = known.batches.getLast().lastSequence() + 1;
-        return header.baseSequence() == expected
-                ? SequenceCheck.NEW
-                : new SequenceCheck.Refused(
-                        ErrorCode.OUT_OF_ORDER_SEQUENCE, header.baseSequence() + " instead of " + expected);
-    }
-
-    /** For a deliberate mistake: takes every batch for new. */
-    void ignoreSequences() {
-        sequencesChecked = false;
+        ProducerStates producers = ProducerStates.of(List.of());
+        batches.forEach(batch -> producers.appended(batch.header(), 0));
+        return header.hasProducer() ? producers.check(header, sent) : SequenceCheck.NEW;
     }
 
     // ---- changes
@@ -190,22 +158,6 @@ public final class SimLog implements ReplicaLog {
                 mix(mix(before, header.baseOffset()), header.leaderEpoch()),
                 batch.payload().hashCode()));
         batches.add(batch);
-        remember(batch.header());
-    }
-
-    private void remember(BatchHeader header) {
-        if (!header.hasProducer()) {
-            return;
-        }
-        Producer known = producers.get(header.producerId());
-        if (known == null || known.epoch != header.producerEpoch()) {
-            known = new Producer(header.producerEpoch(), new ArrayList<>());
-            producers.put(header.producerId(), known);
-        }
-        known.batches.add(header);
-        if (known.batches.size() > REMEMBERED_BATCHES) {
-            known.batches.removeFirst();
-        }
     }
 
     /** Whole batches from this offset on, about {@code maxBytes} but at least one. */
@@ -256,14 +208,12 @@ public final class SimLog implements ReplicaLog {
         }
         logStart = Math.min(logStart, logEndOffset());
         recordedLogStart = Math.min(recordedLogStart, offset);
-        producers.clear();
-        batches.forEach(batch -> remember(batch.header()));
     }
 
     public void startOver(long offset) {
         batches.clear();
         prefixHashes.clear();
-        producers.clear();
+
         hasLostProducers = false;
         logStart = offset;
         recordedLogStart = 0;
@@ -289,12 +239,6 @@ public final class SimLog implements ReplicaLog {
 
     public void recordFlushMode(FlushMode mode) {
         flushMode = mode;
-    }
-
-    /** The machine lost power: what is not on disk is gone; a part of it may happen to be there, at most all. */
-    void losePower(long keptOffset) {
-        truncateTo(Math.max(flushed, keptOffset));
-        flushed = logEndOffset();
     }
 
     /** The process was started anew: recovery has flushed what the page cache had. */

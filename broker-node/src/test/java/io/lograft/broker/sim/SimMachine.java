@@ -1,15 +1,13 @@
 package io.lograft.broker.sim;
 
 import io.lograft.broker.concurrent.Clock;
-import io.lograft.broker.concurrent.ClockAgreement;
-import io.lograft.broker.log.LogDirectory;
-import io.lograft.broker.log.io.DiskFullException;
-import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import java.io.IOException;
+import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** A broker's machine: its disk, its clock, and the process that runs on it, if one does. */
 final class SimMachine {
@@ -21,20 +19,22 @@ final class SimMachine {
     private final int id;
     private final SimStorage storage;
 
-    private final ClockAgreement clock;
-
     private SimProcess process;
     private int fsyncMaxMs = FSYNC_MS_MAX;
     private boolean isDiskStuck;
-    private boolean hasFailedFsync;
     private long clockAheadMs;
 
-    SimMachine(SimCluster cluster, int id) {
+    SimMachine(SimCluster cluster, int id, int disks) {
         this.cluster = cluster;
         this.world = cluster.world();
         this.id = id;
-        this.clock = new ClockAgreement(ownClock());
-        this.storage = new SimStorage(world, cluster.mutation(), this::ownWallMs);
+
+        this.storage = new SimStorage(
+                world,
+                IntStream.range(0, disks)
+                        .mapToObj(disk ->
+                                new SimDisk(world, cluster.mutation(), "disk " + id + "." + disk, this::ownWallMs))
+                        .toList());
     }
 
     int id() {
@@ -54,7 +54,7 @@ final class SimMachine {
         return process != null;
     }
 
-    private Clock ownClock() {
+    Clock clock() {
         int bootMs = 1_000 * id;
         return new Clock() {
             @Override
@@ -78,20 +78,6 @@ final class SimMachine {
         return WALL_MS + world.nowMs();
     }
 
-    /** What the controller found out about the clocks of all brokers. */
-    void clocksCompared(long controllerWallMs, long agreedWallMs) {
-        clock.recordControllerTime(controllerWallMs, agreedWallMs);
-    }
-
-    /** The time of day as its broker has it; nothing but the log's own times may depend on it. */
-    long wallMs() {
-        return clock.wallMs();
-    }
-
-    boolean isClockSound() {
-        return clock.isSound();
-    }
-
     // ---- life and death
 
     void start() {
@@ -99,23 +85,40 @@ final class SimMachine {
             return;
         }
         world.trace(() -> "broker " + id + " starts");
-        if (hasFailedFsync) {
-            // Until the machine itself is started anew, its broker must refuse to use that disk.
-            requireRefusal();
-            losePower();
-        }
-        SimProcess fresh = new SimProcess(cluster, this);
-        process = fresh;
-        fresh.begin();
-    }
-
-    private void requireRefusal() {
         try {
-            LogDirectory.open(storage.files(), storage.bootId()).close();
-            throw new SimulationFailure("P1 broken: broker " + id + " would use a disk whose fsync has failed");
+            if (cluster.isHealed() || world.chance(0.7)) {
+                repairFailedDisks();
+            }
+            long marked =
+                    storage.disks().stream().filter(SimDisk::isMarkedFailed).count();
+            process = new SimProcess(cluster, this);
+            if (process.storages().offlineCount() < marked) {
+                throw new SimulationFailure("P1 broken: broker " + id + " uses a disk whose fsync has failed");
+            }
         } catch (IOException refused) {
             world.trace(() -> "broker " + id + " does not start: " + refused.getMessage());
+            cluster.restartLater(this);
         }
+        if (storage.isPowerless()) {
+            losePower();
+        }
+    }
+
+    private void repairFailedDisks() throws IOException {
+        for (SimDisk disk : storage.disks()) {
+            if (disk.isMarkedFailed() && cluster.mayLosePower()) {
+                losePower();
+            } else if (disk.isMarkedFailed()) {
+                disk.removeMarkOfFailure();
+            }
+        }
+    }
+
+    /** The broker has ended itself, as its last disk failed or the controller refused it. */
+    void processFailed(Throwable cause) {
+        world.trace(() -> "broker " + id + " ends: " + cause);
+        crash();
+        cluster.restartLater(this);
     }
 
     /** The process is killed; the page cache stays. */
@@ -123,14 +126,8 @@ final class SimMachine {
         if (process != null) {
             world.trace(() -> "broker " + id + " is killed");
             end(0);
-            storage.processDied();
+            storage.disks().forEach(SimDisk::processDied);
         }
-    }
-
-    /** The process has ended by itself in an orderly way. */
-    void stopped() {
-        end(0);
-        storage.processDied();
     }
 
     private void end(int silentMs) {
@@ -146,49 +143,17 @@ final class SimMachine {
         }
         world.trace(() -> "broker " + id + " loses power");
         storage.losePower();
-        hasFailedFsync = false;
     }
 
-    void wipe() {
-        crash();
-        world.trace(() -> "broker " + id + " loses its disk");
-        storage.wipe();
-        hasFailedFsync = false;
-    }
-
-    void putCopyBack() {
-        crash();
-        world.trace(() -> "broker " + id + " gets an old copy of its disk");
-        storage.putCopyBack();
-        hasFailedFsync = false;
-    }
-
-    /** An operation of the disk failed under this process, one that it cannot go on without. */
-    void failed(SimProcess user, IOException failure) {
-        if (process != user) {
-            return;
-        }
-        world.trace(() -> "the disk of broker " + id + " fails: " + failure);
-        if (failure instanceof FaultyFileStore.PowerCut) {
-            losePower();
-        } else if (failure instanceof DiskFullException) {
-            // Nothing is wrong with what the disk has; the process has to wait for room.
-            crash();
-        } else {
-            // As the broker does it: the directory is marked, and the process ends.
-            storage.heal();
-            user.markDiskFailed();
-            hasFailedFsync = true;
-            crash();
-        }
-        cluster.restartLater(this);
-    }
-
-    /** Whether its replica, if there is one, says so, and knows no other setting. */
+    /** Whether its replica, if there is one, says so, and its broker knows no other setting. */
     boolean hasFlushMode(PartitionId partition, FlushMode mode) {
         SimLog log = storage.content(partition);
-        SimReplica replica = process == null ? null : process.replica(partition);
-        return (log == null || log.flushMode() == mode) && (replica == null || replica.isToldFlushMode(mode));
+        return (log == null || log.flushMode() == mode)
+                && Optional.ofNullable(process)
+                        .map(running -> running.replica(partition))
+                        .flatMap(replica -> replica.core().configuration())
+                        .stream()
+                        .allMatch(known -> known.flushMode() == mode);
     }
 
     // ---- the disk and the clock
@@ -208,11 +173,12 @@ final class SimMachine {
     void healDisk() {
         fsyncMaxMs = FSYNC_MS_MAX;
         isDiskStuck = false;
-        storage.heal();
+        storage.disks().forEach(SimDisk::heal);
     }
 
     long fsyncMs() {
-        return world.between(1, fsyncMaxMs);
+        // Slow enough for a power cut to find acknowledged records in page caches.
+        return world.between(1, Math.max(fsyncMaxMs, cluster.wantedMode() == FlushMode.OS ? 1_000 : 0));
     }
 
     void jumpClock(long byMs) {

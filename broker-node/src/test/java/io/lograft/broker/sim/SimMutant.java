@@ -1,42 +1,52 @@
 package io.lograft.broker.sim;
 
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.retention.RetentionPolicy;
+import io.lograft.broker.log.state.SequenceCheck;
+import io.lograft.broker.machine.Driver;
 import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.PartitionConfiguration.Member;
-import io.lograft.broker.replica.PartitionReplica;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.ReplicaLog;
-import io.lograft.broker.replica.SequenceCheck;
 import io.lograft.model.BrokerId;
 import io.lograft.model.EpochStart;
 import io.lograft.model.FlushMode;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.SentSequences;
+import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /** The deliberate mistakes of one replica: at its edges, as the real code between them has none. */
 final class SimMutant {
     private final Mutation mutation;
+    private final SimCluster cluster;
+    private final ReplicaWatch replica;
     private final Set<Long> producersSeen = new HashSet<>();
     private int seenInEpoch = -1;
 
-    SimMutant(Mutation mutation) {
-        this.mutation = mutation;
+    SimMutant(SimCluster cluster, ReplicaWatch replica) {
+        this.mutation = cluster.mutation();
+        this.cluster = cluster;
+        this.replica = replica;
     }
 
     // ---- the log
 
     /** The log as the replica sees it. */
-    ReplicaLog port(SimReplicaLog log) {
+    ReplicaLog port(ReplicaLog log) {
         return mutation == Mutation.ACKNOWLEDGE_BEFORE_FLUSH
                         || mutation == Mutation.SEQUENCES_NOT_CHECKED
                         || mutation.concernsNames()
                         || mutation == Mutation.LOG_START_NOT_RECORDED
                         || mutation == Mutation.SEQUENCES_FORGOTTEN_AT_FAILOVER
-                ? new MistakenLog(log.port())
-                : log.port();
+                ? new MistakenLog(log)
+                : log;
     }
 
     private final class MistakenLog implements ReplicaLog {
@@ -97,37 +107,82 @@ final class SimMutant {
         }
     }
 
-    /** True where a replica that is about to follow is to drop everything above its high watermark. */
-    boolean truncatesToHighWatermark(ReplicaEvent event, PartitionReplica core) {
-        return mutation == Mutation.TRUNCATE_TO_HIGH_WATERMARK
-                && event instanceof ReplicaEvent.MetadataChanged
-                && !core.isFollower();
+    // ---- effects
+
+    ReplicaEvent execute(ReplicaEffect effect, Driver.Shell<ReplicaEvent, ReplicaEffect> shell) {
+        if (effect instanceof ReplicaEffect.TruncateTo && mutation == Mutation.TRUNCATION_SKIPPED) {
+            return null;
+        }
+        if (effect instanceof ReplicaEffect.AdvanceLogStart advance && mutation == Mutation.LOG_START_NOT_RECORDED) {
+            return change(advance, log -> log.advanceLogStart(advance.offset()));
+        }
+        if (effect instanceof ReplicaEffect.ProposeIsr proposal) {
+            Optional.ofNullable(
+                            proposed(proposal, replica.core().configuration().orElseThrow()))
+                    .ifPresent(replica.runtime()::deliver);
+        }
+        ReplicaEvent failure = shell.execute(effect);
+        return mutation == Mutation.FAILED_APPEND_IGNORED && failure instanceof ReplicaEvent.AppendFailed
+                ? null
+                : failure;
     }
 
-    boolean saysCommitAtOnce(ReplicaEvent event) {
-        return mutation == Mutation.COMMIT_SAID_TOO_EARLY
-                && event instanceof ReplicaEvent.MetadataChanged changed
-                && changed.configuration().flushMode() == FlushMode.COMMIT;
+    private interface LogChange {
+        void apply(PartitionLog log) throws IOException;
     }
 
-    /** Up to where retention takes records for committed. */
-    long retainedUpTo(PartitionReplica core, SimLog log) {
-        return isDeletingTooMuch() ? log.logEndOffset() : core.highWatermark();
-    }
-
-    /** True where the replica's own look at its high watermark is left out, too. */
-    boolean isDeletingTooMuch() {
-        return mutation == Mutation.RETENTION_ABOVE_HIGH_WATERMARK;
+    /** Changes the log behind the back of its runtime; returns the failure, or null. */
+    private ReplicaEvent change(ReplicaEffect.OnLog meaning, LogChange change) {
+        return replica.observe(meaning, same -> {
+            try {
+                change.apply(replica.log().real());
+                return null;
+            } catch (IOException failed) {
+                return new ReplicaEvent.StorageFailed(failed.toString());
+            }
+        });
     }
 
     // ---- events
 
-    /** What the replica gets to hear instead. */
-    ReplicaEvent received(ReplicaEvent event) {
-        if (event instanceof ReplicaEvent.MetadataChanged changed) {
-            return metadata(changed);
+    /** Returns the event that the replica gets instead. */
+    ReplicaEvent deliver(ReplicaEvent event) {
+        if (replica.core().failure().isPresent() || event instanceof ReplicaEvent.StorageFailed) {
+            return event;
         }
-        return event;
+        if (mutation == Mutation.TRUNCATION_SKIPPED
+                && event instanceof ReplicaEvent.AppendReceived append
+                && append.fromOffset() < replica.content().logEndOffset()) {
+            return ReplicaEvent.Tick.INSTANCE;
+        }
+        if (mutation == Mutation.RETENTION_ABOVE_HIGH_WATERMARK
+                && replica.core().isLeader()) {
+            PartitionLog real = replica.log().real();
+            long start = RetentionPolicy.logStart(
+                    real.retained(),
+                    cluster.retention(),
+                    real.logEndOffset(),
+                    OptionalLong.of(replica.process().member().clocks().wallMs()));
+            if (start > real.logStartOffset()) {
+                change(new ReplicaEffect.AdvanceLogStart(start), log -> log.advanceLogStart(start));
+            }
+        }
+        return event instanceof ReplicaEvent.MetadataChanged changed
+                ? Objects.requireNonNullElseGet(changeLogFor(changed.configuration()), () -> metadata(changed))
+                : event;
+    }
+
+    private ReplicaEvent changeLogFor(PartitionConfiguration newer) {
+        if (mutation == Mutation.TRUNCATE_TO_HIGH_WATERMARK && !replica.core().isFollower()) {
+            long end =
+                    Math.max(replica.core().highWatermark(), replica.content().logStartOffset());
+            return change(new ReplicaEffect.TruncateTo(end), log -> log.truncateTo(end, 0));
+        }
+        if (mutation == Mutation.COMMIT_SAID_TOO_EARLY && newer.flushMode() == FlushMode.COMMIT) {
+            return change(
+                    new ReplicaEffect.RecordFlushMode(FlushMode.COMMIT), log -> log.recordFlushMode(FlushMode.COMMIT));
+        }
+        return null;
     }
 
     private ReplicaEvent metadata(ReplicaEvent.MetadataChanged changed) {
@@ -145,7 +200,7 @@ final class SimMutant {
     // ---- proposals
 
     /** What the leader takes for confirmed at once; null for nothing. */
-    ReplicaEvent proposed(ReplicaEffect.ProposeIsr proposal, PartitionConfiguration known) {
+    private ReplicaEvent proposed(ReplicaEffect.ProposeIsr proposal, PartitionConfiguration known) {
         Set<BrokerId> proposed = new HashSet<>();
         proposal.members().forEach(member -> proposed.add(member.id()));
         boolean leave = mutation == Mutation.LEAVERS_NOT_COUNTED;
@@ -166,7 +221,7 @@ final class SimMutant {
         return new ReplicaEvent.MetadataChanged(changed(known, known.partitionEpoch() + 1, members, known.minimum()));
     }
 
-    private static PartitionConfiguration changed(
+    static PartitionConfiguration changed(
             PartitionConfiguration of, int partitionEpoch, List<Member> members, int minimum) {
         return new PartitionConfiguration(
                 of.self(),

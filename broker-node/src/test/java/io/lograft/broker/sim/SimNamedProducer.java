@@ -1,8 +1,6 @@
 package io.lograft.broker.sim;
 
-import io.lograft.broker.replica.Acks;
 import io.lograft.broker.replica.ProduceOutcome;
-import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.client.core.Failure;
 import io.lograft.client.core.produce.BatchAck;
@@ -18,7 +16,6 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
-import io.lograft.record.BatchHeader;
 import io.lograft.record.Compression;
 import io.lograft.record.NamedProducerId;
 import io.lograft.record.SentSequences;
@@ -215,16 +212,12 @@ final class SimNamedProducer {
         private void arrive(
                 ProducerBatch batch, long copy, ByteBuffer bytes, SentSequences sent, int broker, int leaderEpoch) {
             SimProcess process = cluster.process(broker);
-            SimReplica replica = process == null ? null : process.replica(partition);
+            ReplicaWatch replica = process == null ? null : process.replica(partition);
             if (replica == null || isGone) {
                 return;
             }
             SimNetwork.Pipe back = cluster.network().pipe(broker, client);
-            BatchHeader header = BatchHeader.read(bytes, 0);
-            replica.produce(
-                    new SimReplica.Request(bytes, outcome -> back.send(() -> answered(batch, copy, outcome))),
-                    requestId -> new ReplicaEvent.Produced(
-                            requestId, header, Acks.ALL, world.nowMs() + 10_000, leaderEpoch, sent));
+            replica.produce(bytes, leaderEpoch, sent, outcome -> back.send(() -> answered(batch, copy, outcome)));
         }
 
         private void answered(ProducerBatch batch, long copy, ProduceOutcome outcome) {

@@ -1,7 +1,6 @@
 package io.lograft.broker.sim;
 
 import io.lograft.broker.sim.world.SimWorld;
-import java.util.ArrayDeque;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -11,7 +10,6 @@ import java.util.TreeSet;
  */
 final class SimNetwork {
     static final int FIRST_CLIENT = 100;
-    private static final long STALL_CHECK_MS = 40;
 
     private final SimWorld world;
     /** Directed links that are cut, as from * 1000 + to. */
@@ -52,55 +50,6 @@ final class SimNetwork {
 
     int delayMs() {
         return world.chance(0.05) ? world.between(0, 60) : world.between(0, 3);
-    }
-
-    /** One direction of a stream: keeps order; while the link is cut, or its receiver stopped, messages wait. */
-    final class Line {
-        private final int from;
-        private final SimProcess to;
-        private final int toId;
-        private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
-        private boolean isPumping;
-        private boolean isClosed;
-
-        Line(int from, SimProcess to) {
-            this.from = from;
-            this.to = to;
-            this.toId = to.id();
-        }
-
-        void send(Runnable delivery) {
-            if (isClosed) {
-                return;
-            }
-            waiting.add(delivery);
-            if (!isPumping) {
-                isPumping = true;
-                world.after(sessionDelayMs() + delayMs(), this::pump);
-            }
-        }
-
-        private void pump() {
-            if (isClosed) {
-                return;
-            }
-            if (to.isPaused()) {
-                world.after(to.resumeAtMs() - world.nowMs(), this::pump);
-            } else if (!isUp(from, toId)) {
-                world.after(STALL_CHECK_MS, this::pump);
-            } else {
-                waiting.poll().run();
-                isPumping = !waiting.isEmpty();
-                if (isPumping) {
-                    world.after(world.between(0, 1), this::pump);
-                }
-            }
-        }
-
-        void close() {
-            isClosed = true;
-            waiting.clear();
-        }
     }
 
     /** One direction of a connection: keeps order, and loses what arrives while the link is cut. */

@@ -103,7 +103,7 @@ final class SimOperator {
     private void breakSession(int broker) {
         SimProcess process = cluster.process(broker);
         if (process != null) {
-            process.session().breakSession();
+            process.breakSession();
         }
     }
 
@@ -112,12 +112,9 @@ final class SimOperator {
     }
 
     private void submit(List<PartitionTarget> targets) {
-        SimController controller = cluster.quorum().current();
-        if (controller != null) {
+        cluster.quorum().controller().ifPresent(controller -> {
             long bytesPerSecond = world.chance(0.3) ? world.between(50_000, 500_000) : 0;
-            controller.administer(
-                    new MetadataCommand.ReassignPartitions(targets, bytesPerSecond, false),
-                    reply -> world.trace(() -> "the operator is told of " + targets + ": " + reply));
-        }
+            controller.voter().submit(new MetadataCommand.ReassignPartitions(targets, bytesPerSecond, false));
+        });
     }
 }

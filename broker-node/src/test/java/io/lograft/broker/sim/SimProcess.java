@@ -1,72 +1,226 @@
 package io.lograft.broker.sim;
 
-import io.lograft.broker.replica.ReplicaEffect;
-import io.lograft.broker.replica.transport.JoiningThrottle;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerServiceDefinition;
+import io.lograft.broker.app.ClusterMember;
+import io.lograft.broker.cluster.ReplicaDefaults;
+import io.lograft.broker.cluster.SessionConfig;
+import io.lograft.broker.controller.SimulatedController;
+import io.lograft.broker.host.LogStorages;
+import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.log.config.CompactionConfig;
+import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.config.TailConfig;
+import io.lograft.broker.log.config.TailRoom;
+import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.produce.ProduceRules;
+import io.lograft.broker.replica.ReplicaSettings;
+import io.lograft.broker.sim.world.SimThreads;
 import io.lograft.broker.sim.world.SimWorld;
-import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.HandOverRequest;
-import io.lograft.metadata.command.IsrProposal;
+import io.lograft.broker.transport.Dialer;
+import io.lograft.metadata.command.BrokerAddress;
+import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.net.InetSocketAddress;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
 
-/** One life of a broker: its logs and replicas, its session with the controller, its streams to others. */
-final class SimProcess {
-    private static final int CHECKPOINT_MS_MAX = 5_000;
-    private static final long TICK_MS = 1_000;
+/** One life of a broker: the real {@link ClusterMember} and controller, on simulated threads, disks and channels. */
+final class SimProcess implements SimThreads.Processor {
+    private static final String HOST = "sim";
+    private static final List<VoterAddress> VOTERS = IntStream.rangeClosed(1, SimQuorum.VOTERS)
+            .mapToObj(id -> new VoterAddress(new BrokerId(id), HOST, id, id))
+            .toList();
+    /** Less than is written, so that reads come from memory and from the files. */
+    private static final int TAIL_BYTES_MAX = 4_096;
 
+    private final SimCluster cluster;
     private final SimWorld world;
     private final SimMachine machine;
-    private UUID incarnation;
-    private final SimHost host;
-    private final SimLinks links;
-    private final SimSession session;
-    private final JoiningThrottle throttle = new JoiningThrottle();
-    private final List<Runnable> atDeath = new ArrayList<>();
-    private boolean isAlive = true;
+    private final SimThreads threads;
+    private final LogStorages storages;
+    private final ProcessWatch watch;
+    private final ClusterMember member;
+    private final SimVoter voter;
+    private final SimulatedController controller;
+    private final List<ServerServiceDefinition> services;
+    private final Set<SimCall<?, ?>> calls = new LinkedHashSet<>();
+    private boolean isKilled;
+    private boolean isStopping;
+    private Throwable fatal;
     private long resumeAtMs;
 
-    SimProcess(SimCluster cluster, SimMachine machine) {
+    SimProcess(SimCluster cluster, SimMachine machine) throws IOException {
+        this.cluster = cluster;
         this.world = cluster.world();
         this.machine = machine;
-        this.incarnation = new UUID(world.nextLong(), machine.id());
-        this.links = new SimLinks(cluster, this);
-        this.host = new SimHost(cluster, this);
-        this.session = new SimSession(cluster, this);
+        threads = new SimThreads(world, this);
+        storages = LogStorages.open(brokerId(), List.copyOf(machine.storage().disks()));
+        watch = new ProcessWatch(cluster, this);
+        // A broker's port is its id.
+        Dialer dialer = (host, port) -> new SimChannel(cluster, this, port);
+        member = new ClusterMember(
+                settings(),
+                new ClusterMember.Environment(
+                        threads,
+                        machine.clock(),
+                        dialer,
+                        storages,
+                        BrokerMetrics.NONE,
+                        (voters, stalled) -> {},
+                        cause -> fatal = cause),
+                watch.interceptors());
+        voter = new SimVoter(cluster.quorum(), this);
+        controller = new SimulatedController(
+                member.session(),
+                threads.loop("controller", machine.clock()),
+                member.peers(),
+                id() <= SimQuorum.VOTERS ? Optional.of(voter) : Optional.empty());
+        services =
+                List.of(controller.service().bindService(), member.followers().bindService());
+        watch.begin();
+        member.start();
     }
 
-    /** Recovers the logs, then looks for the controller. */
-    void begin() {
-        try {
-            host.recover();
-        } catch (IOException failed) {
-            machine.failed(this, failed);
+    private ClusterMember.Settings settings() {
+        // A room of its own: other clusters in this JVM must not change the course of a seed.
+        LogConfig log = LogConfig.DEFAULTS
+                .withSegmentBytes(2_048)
+                .withIndexIntervalBytes(256)
+                .withTail(new TailConfig(TAIL_BYTES_MAX, TailConfig.DEFAULTS.age(), new TailRoom(2 * TAIL_BYTES_MAX)))
+                .withCleanup(new CleanupConfig(true, false, cluster.retention(), CompactionConfig.DEFAULTS));
+        SessionConfig session = new SessionConfig(
+                brokerId(),
+                () -> new UUID(world.nextLong(), id()),
+                new BrokerAddress(HOST, id(), ""),
+                () -> InetSocketAddress.createUnresolved(HOST, id()),
+                storages::registration,
+                storages.clusterId(),
+                VOTERS,
+                SessionConfig.Limits.STANDARD);
+        return new ClusterMember.Settings(
+                session,
+                new ReplicaDefaults(-1, log, ProduceRules.of(1 << 20)),
+                ReplicaSettings.DEFAULT,
+                world.between(1, 2),
+                new ClusterMember.Upkeep(2, world.between(300, 5_000), 1_000, Long.MAX_VALUE));
+    }
+
+    // ---- its threads
+
+    @Override
+    public boolean isAlive() {
+        return !isKilled && !machine.storage().isPowerless();
+    }
+
+    @Override
+    public boolean isHeld(String thread) {
+        return isPaused() || (machine.isDiskStuck() && (thread.equals("flush") || thread.equals("storage")));
+    }
+
+    @Override
+    public long delayMs(String thread) {
+        return switch (thread) {
+            case "flush" -> machine.fsyncMs();
+            case "storage" -> world.between(0, 8);
+            case "recovery", "purge", "move" -> world.between(0, 100);
+            default -> world.chance(0.2) ? world.between(0, 3) : 0;
+        };
+    }
+
+    @Override
+    public void afterStep() {
+        if (isKilled) {
             return;
         }
-        world.after(world.between(0, 200), session::start);
-        world.after(world.between(100, CHECKPOINT_MS_MAX), this::checkpoint);
-        world.after(TICK_MS, this::tick);
-    }
-
-    private void checkpoint() {
-        if (isAlive) {
-            host.checkpoint();
-            world.after(world.between(100, CHECKPOINT_MS_MAX), this::checkpoint);
+        if (machine.storage().isPowerless()) {
+            machine.losePower();
+            cluster.restartLater(machine);
+        } else if (fatal != null) {
+            machine.processFailed(fatal);
         }
     }
 
-    private void tick() {
-        if (isAlive) {
-            if (!isPaused()) {
-                host.tick();
-            }
-            world.after(TICK_MS, this::tick);
+    boolean isPaused() {
+        return resumeAtMs > world.nowMs();
+    }
+
+    void pauseUntil(long timeMs) {
+        resumeAtMs = timeMs;
+    }
+
+    // ---- its calls
+
+    @SuppressWarnings("unchecked") // Client and server have the same descriptor of a method.
+    <Q, R> ServerCallHandler<Q, R> handler(MethodDescriptor<Q, R> method) {
+        return (ServerCallHandler<Q, R>) services.stream()
+                .map(service -> service.getMethod(method.getFullMethodName()))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElseThrow()
+                .getServerCallHandler();
+    }
+
+    /** The open calls from and to this process. */
+    Set<SimCall<?, ?>> calls() {
+        return calls;
+    }
+
+    void breakSession() {
+        calls.stream().filter(call -> call.isSessionOf(this)).forEach(SimCall::breakNow);
+    }
+
+    void breakAnyReplicationStream() {
+        List<SimCall<?, ?>> streams =
+                calls.stream().filter(SimCall::isReplication).toList();
+        if (!streams.isEmpty()) {
+            streams.get(world.between(0, streams.size() - 1)).breakNow();
         }
     }
+
+    // ---- its end
+
+    /** Ends at once. Peers notice at once, or after so long a silence at most. */
+    void kill(int silentMs) {
+        watch.end();
+        isKilled = true;
+        calls.forEach(call -> world.after(world.between(0, 4 + silentMs), call::breakNow));
+    }
+
+    /** Drains for so long at most, closes the logs, and ends. */
+    void stop(long patienceMs) {
+        if (isStopping) {
+            return;
+        }
+        isStopping = true;
+        Executor main = threads.workers("main", 1);
+        CompletableFuture<Void> drained = member.session().drain().copy();
+        world.after(patienceMs, () -> drained.complete(null));
+        drained.thenComposeAsync(done -> member.stopCleanly(), main)
+                .whenComplete((done, failure) -> main.execute(() -> {
+                    world.trace(() -> "broker " + id() + " has stopped, failure: " + failure);
+                    machine.crash();
+                    cluster.restartLater(machine);
+                }));
+    }
+
+    /** True where the broker is let in, stays, and no replica is on its way in or out. */
+    boolean isSettled() {
+        return !isStopping && storages.isComplete() && watch.isSettled();
+    }
+
+    // ---- its parts
 
     int id() {
         return machine.id();
@@ -76,116 +230,40 @@ final class SimProcess {
         return new BrokerId(machine.id());
     }
 
-    UUID incarnation() {
-        return incarnation;
+    /** Null where no such replica runs. */
+    ReplicaWatch replica(PartitionId partition) {
+        return watch.running().get(partition);
     }
 
-    /** Goes on as another process would. */
-    void beginAnew() {
-        incarnation = new UUID(world.nextLong(), machine.id());
+    Collection<ReplicaWatch> replicas() {
+        return watch.running().values();
     }
 
     SimMachine machine() {
         return machine;
     }
 
-    SimHost host() {
-        return host;
+    SimThreads threads() {
+        return threads;
     }
 
-    SimLinks links() {
-        return links;
+    LogStorages storages() {
+        return storages;
     }
 
-    /** Limits what all replicas here send to those that reassignments add. */
-    JoiningThrottle throttle() {
-        return throttle;
+    ClusterMember member() {
+        return member;
     }
 
-    SimSession session() {
-        return session;
+    ProcessWatch watch() {
+        return watch;
     }
 
-    /** Of the last registration, 0 before the first. */
-    long brokerEpoch() {
-        return session.brokerEpoch();
+    SimVoter voter() {
+        return voter;
     }
 
-    boolean isAlive() {
-        return isAlive;
-    }
-
-    long nowMs() {
-        return world.nowMs();
-    }
-
-    boolean isPaused() {
-        return resumeAtMs > world.nowMs();
-    }
-
-    long resumeAtMs() {
-        return resumeAtMs;
-    }
-
-    void pauseUntil(long timeMs) {
-        resumeAtMs = timeMs;
-    }
-
-    /** Null where the process has no such replica (yet). */
-    SimReplica replica(PartitionId partition) {
-        return host.replica(partition);
-    }
-
-    Collection<SimReplica> replicas() {
-        return host.replicas();
-    }
-
-    void propose(PartitionId partition, ReplicaEffect.ProposeIsr proposal) {
-        List<BrokerRef> members = new ArrayList<>();
-        for (ReplicaEffect.IsrMember member : proposal.members()) {
-            members.add(new BrokerRef(member.id(), member.brokerEpoch()));
-        }
-        session.propose(new IsrProposal(
-                partition,
-                new BrokerRef(brokerId(), brokerEpoch()),
-                proposal.leaderEpoch(),
-                proposal.partitionEpoch(),
-                members));
-    }
-
-    void requestHandOver(PartitionId partition, ReplicaEffect.RequestHandOver request) {
-        session.requestHandOver(
-                new HandOverRequest(partition, new BrokerRef(brokerId(), brokerEpoch()), request.leaderEpoch()));
-    }
-
-    // ---- the end
-
-    /** Runs with the process's death. */
-    void atDeath(Runnable task) {
-        atDeath.add(task);
-    }
-
-    /** Ends at once. Peers and the controller notice at once, or after so long a silence at most. */
-    void kill(int silentMs) {
-        isAlive = false;
-        session.processDied(silentMs);
-        links.breakAll(silentMs);
-        atDeath.forEach(Runnable::run);
-    }
-
-    /** The orderly stop: the logs are flushed and closed, and the directory is marked. */
-    void stopCleanly() {
-        world.trace(() -> "broker " + id() + " stops");
-        try {
-            host.closeCleanly();
-        } catch (IOException failed) {
-            machine.failed(this, failed);
-            return;
-        }
-        machine.stopped();
-    }
-
-    void markDiskFailed() {
-        host.markFailed();
+    SimulatedController controller() {
+        return controller;
     }
 }

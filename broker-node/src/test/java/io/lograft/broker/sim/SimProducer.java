@@ -1,14 +1,12 @@
 package io.lograft.broker.sim;
 
-import io.lograft.broker.replica.Acks;
 import io.lograft.broker.replica.ProduceOutcome;
-import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
-import io.lograft.record.BatchHeader;
+import io.lograft.record.SentSequences;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -110,17 +108,14 @@ final class SimProducer {
 
     private void arrive(Batch batch, int sentIn, int broker, int leaderEpoch) {
         SimProcess process = cluster.process(broker);
-        SimReplica replica = process == null ? null : process.replica(partition);
+        ReplicaWatch replica = process == null ? null : process.replica(partition);
         if (replica == null || isGone) {
             return;
         }
         SimNetwork.Pipe back = cluster.network().pipe(broker, id);
         ByteBuffer bytes = SimBatch.encode(batch.producerId(), batch.baseSequence(), batch.count(), batch.payload());
-        BatchHeader header = BatchHeader.read(bytes, 0);
         replica.produce(
-                new SimReplica.Request(bytes, outcome -> back.send(() -> answered(batch, sentIn, outcome))),
-                requestId ->
-                        new ReplicaEvent.Produced(requestId, header, Acks.ALL, world.nowMs() + 10_000, leaderEpoch));
+                bytes, leaderEpoch, SentSequences.NONE, outcome -> back.send(() -> answered(batch, sentIn, outcome)));
     }
 
     private void answered(Batch batch, int sentIn, ProduceOutcome outcome) {

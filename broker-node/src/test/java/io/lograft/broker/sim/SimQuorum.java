@@ -2,17 +2,20 @@ package io.lograft.broker.sim;
 
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.metadata.command.CommandReply;
-import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.control.Decision;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.UncleanElection;
-import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The metadata quorum as its users see it: the first three brokers vote; one of those that reach a majority is the
@@ -21,21 +24,25 @@ import java.util.function.Consumer;
  */
 final class SimQuorum {
     private static final String CLUSTER = "sim";
-    private static final int VOTERS = 3;
+    static final int VOTERS = 3;
+    private static final int LATE_MS_MAX = 4_000;
+    private static final CommandReply UNKNOWN = CommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "the term has ended");
     private static final long CHECK_MS = 50;
 
     private final SimCluster cluster;
     private final SimWorld world;
     private final SimMistakenQuorum mistakes;
     private ClusterImage image = ClusterImage.empty();
-    private SimController current;
-    private Optional<BrokerId> former = Optional.empty();
+    private final Deque<Submitted> uncommitted = new ArrayDeque<>();
+    private SimProcess current;
+    private long lastIndex;
     private int term;
     private long unhealthySinceMs = Long.MAX_VALUE;
     private long electionTimeoutMs;
     private long electedFromMs;
-    private long lastCommitMs;
     private long slowUntilMs;
+
+    private record Submitted(MetadataCommand command, CompletableFuture<CommandReply> reply) {}
 
     SimQuorum(SimCluster cluster) {
         this.cluster = cluster;
@@ -47,10 +54,6 @@ final class SimQuorum {
 
     ClusterImage image() {
         return image;
-    }
-
-    String clusterId() {
-        return CLUSTER;
     }
 
     // ---- elections
@@ -65,7 +68,7 @@ final class SimQuorum {
     }
 
     private void watch() {
-        if (isFit(current.host())) {
+        if (isFit(current)) {
             unhealthySinceMs = Long.MAX_VALUE;
             return;
         }
@@ -78,19 +81,26 @@ final class SimQuorum {
         }
     }
 
-    /** Ends the term of the present controller, if there is one. */
+    /** Ends the term of the present controller, which may go on for a while without knowing. */
     void depose() {
         if (current == null) {
             return;
         }
-        SimController deposed = current;
-        former = Optional.of(deposed.host().brokerId());
+        SimProcess deposed = current;
+        int ended = term;
+        List<Submitted> unanswered = List.copyOf(uncommitted);
         current = null;
         unhealthySinceMs = Long.MAX_VALUE;
         electedFromMs = world.nowMs() + world.between(0, 500);
-        world.trace(() -> deposed + " is deposed");
-        // It may go on for a while without knowing.
-        world.after(world.between(0, 300), deposed::deposed);
+        world.trace(() -> "controller " + deposed.id() + " is deposed");
+        world.after(world.between(0, 300), () -> {
+            deposed.voter().deposed(ended);
+            unanswered.forEach(each -> each.reply().complete(UNKNOWN));
+        });
+    }
+
+    Optional<SimProcess> controller() {
+        return Optional.ofNullable(current);
     }
 
     private void elect() {
@@ -103,8 +113,11 @@ final class SimQuorum {
         }
         if (!candidates.isEmpty()) {
             term++;
-            current = new SimController(cluster, candidates.get(world.between(0, candidates.size() - 1)), term);
-            current.elected(former);
+            // The new leader's log has a prefix of the commands that were under way.
+            uncommitted.stream().limit(world.between(0, uncommitted.size())).forEach(each -> carryOut(each.command()));
+            uncommitted.clear();
+            current = candidates.get(world.between(0, candidates.size() - 1));
+            current.voter().elected(term);
         }
     }
 
@@ -123,20 +136,6 @@ final class SimQuorum {
         return reached > VOTERS / 2;
     }
 
-    /** The controller, null while there is none. */
-    SimController current() {
-        return current;
-    }
-
-    /** A controller that this process can open a session with; empty where it finds none. */
-    Optional<SimController> reachableController(SimProcess seeker) {
-        return Optional.ofNullable(current)
-                .filter(SimController::isServing)
-                .filter(found -> !found.host().isPaused())
-                .filter(found ->
-                        cluster.network().isUpBothWays(seeker.id(), found.host().id()));
-    }
-
     /** Commands take up to so much longer for a while. */
     void slow(long untilMs) {
         slowUntilMs = untilMs;
@@ -144,36 +143,32 @@ final class SimQuorum {
 
     // ---- commands
 
-    /** A controller wants a command carried out; it is, in the order of submission, unless its term ends first. */
-    void submit(SimController from, MetadataCommand command, Consumer<CommandReply> reply) {
-        if (from != current) {
-            return;
+    /** Commands are carried out in their order, unless the term ends first; a proposal may also come late, or twice. */
+    CompletableFuture<CommandReply> submit(int inTerm, MetadataCommand command) {
+        CompletableFuture<CommandReply> reply = new CompletableFuture<>();
+        boolean isLate = command instanceof MetadataCommand.AlterIsr && world.chance(0.15);
+        if (isLate) {
+            world.after(world.between(1, LATE_MS_MAX), () -> administer(command));
         }
-        int slowness = world.nowMs() < slowUntilMs ? 400 : 4;
-        lastCommitMs = Math.max(lastCommitMs, world.nowMs() + world.between(1, slowness));
-        world.after(lastCommitMs - world.nowMs(), () -> commit(from, command, reply));
+        if (!isCurrent(inTerm) || (isLate && world.chance(0.5))) {
+            world.after(world.between(0, 300), () -> reply.complete(UNKNOWN));
+        } else {
+            uncommitted.add(new Submitted(command, reply));
+            world.after(world.between(1, world.nowMs() < slowUntilMs ? 400 : 4), () -> commitNext(inTerm));
+        }
+        return reply;
     }
 
-    private void commit(SimController from, MetadataCommand command, Consumer<CommandReply> reply) {
-        if (from != current) {
-            if (world.chance(0.5)) {
-                world.trace(() -> "carried out for " + from + ", which will not hear of it");
-                carryOut(command);
-            }
-            return;
-        }
-        if (!isFit(from.host())) {
-            world.after(CHECK_MS, () -> commit(from, command, reply));
-            return;
-        }
-        CommandReply answer = carryOut(command);
-        world.after(world.between(0, 2), () -> reply.accept(answer));
+    private boolean isCurrent(int someTerm) {
+        return current != null && someTerm == term;
     }
 
-    /** A proposal arrives a second time, late, at whoever is the controller now. */
-    void lateProposal(IsrProposal proposal) {
-        if (current != null) {
-            current.proposeLate(proposal);
+    private void commitNext(int inTerm) {
+        if (isCurrent(inTerm) && isFit(current)) {
+            Submitted next = uncommitted.remove();
+            next.reply().complete(carryOut(next.command()));
+        } else if (isCurrent(inTerm)) {
+            world.after(CHECK_MS, () -> commitNext(inTerm));
         }
     }
 
@@ -183,11 +178,11 @@ final class SimQuorum {
     }
 
     private CommandReply carryOut(MetadataCommand command) {
-        long index = image.index() + 1;
+        long index = ++lastIndex;
         Decision decision = mistakes.decide(image, index, command);
         List<MetadataRecord> records = decision.records();
         ClusterImage before = image;
-        image = image.apply(index, records);
+        image = records.isEmpty() ? image : image.apply(index, records);
         world.trace(() -> "metadata " + index + ": " + command + " -> "
                 + decision.reply().error() + " " + decision.reply().message() + " " + records);
         for (UncleanElection election : UncleanElection.between(before, image, Optional.of(records))) {
@@ -199,12 +194,22 @@ final class SimQuorum {
         }
         for (MetadataRecord record : records) {
             if (record instanceof MetadataRecord.PartitionRecord partition) {
+                before.partition(partition.id()).ifPresent(former -> followMoves(former, partition));
                 cluster.checker().setsChanged(partition);
             }
         }
         if (!records.isEmpty() && current != null) {
-            current.changed(image);
+            current.voter().committed(records, image);
         }
         return decision.reply();
+    }
+
+    private void followMoves(PartitionImage before, MetadataRecord.PartitionRecord now) {
+        for (ReplicaAssignment replica : now.replicas()) {
+            before.replica(replica.broker())
+                    .ifPresent(former -> cluster.machine(replica.broker().value())
+                            .storage()
+                            .moved(now.id(), former.directory(), replica.directory()));
+        }
     }
 }

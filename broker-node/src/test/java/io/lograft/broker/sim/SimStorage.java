@@ -1,40 +1,29 @@
 package io.lograft.broker.sim;
 
-import io.lograft.broker.log.io.FaultyFileStore;
-import io.lograft.broker.log.io.FileStore;
-import io.lograft.broker.log.io.WholeFile;
-import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.broker.log.io.FaultyFileStore.Loss;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
+import io.lograft.metadata.command.DirectoryId;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
-import io.lograft.record.BatchHeader;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.LongSupplier;
 
 /**
- * A machine's disk: files that lose in a power cut what was not forced. Outlives the processes. Besides the files it
- * keeps, for each log, what is known to be in it: after a restart that has to be there again, unless the disk was damaged.
+ * A machine's disks, with an account of the log of each replica on them: after a restart or a move that has to be there
+ * again, unless a disk was damaged. Outlives the processes.
  */
 final class SimStorage {
     private final SimWorld world;
-    private final Mutation mutation;
-    private final LongSupplier wallMs;
-    private FaultyFileStore files = new FaultyFileStore();
-    private FaultyFileStore oldCopy;
-    private long oldCopyBrokerEpoch = -1;
-    private long recordedBrokerEpoch = -1;
-    private int boots = 1;
+    private final List<SimDisk> disks;
     /** The logs; as long as no process runs, the part of them that must have survived. */
     private final Map<PartitionId, SimLog> contents = new TreeMap<>();
+    /** The directory of each log that counts; another directory may have a leftover. */
+    private final Map<PartitionId, DirectoryId> homes = new TreeMap<>();
     /** Which replicas the disk may have lost something of, and by which loss, until the metadata know. */
     private final Map<PartitionId, Integer> losses = new TreeMap<>();
 
@@ -48,41 +37,59 @@ final class SimStorage {
     private final Set<PartitionId> deletedDamaged = new TreeSet<>();
 
     private int lossCount;
+    private int reportedLosses;
     /** The last loss of the whole disk, until the metadata know; 0 for none. */
     private int wholeLoss;
     /** The last damage that was read, until the metadata know; 0 for none. */
     private int finding;
 
-    SimStorage(SimWorld world, Mutation mutation, LongSupplier wallMs) {
-        this.wallMs = wallMs;
-        files.clock(wallMs);
+    SimStorage(SimWorld world, List<SimDisk> disks) {
         this.world = world;
-        this.mutation = mutation;
+        this.disks = disks;
     }
 
-    FileStore files() {
-        return mutation == Mutation.FSYNC_SKIPPED || mutation == Mutation.DIRECTORY_SYNC_SKIPPED
-                ? new CarelessStore(files, mutation)
-                : files;
+    List<SimDisk> disks() {
+        return disks;
     }
 
-    String bootId() {
-        return "boot-" + boots;
+    SimDisk anyDisk() {
+        return disks.get(world.between(0, disks.size() - 1));
+    }
+
+    boolean isPowerless() {
+        for (SimDisk disk : disks) {
+            if (disk.isPowerless()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     // ---- what is in the logs
+
+    boolean mayHaveReplicaIn(PartitionId partition, DirectoryId directory) {
+        return homes.getOrDefault(partition, directory).equals(directory);
+    }
+
+    /** The metadata name another directory, which has to have the same log. */
+    void moved(PartitionId partition, DirectoryId from, DirectoryId to) {
+        if (to.isAssigned()) {
+            homes.replace(partition, from, to);
+        }
+    }
 
     /** Null where the machine has no such log. */
     SimLog content(PartitionId partition) {
         return contents.get(partition);
     }
 
-    void created(PartitionId partition, SimLog empty) {
-        contents.put(partition, empty);
-        damagedFiles.remove(partition);
+    void deleted(PartitionId partition, DirectoryId directory) {
+        if (homes.remove(partition, directory)) {
+            forget(partition);
+        }
     }
 
-    void deleted(PartitionId partition) {
+    private void forget(PartitionId partition) {
         contents.remove(partition);
         losses.remove(partition);
         lostByDisk.remove(partition);
@@ -91,13 +98,12 @@ final class SimStorage {
         }
     }
 
-    /** No power cut brings it back. */
-    void deletedForGood(PartitionId partition) {
-        deletedDamaged.remove(partition);
-    }
-
-    /** A log was recovered, and this was found in it. */
-    void recovered(PartitionId partition, SimLog found) {
+    /** A log was recovered, opened or made, and has this in it. */
+    void recovered(PartitionId partition, DirectoryId directory, SimLog found) {
+        if (!mayHaveReplicaIn(partition, directory)) {
+            forget(partition);
+        }
+        homes.put(partition, directory);
         SimLog before = contents.put(partition, found);
         String damaged = damagedFiles.get(partition);
         if (damaged != null) {
@@ -120,11 +126,11 @@ final class SimStorage {
     }
 
     /** Recovery found the log of this partition damaged. */
-    void foundDamaged(PartitionId partition, String what) {
+    void foundDamaged(PartitionId partition, DirectoryId directory) {
         if (!damagedFiles.containsKey(partition) && !deletedDamaged.contains(partition)) {
-            throw new SimulationFailure(
-                    "P3 broken: " + partition + " is taken for damaged, though nothing was: " + what);
+            throw new SimulationFailure("P3 broken: " + partition + " is taken for damaged, though nothing was");
         }
+        homes.put(partition, directory);
         contents.remove(partition);
     }
 
@@ -139,8 +145,15 @@ final class SimStorage {
         return !losses.isEmpty() || wholeLoss > 0 || finding > 0;
     }
 
-    List<PartitionId> lost() {
-        return List.copyOf(losses.keySet());
+    List<PartitionId> unreported() {
+        return losses.keySet().stream()
+                .filter(partition -> losses.get(partition) > reportedLosses)
+                .toList();
+    }
+
+    /** The metadata know of the losses up to that one; the next process may report them again, or not. */
+    void lossesAccepted(int upTo) {
+        reportedLosses = upTo;
     }
 
     int lossCount() {
@@ -148,7 +161,7 @@ final class SimStorage {
     }
 
     /** The metadata know of the losses up to that one, and the directory that they do. */
-    void lossesTold(int upTo) {
+    void lossesReported(int upTo) {
         losses.values().removeIf(number -> number <= upTo);
         lostByDisk.retainAll(losses.keySet());
         wholeLoss = wholeLoss <= upTo ? 0 : wholeLoss;
@@ -161,167 +174,63 @@ final class SimStorage {
         finding = lossCount;
     }
 
-    private void loseAll() {
-        lossCount++;
-        wholeLoss = lossCount;
-        contents.keySet().forEach(partition -> losses.put(partition, lossCount));
-        lostByDisk.addAll(contents.keySet());
-        deletedDamaged.clear();
-        damagedFiles.clear();
-    }
-
     // ---- faults
-
-    /** The process is gone, and its files are closed; the page cache stays. */
-    void processDied() {
-        files.crash(FaultyFileStore.Loss.NONE, 0);
-    }
 
     /** The machine loses power and, with it, all or some of what was not forced. */
     void losePower() {
-        boolean isDamaged = !damagedFiles.isEmpty();
-        boolean wasMarked = files.exists(".clean-shutdown");
-        // A second loss on top of damage might take away what proves that it is damage.
-        FaultyFileStore.Loss loss = isDamaged
-                ? FaultyFileStore.Loss.NONE
-                : world.chance(0.3) ? FaultyFileStore.Loss.ALL : FaultyFileStore.Loss.SOME;
-        files.crash(loss, world.nextLong());
-        boots++;
-        // The mark comes back where its removal is not durable yet; nothing can have been written since.
-        boolean isMarked = files.exists(".clean-shutdown")
-                && contents.values().stream().allMatch(log -> log.flushedOffset() == log.logEndOffset());
-        boolean isAllFlushed = wasMarked || isMarked;
-        contents.forEach((partition, log) -> {
-            long recordedStart = log.recordedLogStartOffset();
-            log.truncateTo(log.flushedOffset());
-            log.logStartRecorded(recordedStart);
-            if (log.flushMode() == FlushMode.OS && !isAllFlushed) {
-                lossCount++;
-                losses.put(partition, lossCount);
-            }
-        });
-    }
-
-    /** A new, empty disk. */
-    void wipe() {
-        loseAll();
-        contents.clear();
-        files = new FaultyFileStore();
-        files.clock(wallMs);
-        recordedBrokerEpoch = -1;
-    }
-
-    void brokerEpochRecorded(long epoch) {
-        recordedBrokerEpoch = epoch;
-    }
-
-    /** Clones the disk, for {@link #putCopyBack}. */
-    void copy() {
-        if (!damagedFiles.isEmpty()) {
-            return;
+        for (SimDisk disk : disks) {
+            boolean wasMarked = disk.isMarkedClean();
+            // A second loss on top of damage might take away what proves that it is damage.
+            disk.losePower(!damagedFiles.isEmpty() ? Loss.NONE : world.chance(0.3) ? Loss.ALL : Loss.SOME);
+            List<PartitionId> logs =
+                    partitionsOn(disk).stream().filter(contents::containsKey).toList();
+            // The mark comes back where its removal is not durable yet; nothing can have been written since.
+            boolean isMarked = disk.isMarkedClean()
+                    && logs.stream().map(contents::get).allMatch(log -> log.flushedOffset() == log.logEndOffset());
+            logs.forEach(partition -> loseTail(partition, wasMarked || isMarked));
         }
-        oldCopy = files.copy();
-        oldCopyBrokerEpoch = recordedBrokerEpoch;
     }
 
-    /** The registration under which the clone was in use; -1 where there is none. */
-    long copyBrokerEpoch() {
-        return oldCopy == null ? -1 : oldCopyBrokerEpoch;
+    private void loseTail(PartitionId partition, boolean isAllFlushed) {
+        SimLog log = contents.get(partition);
+        long recordedStart = log.recordedLogStartOffset();
+        log.truncateTo(log.flushedOffset());
+        log.logStartRecorded(recordedStart);
+        if (log.flushMode() == FlushMode.OS && !isAllFlushed) {
+            losses.put(partition, ++lossCount);
+        }
     }
 
-    void putCopyBack() {
-        loseAll();
-        contents.clear();
-        files = oldCopy;
-        oldCopy = null;
-        recordedBrokerEpoch = oldCopyBrokerEpoch;
-        boots++;
+    private List<PartitionId> partitionsOn(SimDisk disk) {
+        return homes.keySet().stream()
+                .filter(partition -> disks.size() == 1 || disk.hasId(homes.get(partition)))
+                .toList();
     }
 
-    /** The disk takes so many more bytes. */
-    void leaveRoom(int bytes) {
-        files.capacityBytes(Long.MAX_VALUE);
-        long used = Long.MAX_VALUE - files.usableBytes();
-        files.capacityBytes(used + bytes);
+    /** The disk is about to be replaced, by an empty one or an old copy. */
+    void loseAllOn(SimDisk disk) {
+        wholeLoss = ++lossCount;
+        for (PartitionId partition : partitionsOn(disk)) {
+            deleted(partition, homes.get(partition));
+            losses.put(partition, lossCount);
+            lostByDisk.add(partition);
+        }
     }
 
-    void heal() {
-        files.capacityBytes(Long.MAX_VALUE);
-        files.clearFault();
+    boolean hasFlippedBits() {
+        return !damagedFiles.isEmpty();
     }
 
-    /** No operation fails that was to fail soon. */
-    void failNoMore() {
-        files.clearFault();
-    }
-
-    /** An operation soon fails with an error other than a full disk. */
-    void failSoon() {
-        files.failAt(world.between(1, 40), FaultyFileStore.Fault.IO_ERROR);
-    }
-
-    /** The power goes in the middle of an operation soon. */
-    void losePowerSoon() {
-        files.failAt(world.between(1, 60), FaultyFileStore.Fault.POWER_CUT);
-    }
-
-    /**
-     * Damages a sealed segment of a log that recovery has to scan: one that had been flushed, of which the next one's
-     * producer snapshot is the proof. False where the disk has none such.
-     */
-    boolean flipBit(PartitionId partition, String directory, long recoveryPoint) throws IOException {
-        List<Long> bases = new ArrayList<>();
-        for (String name : files.list(directory)) {
-            if (name.endsWith(".log")) {
-                bases.add(Long.parseLong(name.substring(0, name.length() - 4)));
+    void flipBit(PartitionId partition) throws IOException {
+        for (SimDisk disk : disks) {
+            // A second bit might take the first one back.
+            if (partitionsOn(disk).contains(partition) && !damagedFiles.containsKey(partition)) {
+                disk.flipBit(SimCluster.topicPartition(partition)).ifPresent(place -> {
+                    losses.put(partition, ++lossCount);
+                    lostByDisk.add(partition);
+                    damagedFiles.put(partition, place);
+                });
             }
         }
-        List<Long> candidates = new ArrayList<>();
-        for (int i = 0; i + 1 < bases.size(); i++) {
-            if (bases.get(i) >= recoveryPoint && isProofOfFlush(path(directory, bases.get(i + 1), ".snapshot"))) {
-                candidates.add(bases.get(i));
-            }
-        }
-        boolean isTrusted = files.exists(".clean-shutdown") || files.exists(directory + "/truncation-point");
-        // What a recovery deletes without a look, as something else had begun to.
-        boolean isToGo = files.list(directory).stream()
-                .anyMatch(name -> name.endsWith(".start-over") || name.endsWith(".deleted"));
-        // A second bit might take the first one back.
-        if (candidates.isEmpty() || isTrusted || isToGo || damagedFiles.containsKey(partition)) {
-            return false;
-        }
-        String path = path(directory, candidates.get(world.between(0, candidates.size() - 1)), ".log");
-        int position = world.between(0, (int) files.sizeBytes(path) - 1);
-        if (isOutsideChecksum(path, position)) {
-            return false;
-        }
-        int bit = world.between(0, 7);
-        files.flipBit(path, position, bit);
-        world.trace(() -> "bit " + bit + " of " + path + " at " + position + " is flipped");
-        lossCount++;
-        losses.put(partition, lossCount);
-        lostByDisk.add(partition);
-        damagedFiles.put(partition, path + " at " + position);
-        return true;
-    }
-
-    private boolean isProofOfFlush(String snapshot) throws IOException {
-        return files.exists(snapshot)
-                && ProducerSnapshot.decode(WholeFile.read(files, snapshot)).isPresent();
-    }
-
-    /** The leader epoch of a batch has no checksum; damage of it may look like any other epoch. */
-    private boolean isOutsideChecksum(String path, int position) throws IOException {
-        ByteBuffer bytes = ByteBuffer.wrap(WholeFile.read(files, path));
-        int batch = 0;
-        while (batch + BatchHeader.read(bytes, batch).sizeBytes() <= position) {
-            batch += BatchHeader.read(bytes, batch).sizeBytes();
-        }
-        int inBatch = position - batch;
-        return inBatch >= BatchHeader.LEADER_EPOCH_POSITION && inBatch < BatchHeader.MAGIC_POSITION;
-    }
-
-    private static String path(String directory, long offset, String suffix) {
-        return String.format(Locale.ROOT, "%s/%020d%s", directory, offset, suffix);
     }
 }

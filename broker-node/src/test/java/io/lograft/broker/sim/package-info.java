@@ -1,6 +1,6 @@
 /**
- * A cluster simulated in one thread: virtual time, one seed, real replica cores and real metadata decisions over
- * simulated network, disks and processes. Entry class: {@link io.lograft.broker.sim.SimulationTest}. Nothing here may
- * ask the clock, start a thread or iterate an unordered collection: a seed must lead to the same run every time.
+ * Runs whole clusters in one thread under virtual time, from one seed. The brokers are the product's own
+ * {@code ClusterMember} and controller. This package has their world (disks, network, Raft, clients, faults), the checks
+ * ({@code SimChecker}, fed by {@code ReplicaWatch} and {@code ProcessWatch}), and deliberate mistakes ({@code Mutation}).
  */
 package io.lograft.broker.sim;

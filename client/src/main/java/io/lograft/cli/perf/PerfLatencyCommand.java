@@ -195,7 +195,10 @@ final class PerfLatencyCommand implements Callable<Integer> {
     }
 
     private Map<String, Object> json(
-            TopicGuarantees settings, LatencyLedger ledger, LatencyLedger.Outcome outcome, LatencyLedger.Outcome warmUp) {
+            TopicGuarantees settings,
+            LatencyLedger ledger,
+            LatencyLedger.Outcome outcome,
+            LatencyLedger.Outcome warmUp) {
         Map<String, Object> document = new LinkedHashMap<>();
         document.put("test", "latency");
         document.put("topic", topic);

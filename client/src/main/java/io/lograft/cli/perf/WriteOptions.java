@@ -59,8 +59,7 @@ final class WriteOptions {
 
     /** The options of a producer; wrong usage of the command where they make no sense. */
     ProducerOptions producer(CommandSpec spec) {
-        ProducerOptions.Builder options =
-                ProducerOptions.builder().acks(acks).compression(compression);
+        ProducerOptions.Builder options = ProducerOptions.builder().acks(acks).compression(compression);
         try {
             return (batchBytes == null ? options : options.batchBytes(batchBytes)).build();
         } catch (IllegalArgumentException e) {

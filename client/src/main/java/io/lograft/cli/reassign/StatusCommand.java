@@ -65,7 +65,8 @@ final class StatusCommand extends ReassignVerb {
         return printResult(context, cluster, moves, checked);
     }
 
-    private int printResult(CliContext context, Lograft cluster, List<Move> moves, Map<TopicPartition, List<Integer>> wanted) {
+    private int printResult(
+            CliContext context, Lograft cluster, List<Move> moves, Map<TopicPartition, List<Integer>> wanted) {
         Map<TopicPartition, List<Integer>> settled =
                 wanted.isEmpty() ? Map.of() : ExecuteCommand.settled(cluster, wanted.keySet());
         List<TopicPartition> different = wanted.keySet().stream()

@@ -90,7 +90,8 @@ public final class Calls {
         };
     }
 
-    private <Q, R> void anyBroker(Question<Q, R> question, long timeoutMs, AttemptPolicy policy, Consumer<Reply<R>> done) {
+    private <Q, R> void anyBroker(
+            Question<Q, R> question, long timeoutMs, AttemptPolicy policy, Consumer<Reply<R>> done) {
         long deadlineMs = ClientLoop.nowMs() + timeoutMs;
         loop.execute(() -> new Attempts<>(question, deadlineMs, policy, done).next());
     }

@@ -58,7 +58,9 @@ public final class Metadata {
     private volatile Failure outage;
 
     private record Waiter(
-            Predicate<ClusterView> isEnough, MetadataDeadline deadline, CompletableFuture<Calls.Reply<ClusterView>> done) {}
+            Predicate<ClusterView> isEnough,
+            MetadataDeadline deadline,
+            CompletableFuture<Calls.Reply<ClusterView>> done) {}
 
     Metadata(ClientLoop loop, Connections connections) {
         this.loop = loop;
@@ -97,7 +99,8 @@ public final class Metadata {
                 done.complete(new Calls.Reply<>(view, null));
                 return;
             }
-            Waiter waiter = new Waiter(isEnough, new MetadataDeadline(timeoutMs, timeoutMsMax, ClientLoop.nowMs()), done);
+            Waiter waiter =
+                    new Waiter(isEnough, new MetadataDeadline(timeoutMs, timeoutMsMax, ClientLoop.nowMs()), done);
             waiters.add(waiter);
             checkDeadline(waiter);
         });

@@ -234,9 +234,7 @@ public final class OffsetLookup {
                 metadata.hint(WireBytes.topicId(answer.getTopicId()), partition.partition(), answer.getLeaderHint());
             }
             if (answer.hasFailure()) {
-                failed(
-                        partition,
-                        WireFailures.read(answer.getFailure()));
+                failed(partition, WireFailures.read(answer.getFailure()));
             } else {
                 answers.put(
                         partition,

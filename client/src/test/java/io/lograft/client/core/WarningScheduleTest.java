@@ -16,7 +16,8 @@ class WarningScheduleTest {
         assertThat(at(WarningSchedule.LASTING_MS, "a", "b")).containsExactly("a");
         assertThat(at(2 * WarningSchedule.LASTING_MS, "a", "b")).containsExactly("b");
         assertThat(at(WarningSchedule.AGAIN_MS, "a", "b")).isEmpty();
-        assertThat(at(WarningSchedule.LASTING_MS + WarningSchedule.AGAIN_MS, "a", "b")).containsExactly("a");
+        assertThat(at(WarningSchedule.LASTING_MS + WarningSchedule.AGAIN_MS, "a", "b"))
+                .containsExactly("a");
     }
 
     @Test

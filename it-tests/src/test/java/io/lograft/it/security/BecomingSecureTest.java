@@ -1,7 +1,5 @@
 package io.lograft.it.security;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -17,6 +15,8 @@ import io.lograft.it.load.Audit;
 import io.lograft.it.load.KafkaLoad;
 import io.lograft.it.load.LoadShape;
 import io.lograft.it.load.RecordLoad;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +91,8 @@ class BecomingSecureTest {
     }
 
     private void killLeader(Lograft own, RecordLoad load) {
-        List<Integer> leader = List.of(own.admin().describeTopic("secure").partitions().getFirst().leader());
+        List<Integer> leader = List.of(
+                own.admin().describeTopic("secure").partitions().getFirst().leader());
         brokers.kill(leader);
         load.awaitAcknowledged(load.acknowledgedCount() + RATE, Operator.WAIT);
         brokers.restart(leader);
@@ -110,7 +111,7 @@ class BecomingSecureTest {
                         KafkaLoad.start(own, SecureCluster.kafkaSettings(brokers, files.resolve("users/kafka")));
                 Lograft old = connect(former.directory())) {
             renew("--ca switch");
-generated.reloadCertificate();
+            generated.reloadCertificate();
             assertThat(old.admin().listTopics()).isNotEmpty();
             renew("--ca finish");
             Eventually.holds(
@@ -119,7 +120,7 @@ generated.reloadCertificate();
                     () -> String.valueOf(catchThrowable(old.admin()::listTopics))
                             .contains("authority that is not trusted"));
             // Until the streams between brokers that began under the former authority have been cut.
-load.awaitAcknowledged(load.acknowledgedCount() + 7 * RATE, Operator.WAIT);
+            load.awaitAcknowledged(load.acknowledgedCount() + 7 * RATE, Operator.WAIT);
             Audit.Report report = kafka.finish(Operator.WAIT);
             report.assertClean();
             assertThat(report.failed()).isZero();

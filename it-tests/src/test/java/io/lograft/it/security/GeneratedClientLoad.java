@@ -1,23 +1,24 @@
 package io.lograft.it.security;
 
-import io.lograft.wire.CallHeaders;
-import java.io.IOException;
-import io.lograft.proto.v1.LogServiceGrpc;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.StatusException;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.BlockingClientCall;
+import io.grpc.stub.MetadataUtils;
+import io.lograft.client.tls.TlsFiles;
+import io.lograft.client.transport.ChannelSecurity;
 import io.lograft.it.Operator;
+import io.lograft.proto.v1.LogServiceGrpc;
+import io.lograft.proto.v1.NewRecord;
+import io.lograft.proto.v1.PublishOneRequest;
 import io.lograft.proto.v1.PublishRequest;
 import io.lograft.proto.v1.PublishResponse;
-import io.grpc.stub.MetadataUtils;
-import io.grpc.netty.NettyChannelBuilder;
+import io.lograft.wire.CallHeaders;
+import java.io.IOException;
 import java.nio.file.Path;
-import io.lograft.proto.v1.NewRecord;
-import io.lograft.client.transport.ChannelSecurity;
-import io.lograft.proto.v1.PublishOneRequest;
-import io.lograft.client.tls.TlsFiles;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.grpc.stub.BlockingClientCall;
-import io.grpc.StatusException;
-import io.grpc.Metadata;
 import java.util.concurrent.FutureTask;
 
 /**
@@ -37,11 +38,17 @@ final class GeneratedClientLoad implements AutoCloseable {
     GeneratedClientLoad(String address, String topic, Path certificateHolder, Path passwordHolder) throws IOException {
         this.topic = topic;
         files = new TlsFiles(certificateHolder, any -> {});
-        certified = NettyChannelBuilder.forTarget(address).sslContext(ChannelSecurity.context(files::content)).build();
+        certified = NettyChannelBuilder.forTarget(address)
+                .sslContext(ChannelSecurity.context(files::content))
+                .build();
         withPassword = SecureCluster.channel(address, passwordHolder);
         Metadata signIn = new Metadata();
-        signIn.put(CallHeaders.AUTHORIZATION, SecureCluster.basic(passwordHolder.getFileName().toString()));
-        stream = LogServiceGrpc.newBlockingV2Stub(withPassword).withInterceptors(MetadataUtils.newAttachHeadersInterceptor(signIn)).publish();
+        signIn.put(
+                CallHeaders.AUTHORIZATION,
+                SecureCluster.basic(passwordHolder.getFileName().toString()));
+        stream = LogServiceGrpc.newBlockingV2Stub(withPassword)
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(signIn))
+                .publish();
         Thread.ofPlatform().daemon().start(rounds);
     }
 
@@ -52,8 +59,16 @@ final class GeneratedClientLoad implements AutoCloseable {
     private int write() throws StatusException, InterruptedException {
         int count = 0;
         for (; !isClosed; count++) {
-            LogServiceGrpc.newBlockingStub(certified).publishOne(PublishOneRequest.newBuilder().setTopic(topic).setRecord(NewRecord.getDefaultInstance()).build());
-            stream.write(PublishRequest.newBuilder().setCorrelationId(count).setTopic(topic).setRecord(NewRecord.getDefaultInstance()).build());
+            LogServiceGrpc.newBlockingStub(certified)
+                    .publishOne(PublishOneRequest.newBuilder()
+                            .setTopic(topic)
+                            .setRecord(NewRecord.getDefaultInstance())
+                            .build());
+            stream.write(PublishRequest.newBuilder()
+                    .setCorrelationId(count)
+                    .setTopic(topic)
+                    .setRecord(NewRecord.getDefaultInstance())
+                    .build());
             assertThat(stream.read()).matches(answer -> !answer.hasFailure());
         }
         return count;

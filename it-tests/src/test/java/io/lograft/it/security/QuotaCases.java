@@ -1,9 +1,8 @@
 package io.lograft.it.security;
 
-import java.util.Collections;
-import com.google.protobuf.ByteString;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.lograft.access.AccessRule;
 import io.lograft.access.Operation;
@@ -23,6 +22,7 @@ import io.lograft.proto.v1.PublishOneRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -84,14 +84,21 @@ abstract class QuotaCases {
     void moreRequestsThanTheBrokerCanHoldAreSlowedAndNotRefused() throws Exception {
         cluster.userWithTopic("crowd");
         ManagedChannel channel = SecureCluster.channel(cluster.brokers.address(1), cluster.certified("crowd"));
-        PublishOneRequest large = PublishOneRequest.newBuilder().setTopic("crowd")
-                .setRecord(NewRecord.newBuilder().setValue(ByteString.copyFrom(new byte[900_000]))).build();
+        PublishOneRequest large = PublishOneRequest.newBuilder()
+                .setTopic("crowd")
+                .setRecord(NewRecord.newBuilder().setValue(ByteString.copyFrom(new byte[900_000])))
+                .build();
         Callable<Object> publish = () -> LogServiceGrpc.newBlockingStub(channel).publishOne(large);
         limit("--user crowd producer_byte_rate=100");
         try {
             publish.call();
-            List<Future<Object>> waiting = Collections.nCopies(30, publish).stream().map(threads::submit).toList();
-            try (Consumer reader = cluster.admin().consumer(ConsumerOptions.builder().offsetReset(OffsetReset.EARLIEST).build())) {
+            List<Future<Object>> waiting = Collections.nCopies(30, publish).stream()
+                    .map(threads::submit)
+                    .toList();
+            try (Consumer reader = cluster.admin()
+                    .consumer(ConsumerOptions.builder()
+                            .offsetReset(OffsetReset.EARLIEST)
+                            .build())) {
                 reader.assign(new TopicPartition("crowd", 0));
                 reader.seek(new TopicPartition("crowd", 0), 1);
                 assertThat(reader.poll(Operator.WAIT)).as("served on credit").isNotEmpty();

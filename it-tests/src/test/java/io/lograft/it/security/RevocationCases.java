@@ -24,9 +24,7 @@ import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.SubscribeRequest;
 import io.lograft.proto.v1.SubscribeResponse;
 import io.lograft.wire.CallHeaders;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -160,7 +158,6 @@ abstract class RevocationCases {
             producer.send(ProducerRecord.of(topic, value)).join();
         }
     }
-
 
     private static SubscribeRequest.Start.Builder fromStart(String topic) {
         return SubscribeRequest.Start.newBuilder()

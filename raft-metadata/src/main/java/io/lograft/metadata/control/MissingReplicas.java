@@ -54,7 +54,8 @@ public final class MissingReplicas {
                 continue;
             }
             if (topic.partitions().stream().allMatch(partition -> partition.wantedReplicaCount() >= wanted)) {
-                records.add(topic.withGrowth(topic.growth().withWantedReplicas(0)).toRecord());
+                records.add(
+                        topic.withGrowth(topic.growth().withWantedReplicas(0)).toRecord());
             }
             topic.partitions().stream()
                     .filter(partition ->
@@ -83,7 +84,8 @@ public final class MissingReplicas {
                         .orElse(partition.replicas().size());
                 if (topic.growth().wantedReplicaCount() > 0
                         && count < image.partition(partition.id()).orElseThrow().wantedReplicaCount()) {
-                    topics.add(topic.withGrowth(topic.growth().withWantedReplicas(0)).toRecord());
+                    topics.add(topic.withGrowth(topic.growth().withWantedReplicas(0))
+                            .toRecord());
                 }
             }
         }

@@ -28,7 +28,8 @@ public record UncleanElection(PartitionId partition, String topic, PartitionImag
         if (records.isPresent()) {
             for (MetadataRecord record : records.get()) {
                 if (record instanceof PartitionRecord changed) {
-                    now.topic(changed.id().topic()).ifPresent(topic -> addIfUnclean(before, topic, changed.id(), found));
+                    now.topic(changed.id().topic())
+                            .ifPresent(topic -> addIfUnclean(before, topic, changed.id(), found));
                 }
             }
             return found;
@@ -41,7 +42,8 @@ public record UncleanElection(PartitionId partition, String topic, PartitionImag
         return found;
     }
 
-    private static void addIfUnclean(ClusterImage before, TopicImage topic, PartitionId id, List<UncleanElection> found) {
+    private static void addIfUnclean(
+            ClusterImage before, TopicImage topic, PartitionId id, List<UncleanElection> found) {
         PartitionImage state = topic.partition(id.partition()).orElse(null);
         if (state == null || !state.isUnclean()) {
             return;

@@ -40,13 +40,13 @@ public record QuorumStatus(
         }
 
         /** True if the voter has answered the leader recently, even with a refusal. */
-        public boolean isHeard() {
+        public boolean isInContact() {
             return silentMs >= 0 && silentMs <= SILENT_MS_MAX;
         }
 
         /** True if the voter has answered recently, and has acknowledged something to this leader. */
         public boolean answers() {
-            return isHeard() && matchIndex >= 0;
+            return isInContact() && matchIndex >= 0;
         }
     }
 

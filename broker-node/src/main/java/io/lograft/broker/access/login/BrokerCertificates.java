@@ -42,7 +42,7 @@ public final class BrokerCertificates {
         this.clock = clock;
     }
 
-    /** What a broker's files must be like for the other brokers to take it for this one. */
+    /** The checks that a broker's files must pass for other brokers to recognise it. */
     public static TlsFiles.Demand demandOf(BrokerId broker) {
         return content -> {
             TlsFiles.Own own = content.own()
@@ -71,9 +71,10 @@ public final class BrokerCertificates {
     }
 
     /**
-     * Whose a chain is. Other authorities choose their common names freely, so their users are known by the whole subject.
+     * Whose a chain is. Other authorities choose their common names freely, so their users are known by the whole
+     * subject.
      *
-     * @throws CertificateException with the cause, where it is nobody's
+     * @throws CertificateException with the cause, where the chain proves no identity
      */
     public Identity identify(List<X509Certificate> chain, String host) throws CertificateException {
         if (chain.isEmpty()) {
@@ -105,7 +106,9 @@ public final class BrokerCertificates {
         }
     }
 
-    /** Whose a session is by now; empty where its certificate counts no longer. Checks signatures only after a reload. */
+    /**
+     * Whose a session is by now; empty where its certificate counts no longer. Checks signatures only after a reload.
+     */
     public Optional<Identity> holder(SSLSession session) {
         record Judged(TlsFiles.Content by, Instant until, Identity holder) {}
         TlsFiles.Content now = files.content();
@@ -135,7 +138,7 @@ public final class BrokerCertificates {
                 .toList());
     }
 
-    /** What an operator should see to; empty for nothing. */
+    /** A note on expiring or unusable certificates; empty where all is well. */
     public String note() {
         Duration left = Duration.between(now(), expiry());
         String when = left.isNegative() ? "has expired" : "expires within " + Amount.of(left.toDays() + 1, "day");

@@ -10,7 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** The queue in front of a slow check. One host cannot fill it, and calls that show the same share a place. Safe for use by several threads. */
+/**
+ * The queue in front of a slow check. One host cannot fill it, and calls that show the same share a place. Safe for use
+ * by several threads.
+ */
 final class Desk {
     static final int OF_HOST_MAX = 32;
 

@@ -50,7 +50,7 @@ public final class Logins {
         this.forTokens = new Desk(tokenWorker);
     }
 
-    /** That nobody can guess. */
+    /** A text that cannot be guessed. */
     public static String randomText() {
         byte[] bytes = new byte[SECRET_BYTES];
         RANDOM.nextBytes(bytes);
@@ -98,7 +98,10 @@ public final class Logins {
         }
     }
 
-    /** False for no header {@code authorization}, and where plaintext is served: it may be meant for a proxy in front then. */
+    /**
+     * False for no header {@code authorization}, and where plaintext is served: it may be meant for a proxy in front
+     * then.
+     */
     public boolean isMeant(String header, boolean isEncrypted) {
         return header != null && (isEncrypted || gatekeeper.isEnforcing());
     }

@@ -14,7 +14,7 @@ public interface SaslExchange {
     String PLAIN = "PLAIN";
     String OAUTHBEARER = "OAUTHBEARER";
 
-    /** What to answer, and after the last message who it is. */
+    /** The broker's answer, and after the last message the client's identity. */
     record Step(String answer, Optional<Identity> identity) {
         static Step done(Identity identity) {
             return new Step("", Optional.of(identity));

@@ -26,7 +26,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Checks JSON Web Tokens by the keys that their issuer publishes. Blocks to fetch those; safe for use by several threads. */
+/**
+ * Checks JSON Web Tokens by the keys that their issuer publishes. Blocks to fetch those; safe for use by several
+ * threads.
+ */
 public final class Tokens {
     /** Issuer and audience are demanded: a token for another service must not open this one. */
     public record Settings(URL keys, String issuer, Set<String> audiences, String userClaim) {}
@@ -40,7 +43,7 @@ public final class Tokens {
 
     public Tokens(Settings settings) {
         userClaim = settings.userClaim();
-        // Public keys only: with HS256 anybody could sign by the published key.
+        // Public keys only: with HS256 any client could sign by the published key.
         Set<JWSAlgorithm> algorithms = new HashSet<>(JWSAlgorithm.Family.RSA);
         algorithms.addAll(JWSAlgorithm.Family.EC);
         processor.setJWSKeySelector(new JWSVerificationKeySelector<>(

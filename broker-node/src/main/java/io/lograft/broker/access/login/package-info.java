@@ -1,2 +1,2 @@
-/** Finds out who somebody is: by certificate, password or token. */
+/** Authenticates clients by certificate, password or token. */
 package io.lograft.broker.access.login;

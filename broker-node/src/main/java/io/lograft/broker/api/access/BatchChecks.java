@@ -169,7 +169,9 @@ final class BatchChecks {
         return request.toBuilder().clearGroupIds().addAllGroupIds(allowed).build();
     }
 
-    /** What is needed and was allowed is shown even if the right goes meanwhile, or its reader would start anew. */
+    /**
+     * Offsets that were allowed are shown even if the right goes meanwhile, or the consumer would reset its position.
+     */
     static void fetchOffsets(Judging<FetchOffsetsResponse> call, FetchOffsetsRequest request) {
         Set<ByteString> allowed = new HashSet<>();
         for (ByteString topic : request.getNeededTopicIdsList()) {

@@ -30,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One call as its service sees it. What the client sends waits here for the sign-in and for the quota, and is judged before
- * it is passed on. A service asks for the next message only after that, which holds the client back. A request
- * that finds no room to wait is served on credit; then the next request, or the end of the call, waits in its place.
+ * One call as its service sees it. A request waits here for the sign-in and for the quota, and is judged before it is
+ * passed on. A service asks for the next message only after that, which holds the client back. A request that finds no
+ * room to wait is served on credit; then the next request, or the end of the call, waits in its place.
  *
  * <p>Events of the network, of sign-ins and of timers run one at a time. Sending and ending exclude each other.
  */
@@ -240,7 +240,7 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
     }
 
     private void resume() {
- settleCredit();
+        settleCredit();
         passOn();
         if (isReady()) {
             tell(ServerCall.Listener::onReady);
@@ -261,7 +261,10 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
         return waitMs > 0;
     }
 
-    /** Ends the call if its sign-in or a right that it uses is gone. Its client calls again, and learns then whether it may. */
+    /**
+     * Ends the call if its sign-in or a right that it uses is gone. Its client calls again, and learns then whether it
+     * may.
+     */
     void judgeAgain() {
         events.execute(() -> {
             if (isServed()) {

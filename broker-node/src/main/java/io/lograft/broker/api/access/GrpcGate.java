@@ -34,11 +34,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import javax.net.ssl.SSLSession;
 
-/** Finds out whose each call is, and puts its method's rule between it and the service. Safe for use by several threads. */
+/**
+ * Finds out whose each call is, and puts its method's rule between it and the service. Safe for use by several threads.
+ */
 public final class GrpcGate extends ServerTransportFilter implements ServerInterceptor {
     private static final Attributes.Key<Peer> PEER = Attributes.Key.create("peer");
 
-    /** What a connection has shown. A refused certificate is judged anew at each call, as its authority may have come since. */
+    /**
+     * The facts of a connection. A refused certificate is judged again at each call, as its authority may have come
+     * since.
+     */
     private record Peer(String host, boolean isEncrypted, Lazy<Identity> certified) {}
 
     private final Gatekeeper gatekeeper;
@@ -128,7 +133,10 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
         return gated.listener();
     }
 
-    /** Serves the empty request in the place of a stranger's, which could take megabytes. All services are as healthy as their broker. */
+    /**
+     * Serves the empty request in the place of a stranger's, which could take megabytes. All services are as healthy as
+     * their broker.
+     */
     private static <Q, R> ServerCall.Listener<Q> answerUnread(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         ServerCall.Listener<Q> service = next.startCall(

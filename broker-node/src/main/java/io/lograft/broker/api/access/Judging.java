@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** What the rule of a method can do about one call. Owned by: the call's events. */
+/** The state of one call, as its method's rule uses it. Owned by: the call's events. */
 final class Judging<R> {
     private final Caller caller;
     private final Consumer<R> client;

@@ -20,9 +20,12 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.ToIntBiFunction;
 
-/** What one method needs, shows and costs. Put together once in {@link RpcRules}, and only read from then on. */
+/**
+ * The rights that one method needs, the filter of its answers, and its quota. Put together once in {@link RpcRules},
+ * and only read from then on.
+ */
 final class RpcRule<Q, R> {
-    /** Who may begin a call. */
+    /** The callers that may begin a call. */
     enum Audience {
         ANYBODY,
         SIGNED_IN,
@@ -139,7 +142,10 @@ final class RpcRule<Q, R> {
         new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, reason).raise();
     }
 
-    /** What is no message is passed on: bytes are judged by the broker that they are relayed to, and a malformed request ends its call. */
+    /**
+     * An undecoded request is passed on: bytes are judged by the broker that they are relayed to, and a malformed
+     * request ends its call.
+     */
     Q judge(Judging<R> call, Q request) {
         if (!(request instanceof Message message)) {
             return request;

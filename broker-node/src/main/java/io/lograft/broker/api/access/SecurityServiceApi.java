@@ -110,7 +110,7 @@ public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServic
                                 .build()));
     }
 
-    /** A rule for a host's name would match nobody, and one that denies would do so in vain. */
+    /** A rule for a host's name would match no client, and one that denies would do so in vain. */
     private static String address(String host) {
         return Rights.address(host)
                 .orElseThrow(

@@ -27,7 +27,10 @@ import io.lograft.record.NamedProducerId;
 import io.lograft.wire.WireBytes;
 import java.util.Optional;
 
-/** Calls that carry records. The streams of the SDK are shared by many topics, so a refusal is that of one batch or partition. */
+/**
+ * Calls that carry records. The streams of the SDK are shared by many topics, so a refusal is that of one batch or
+ * partition.
+ */
 final class StreamChecks {
     private static final int HEAD_BYTES = BatchHeader.PRODUCER_ID_POSITION + Long.BYTES;
 

@@ -7,7 +7,7 @@ import io.lograft.proto.v1.FetchPosition;
 /** Where a session is in one partition. Owned by: the session's loop. */
 final class FetchPositionState {
 
-    /** What happens to the position now. */
+    /** The states of a position. */
     enum Phase {
         /** The partition's loop is asked whether the offset may be read. */
         JUDGING,

@@ -1,10 +1,9 @@
 package io.lograft.broker.api.fetch;
 
-import io.lograft.broker.transport.Callers;
-import io.lograft.broker.access.Caller;
 import com.google.protobuf.ByteString;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.lograft.broker.access.Caller;
 import io.lograft.broker.api.ClusterFacts;
 import io.lograft.broker.api.Failures;
 import io.lograft.broker.api.fetch.FetchPositionState.Phase;
@@ -18,6 +17,7 @@ import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ReadView;
 import io.lograft.broker.service.Leaderships;
 import io.lograft.broker.service.ReadJudge;
+import io.lograft.broker.transport.Callers;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -45,7 +45,7 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
     private static final int PARTITION_BYTES_MAX = 8 << 20;
     private static final int POSITIONS_MAX = 100_000;
 
-    /** What all sessions of a broker share. */
+    /** The parts that all sessions of a broker share. */
     public record Environment(
             PartitionRegistry partitions, ClusterFacts facts, ReadJudge judge, BrokerMetrics metrics) {}
 
@@ -53,7 +53,7 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
     private final EventLoop loop;
     private final ServerCallStreamObserver<FetchResponse> observer;
     private final Optional<Caller> caller = Callers.current();
-private final AtomicBoolean isPumpQueued = new AtomicBoolean();
+    private final AtomicBoolean isPumpQueued = new AtomicBoolean();
     // Owned by the loop.
     private final Map<PartitionId, FetchPositionState> positions = new HashMap<>();
     private final Deque<FetchPositionState> turns = new ArrayDeque<>();
@@ -260,14 +260,14 @@ private final AtomicBoolean isPumpQueued = new AtomicBoolean();
     private void pump() {
         isPumpQueued.set(false);
         long startNs = System.nanoTime();
-int idle = 0;
+        int idle = 0;
         while (!isClosed && creditBytes > 0 && idle < turns.size() && observer.isReady()) {
             FetchPositionState state = turns.pollFirst();
             turns.addLast(state);
             idle = push(state) ? 0 : idle + 1;
         }
         caller.ifPresent(reader -> reader.chargeTime(System.nanoTime() - startNs));
-if (isClosed || creditBytes > 0) {
+        if (isClosed || creditBytes > 0) {
             return;
         }
         // Without credit nothing is read, but a lost leadership is still to be told.

@@ -5,8 +5,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.api.ClusterFacts;
 import io.lograft.broker.api.Failures;
-import io.lograft.broker.replica.Acks;
 import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.transport.Flushable;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.ProduceLimits;
@@ -93,11 +93,11 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
                 (outcome, appendTimeMs) -> completed(request, size, outcome, appendTimeMs));
     }
 
-    private static Acks acks(ProduceBatch request) {
+    private static RequiredAcks acks(ProduceBatch request) {
         return switch (request.getAcks()) {
-            case ACKS_LEADER -> Acks.LEADER;
-            case ACKS_NONE -> Acks.NONE;
-            case ACKS_ALL, ACKS_UNSPECIFIED, UNRECOGNIZED -> Acks.ALL;
+            case ACKS_LEADER -> RequiredAcks.LEADER;
+            case ACKS_NONE -> RequiredAcks.NONE;
+            case ACKS_ALL, ACKS_UNSPECIFIED, UNRECOGNIZED -> RequiredAcks.ALL;
         };
     }
 

@@ -80,7 +80,8 @@ final class ConfigAssembly {
                             ? advertised.get().get(i)
                             : new HostPort(reachableHost(address), address.port())));
         }
-        return new KafkaConfig(listeners, values.isChosen(ConfigKeys.LISTENERS), values.value(ConfigKeys.CREATES_TOPICS));
+        return new KafkaConfig(
+                listeners, values.isChosen(ConfigKeys.LISTENERS), values.value(ConfigKeys.CREATES_TOPICS));
     }
 
     private MetadataConfig metadata(BrokerId brokerId, NetworkConfig network) throws ConfigException {
@@ -102,7 +103,8 @@ final class ConfigAssembly {
         QuorumTimings usual = voters.size() == 1 ? QuorumTimings.single() : QuorumTimings.several();
         int min = values.optional(ConfigKeys.ELECTION_TIMEOUT_MIN).orElse(usual.electionMinMs());
         int max = values.optional(ConfigKeys.ELECTION_TIMEOUT_MAX).orElse(Math.max(2 * min, usual.electionMaxMs()));
-        values.require(max > min, ConfigKeys.ELECTION_TIMEOUT_MAX, "above metadata.election.timeout.min.ms (" + min + ")");
+        values.require(
+                max > min, ConfigKeys.ELECTION_TIMEOUT_MAX, "above metadata.election.timeout.min.ms (" + min + ")");
         QuorumTimings timings = new QuorumTimings(
                 min,
                 max,
@@ -156,12 +158,14 @@ final class ConfigAssembly {
                                 Compression.GZIP, values.value(ConfigKeys.GZIP_LEVEL),
                                 Compression.LZ4, values.value(ConfigKeys.LZ4_LEVEL),
                                 Compression.ZSTD, values.value(ConfigKeys.ZSTD_LEVEL))),
-                new TimestampRules(values.value(ConfigKeys.TIMESTAMP_BEFORE_MAX), values.value(ConfigKeys.TIMESTAMP_AFTER_MAX)));
+                new TimestampRules(
+                        values.value(ConfigKeys.TIMESTAMP_BEFORE_MAX), values.value(ConfigKeys.TIMESTAMP_AFTER_MAX)));
     }
 
     private CleanupConfig cleanup() throws ConfigException {
         RetentionConfig retention = new RetentionConfig(
-                values.millisOrHours(ConfigKeys.RETENTION_MS, ConfigKeys.RETENTION_HOURS), values.value(ConfigKeys.RETENTION_BYTES));
+                values.millisOrHours(ConfigKeys.RETENTION_MS, ConfigKeys.RETENTION_HOURS),
+                values.value(ConfigKeys.RETENTION_BYTES));
         CompactionConfig compaction = new CompactionConfig(
                 values.value(ConfigKeys.CLEANER_RATIO),
                 values.value(ConfigKeys.CLEANER_LAG_MIN),
@@ -188,7 +192,10 @@ final class ConfigAssembly {
                 ConfigKeys.SESSION_TIMEOUT,
                 "at least twice broker.heartbeat.interval.ms (" + heartbeat.toMillis() + ")");
         return new LivenessConfig(
-                heartbeat, session, values.value(ConfigKeys.DISCONNECT_GRACE), values.value(ConfigKeys.REPLICA_LAG_MAX));
+                heartbeat,
+                session,
+                values.value(ConfigKeys.DISCONNECT_GRACE),
+                values.value(ConfigKeys.REPLICA_LAG_MAX));
     }
 
     private GroupConfig groups() throws ConfigException {
@@ -207,7 +214,8 @@ final class ConfigAssembly {
                 values.value(ConfigKeys.GROUP_INITIAL_DELAY),
                 values.value(ConfigKeys.GROUP_MEMBERS_MAX),
                 values.value(ConfigKeys.OFFSET_METADATA_BYTES_MAX),
-                Duration.ofMinutes(values.value(ConfigKeys.OFFSETS_RETENTION_MINUTES)).toMillis());
+                Duration.ofMinutes(values.value(ConfigKeys.OFFSETS_RETENTION_MINUTES))
+                        .toMillis());
         return new GroupConfig(
                 settings,
                 values.value(ConfigKeys.OFFSETS_PARTITIONS),

@@ -198,7 +198,10 @@ public final class ConfigLoader {
         }
         if (!faults.isEmpty()) {
             throw new ConfigException(
-                    faults, unusableKafkaCount > 1 ? "bin/kafka-server-start.sh takes the file of a Kafka broker as it is" : "");
+                    faults,
+                    unusableKafkaCount > 1
+                            ? "bin/kafka-server-start.sh takes the file of a Kafka broker as it is"
+                            : "");
         }
         if (!passedOver.isEmpty()) {
             notes.add("passed over, as a Lograft broker does without these settings of Kafka: "

@@ -15,7 +15,10 @@ import java.util.TreeMap;
  * @param settings all that there are, by key
  */
 public record ConfigReading(
-        BrokerConfig config, SortedMap<String, String> changes, List<String> notes, Map<String, SettingValue> settings) {
+        BrokerConfig config,
+        SortedMap<String, String> changes,
+        List<String> notes,
+        Map<String, SettingValue> settings) {
 
     public ConfigReading {
         changes = Collections.unmodifiableSortedMap(new TreeMap<>(changes));

@@ -40,7 +40,8 @@ final class ConfigValues {
     void require(boolean holds, ConfigKey<?> key, String allowed) throws ConfigException {
         if (!holds) {
             SettingValue setting = settings.getOrDefault(
-                    key.name(), new SettingValue(key.defaultText() == null ? "(none)" : key.defaultText(), "the default"));
+                    key.name(),
+                    new SettingValue(key.defaultText() == null ? "(none)" : key.defaultText(), "the default"));
             throw key.refusal(setting.text(), setting.origin(), "", allowed);
         }
     }

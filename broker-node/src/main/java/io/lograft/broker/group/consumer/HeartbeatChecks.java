@@ -88,7 +88,9 @@ final class HeartbeatChecks {
         }
         if (CoordinatorAssignor.named(subscription.assignor()).isEmpty()) {
             return invalid("no assignor '" + shortened(subscription.assignor()) + "'; there are "
-                    + CoordinatorAssignor.ALL.stream().map(CoordinatorAssignor::name).toList());
+                    + CoordinatorAssignor.ALL.stream()
+                            .map(CoordinatorAssignor::name)
+                            .toList());
         }
         return TopicPattern.mistake(subscription.pattern())
                 .map(mistake -> new Refused(ErrorCode.INVALID_REQUEST, mistake));

@@ -21,13 +21,17 @@ import java.util.stream.Collectors;
  * the members' current holdings, so that another coordinator comes to a target that moves as little. Immutable.
  */
 final class TargetAssignment {
-    static final TargetAssignment NONE = new TargetAssignment(SubscribedTopics.NONE, CoordinatorAssignor.ALL.getFirst(), new TreeMap<>());
+    static final TargetAssignment NONE =
+            new TargetAssignment(SubscribedTopics.NONE, CoordinatorAssignor.ALL.getFirst(), new TreeMap<>());
 
     private final SubscribedTopics interest;
     private final CoordinatorAssignor assignor;
     private final SortedMap<String, SortedSet<PartitionId>> byMember;
 
-    private TargetAssignment(SubscribedTopics interest, CoordinatorAssignor assignor, SortedMap<String, SortedSet<PartitionId>> byMember) {
+    private TargetAssignment(
+            SubscribedTopics interest,
+            CoordinatorAssignor assignor,
+            SortedMap<String, SortedSet<PartitionId>> byMember) {
         this.interest = interest;
         this.assignor = assignor;
         this.byMember = byMember;
@@ -47,7 +51,8 @@ final class TargetAssignment {
                             member.identity().instanceId(), interest.topics().get(id), held));
         }
         CoordinatorAssignor assignor = wantedByMost(members);
-        return new TargetAssignment(interest, assignor, assignor.assign(new AssignorInput(inputs, interest.partitionCounts())));
+        return new TargetAssignment(
+                interest, assignor, assignor.assign(new AssignorInput(inputs, interest.partitionCounts())));
     }
 
     /** The first of all where several are wanted by equally many. */

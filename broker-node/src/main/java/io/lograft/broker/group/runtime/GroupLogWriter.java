@@ -2,8 +2,8 @@ package io.lograft.broker.group.runtime;
 
 import com.google.protobuf.ByteString;
 import io.lograft.broker.group.GroupRecord;
-import io.lograft.broker.replica.Acks;
 import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.ProduceWork;
 import io.lograft.model.ErrorCode;
 import io.lograft.record.BatchBuilder;
@@ -131,7 +131,7 @@ final class GroupLogWriter {
         ProduceWork work = new ProduceWork(
                 bytes,
                 BatchHeader.read(bytes, 0),
-                Acks.ALL,
+                RequiredAcks.ALL,
                 System.nanoTime(),
                 COMMIT_TIMEOUT_MS,
                 leaderEpoch,

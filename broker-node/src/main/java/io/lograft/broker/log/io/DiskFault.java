@@ -70,4 +70,9 @@ public enum DiskFault {
             default -> failed.getMessage() == null ? failed.toString() : failed.getMessage();
         };
     }
+
+    /** True for a lacking permission, which casts no doubt on earlier writes. */
+    public static boolean isDenial(IOException failed) {
+        return failed instanceof AccessDeniedException;
+    }
 }

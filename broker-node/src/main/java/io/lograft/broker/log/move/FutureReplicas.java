@@ -106,9 +106,14 @@ public final class FutureReplicas {
 
     /** Gives away a complete copy ({@link DeletedTrees}), if there is one. */
     public void giveAway(TopicPartition name, TopicId topic) throws IOException {
-        if (store.exists(future(name, topic))) {
+        if (has(name, topic)) {
             deleted.giveAway(future(name, topic), name.topic(), rest(name, topic));
         }
+    }
+
+    /** True where a complete copy of that replica is here. */
+    public boolean has(TopicPartition name, TopicId topic) throws IOException {
+        return store.exists(future(name, topic));
     }
 
     private static String future(TopicPartition name, TopicId topic) {

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which leader epoch wrote from which offset on; ascending, only epochs that have records. Immutable: each change makes a
- * new one.
+ * Which leader epoch wrote from which offset on; ascending, only epochs that have records. Immutable: each change makes
+ * a new one.
  */
 public final class EpochHistory {
     public static final EpochHistory EMPTY = new EpochHistory(List.of());

@@ -50,7 +50,7 @@ final class NamedSequences {
         }
         if (known == null) {
             return sent.previous() == 0
-                    ? SequenceCheck.New.INSTANCE
+                    ? SequenceCheck.NEW
                     : ProducerStates.refused(
                             ErrorCode.UNKNOWN_PRODUCER,
                             batch,
@@ -65,7 +65,7 @@ final class NamedSequences {
                             + ", is not in the log; the last one written is " + newest);
         }
         if (first > newest) {
-            return SequenceCheck.New.INSTANCE;
+            return SequenceCheck.NEW;
         }
         return last > newest
                 ? outOfOrder(batch, first, last, newest)

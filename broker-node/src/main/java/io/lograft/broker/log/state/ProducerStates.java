@@ -78,7 +78,7 @@ public final class ProducerStates {
     /** Whether the batch may be appended, is in the log, or must be refused. */
     public SequenceCheck check(BatchHeader batch, SentSequences sent) {
         if (!batch.hasProducer() || batch.isControl()) {
-            return SequenceCheck.New.INSTANCE;
+            return SequenceCheck.NEW;
         }
         Deque<Entry> known = producers.get(batch.producerId());
         if (NamedProducerId.isNamed(batch.producerId())) {
@@ -86,7 +86,7 @@ public final class ProducerStates {
         }
         if (known == null) {
             return batch.baseSequence() == 0 || sent.isOldestPending()
-                    ? SequenceCheck.New.INSTANCE
+                    ? SequenceCheck.NEW
                     : refused(
                             ErrorCode.UNKNOWN_PRODUCER,
                             batch,
@@ -98,7 +98,7 @@ public final class ProducerStates {
         }
         if (batch.producerEpoch() > last.epoch()) {
             return batch.baseSequence() == 0
-                    ? SequenceCheck.New.INSTANCE
+                    ? SequenceCheck.NEW
                     : refused(ErrorCode.OUT_OF_ORDER_SEQUENCE, batch, "a new epoch starts at sequence 0");
         }
         return checkSameEpoch(known, batch);
@@ -112,7 +112,7 @@ public final class ProducerStates {
         }
         int expected = next(known.getLast().lastSequence());
         if (batch.baseSequence() == expected) {
-            return SequenceCheck.New.INSTANCE;
+            return SequenceCheck.NEW;
         }
         boolean isOld = isBefore(batch.baseSequence(), expected) && isBefore(batch.lastSequence(), expected);
         return isOld

@@ -2,13 +2,12 @@ package io.lograft.broker.log.state;
 
 import io.lograft.model.ErrorCode;
 
-/** What the log knows about the sequence numbers of a batch that is to be appended. */
+/** The log's verdict on the sequence numbers of a batch that is to be appended. */
 public sealed interface SequenceCheck {
+    SequenceCheck NEW = new New();
 
     /** It continues its producer's sequence, or has no producer: append it. */
-    record New() implements SequenceCheck {
-        static final New INSTANCE = new New();
-    }
+    record New() implements SequenceCheck {}
 
     /** It is in the log already: answer with these offsets, once they are committed. */
     record Duplicate(long firstOffset, long lastOffset) implements SequenceCheck {}

@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compacts the replicas of this broker, one at a time, on a thread of its own: of those that are due the one with the
- * greatest part of dirty bytes first. What it works on belongs to the partitions' loops: they tell what there is to do, and
- * put what was written in its place. A replica whose compaction fails is set aside for a while, and the others go on.
+ * greatest part of dirty bytes first. The logs belong to the partitions' loops, which plan each compaction and put its
+ * segments in place. A replica whose compaction fails is set aside for a while, and the others go on.
  *
  * <p>{@link #start} and {@link #close} may be called by any thread; all else belongs to its own.
  */
@@ -44,7 +44,7 @@ public final class Compactor implements AutoCloseable {
     private static final long SET_ASIDE_MS_MAX = 3_600_000;
 
     /**
-     * What it may take.
+     * The compactor's limits.
      *
      * @param mapBytesMax memory for the newest offset of each key; where there are more keys it takes several runs
      * @param bufferBytes memory for what is written
@@ -59,7 +59,7 @@ public final class Compactor implements AutoCloseable {
     /** A replica that failed, until when it is left alone, and how long it was the last time. */
     private record SetAside(long untilMs, long pauseMs) {}
 
-    /** What there is to do with one replica. */
+    /** A replica with the plan of its compaction. */
     private record Candidate(PartitionRuntime partition, CompactionPolicy.Plan plan) {}
 
     private final PartitionRegistry registry;
@@ -149,7 +149,7 @@ public final class Compactor implements AutoCloseable {
                         .flatMap(plan -> plan)
                         .ifPresent(plan -> candidates.add(new Candidate(entry.getKey(), plan)));
             } catch (IOException failed) {
-                // The loop has told whoever has to know.
+                // The partition's loop has reported the failure.
                 LOG.debug("{}: {}", entry.getKey().name(), failed.toString());
             }
         }
@@ -157,7 +157,7 @@ public final class Compactor implements AutoCloseable {
         return candidates;
     }
 
-    /** What a loop answers; empty where the replica has stopped, or this thread is to stop. */
+    /** Waits for a loop's answer; empty where the replica has stopped, or this thread is to stop. */
     private <T> Optional<T> answered(CompletableFuture<T> answer) throws IOException, InterruptedException {
         while (!isStopped(0)) {
             try {
@@ -288,7 +288,7 @@ public final class Compactor implements AutoCloseable {
         partition.readFailed(failure);
     }
 
-    /** What the compactions of this broker did, for metrics. Written by the compactor's thread, read by any. */
+    /** Counts this broker's compactions, for metrics. Written by the compactor's thread, read by any. */
     public static final class Figures {
         private static final double MS_PER_SECOND = 1000;
 

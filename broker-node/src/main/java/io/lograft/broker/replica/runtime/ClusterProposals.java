@@ -3,7 +3,7 @@ package io.lograft.broker.replica.runtime;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.model.PartitionId;
 
-/** What replicas ask of the controller. Safe for use by several threads; never blocks. */
+/** The requests of replicas to the controller. Safe for use by several threads; never blocks. */
 public interface ClusterProposals {
 
     /** Proposes an in-sync set; what became of it is read from the metadata. */

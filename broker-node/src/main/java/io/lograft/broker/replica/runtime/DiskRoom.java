@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How many bytes of records the disk still takes. A reserve stays free for everything else: with it the checkpoints, the
- * epochs of logs and the metadata of a voter on the same disk can be written while records are refused, so that the
+ * How many bytes of records the disk still takes. A reserve stays free for everything else: with it the checkpoints,
+ * the epochs of logs and the metadata of a voter on the same disk can be written while records are refused, so that the
  * broker goes on serving reads, and writing resumes by itself. Measured now and then; in between what is appended is
  * counted. Safe for use by several threads.
  */
@@ -23,7 +23,7 @@ public final class DiskRoom {
     private final AtomicLong leftBytes = new AtomicLong(Long.MAX_VALUE);
     private volatile long withheldBytes;
     private volatile boolean isShort;
-    /** As of the last measurement. Owned by: whoever measures. */
+    /** As of the last measurement. Owned by: storage thread. */
     private boolean isToldShort;
 
     static long reserveBytes(long totalBytes) {
@@ -31,7 +31,7 @@ public final class DiskRoom {
     }
 
     /** Measures the disk of that directory, and tells where records are refused from now on, or taken again. */
-    void measure(LogDirectory directory) {
+    public void measure(LogDirectory directory) {
         try {
             if (measured(directory.usableBytes(), directory.totalBytes())) {
                 LOG.warn(
@@ -46,7 +46,9 @@ public final class DiskRoom {
         }
     }
 
-    /** Takes note of what the disk says; true where records are refused from now on and were taken before, or reverse. */
+    /**
+     * Takes note of what the disk says; true where records are refused from now on and were taken before, or reverse.
+     */
     boolean measured(long usableBytes, long totalBytes) {
         long reserve = reserveBytes(totalBytes) + withheldBytes;
         long wanted = isShort ? reserve + reserve / RESUME_PART : reserve;
@@ -63,8 +65,8 @@ public final class DiskRoom {
     }
 
     /**
-     * Takes room for an append; false where there is not enough. Then the disk counts as full, even where a smaller append
-     * would have its room still: what the disk does must not depend on which batch comes next.
+     * Takes room for an append; false where there is not enough. Then the disk counts as full, even where a smaller
+     * append would have its room still: what the disk does must not depend on which batch comes next.
      */
     boolean take(int bytes) {
         if (!isShort && leftBytes.addAndGet(-bytes) >= 0) {

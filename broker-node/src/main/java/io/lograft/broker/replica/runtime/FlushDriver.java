@@ -2,13 +2,9 @@ package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.log.FlushRound;
 import io.lograft.broker.log.PartitionLog;
-import io.lograft.broker.log.io.Deletion;
-import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.replica.ReplicaEvent;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,20 +16,20 @@ final class FlushDriver {
     private static final Logger LOG = LoggerFactory.getLogger(FlushDriver.class);
     private static final long ROOM_RETRY_MS = 1_000;
 
-    private final PartitionRuntime partition;
+    private final ReplicaContext partition;
     private final PartitionLog log;
     private final Ports ports;
+    private final BackgroundWork rounds = new BackgroundWork();
     private boolean isWanted;
-    private boolean isRunning;
-    private boolean isWaitingForRoom;
-    private final Deque<Deletion> deletions = new ArrayDeque<>();
-    private boolean isDeleting;
-    private Runnable atIdle;
+    /** After a failed fsync a later one proves nothing. */
+    private boolean hasFailed;
 
-    FlushDriver(PartitionRuntime partition, PartitionLog log, Ports ports) {
+    private boolean isWaitingForRoom;
+
+    FlushDriver(ReplicaContext partition) {
         this.partition = partition;
-        this.log = log;
-        this.ports = ports;
+        this.log = partition.log();
+        this.ports = partition.ports();
     }
 
     /** Something was written that is to be on disk. */
@@ -43,11 +39,11 @@ final class FlushDriver {
 
     /** Begins a round unless one runs. */
     void startIfNeeded() {
-        if (!isWanted || isRunning || isWaitingForRoom || partition.isStopped() || !log.needsFlush()) {
+        if (!isWanted || hasFailed || !rounds.mayBegin() || isWaitingForRoom || !log.needsFlush()) {
             return;
         }
         isWanted = false;
-        isRunning = true;
+        rounds.begin();
         FlushRound round = log.beginFlush();
         ports.flushThreads().execute(() -> run(round));
     }
@@ -62,14 +58,15 @@ final class FlushDriver {
             partition.loop().execute(() -> outOfRoom(round, full));
         } catch (IOException failed) {
             partition.loop().execute(() -> {
-                isRunning = false;
-                partition.storageFailed(failed);
-                tellIdle();
+                fail(failed);
+                rounds.end();
             });
         }
     }
 
-    /** The records are on the disk, but a side file of theirs has no room: the round counts for nothing and is repeated. */
+    /**
+     * The records are on the disk, but a side file of theirs has no room: the round counts for nothing and is repeated.
+     */
     private void outOfRoom(FlushRound round, DiskFullException full) {
         LOG.warn("{}: a flush waits for room on the disk: {}", partition.name(), full.getMessage());
         isWanted = true;
@@ -82,7 +79,7 @@ final class FlushDriver {
     }
 
     private void completed(FlushRound round) {
-        isRunning = false;
+
         try {
             if (!log.completeFlush(round)) {
                 // It counts for nothing; the next one begins at the end of the turn.
@@ -90,69 +87,22 @@ final class FlushDriver {
             }
             partition.on(ReplicaEvent.Flushed.INSTANCE);
         } catch (IOException failed) {
-            partition.storageFailed(failed);
+            fail(failed);
         }
-        tellIdle();
+        rounds.end();
     }
 
-    /**
-     * Runs the task once neither a round nor a deletion is under way; none begins any more then, as the partition has
-     * stopped. What is still to be deleted goes when the directory is opened again, or with it.
-     */
-    void whenIdle(Runnable task) {
-        atIdle = task;
-        deletions.clear();
-        tellIdle();
+    private void fail(IOException failed) {
+        hasFailed = true;
+        partition.storageFailed(failed);
     }
 
-    private void tellIdle() {
-        if (atIdle != null && !isRunning && !isDeleting) {
-            Runnable task = atIdle;
-            atIdle = null;
-            task.run();
-        }
+    boolean hasFailed() {
+        return hasFailed;
     }
 
-    /** Deletes the files of segments that left the log, on a flush thread, one at a time so that flushes have theirs. */
-    void deleteDiscarded() {
-        deletions.addAll(log.takeDiscarded());
-        deleteNext();
-    }
-
-    private void deleteNext() {
-        Deletion next = isDeleting || partition.isStopped() ? null : deletions.poll();
-        if (next != null) {
-            isDeleting = true;
-            ports.flushThreads().execute(() -> delete(next));
-        }
-    }
-
-    private void delete(Deletion segment) {
-        try {
-            segment.run();
-            if (segment.recordBytes() > 0) {
-                ports.metrics().deleted(segment.recordBytes());
-            }
-            partition.loop().execute(this::deleted);
-        } catch (IOException failed) {
-            partition.loop().execute(() -> {
-                if (DiskFault.of(failed) == DiskFault.FILE) {
-                    // No record depends on it; it is tried again when the log is opened.
-                    LOG.warn(
-                            "{}: a segment that left the log takes room still: {}",
-                            partition.name(),
-                            DiskFault.inWords(failed));
-                } else {
-                    partition.storageFailed(failed);
-                }
-                deleted();
-            });
-        }
-    }
-
-    private void deleted() {
-        isDeleting = false;
-        deleteNext();
-        tellIdle();
+    /** Begins no further round, and runs the task once none is under way. */
+    void stop(Runnable whenIdle) {
+        rounds.stop(whenIdle);
     }
 }

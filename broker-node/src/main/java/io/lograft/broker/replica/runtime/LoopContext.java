@@ -2,6 +2,7 @@ package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.replica.transport.Flushable;
+import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -9,19 +10,19 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * What the partitions of one event loop share: at the end of each batch of tasks, partitions that were touched end
- * their turn, then streams that were written to are flushed. Owned by: its loop, but for {@link #loop}.
+ * Ends the turns of one loop's partitions: at the end of each batch of tasks, partitions that were touched end their
+ * turn, then streams that were written to are flushed. Owned by: its loop, but for {@link #loop}.
  */
-final class LoopContext {
+public final class LoopContext {
     private final EventLoop loop;
     private final RetentionPace retention;
-    private final Consumer<PartitionRuntime> recorder;
+    private final Consumer<PartitionId> recorder;
     private final Set<Flushable> touchedStreams = new LinkedHashSet<>();
     private List<PartitionRuntime> touchedPartitions = new ArrayList<>();
     private List<PartitionRuntime> spare = new ArrayList<>();
 
     /** {@code recorder} has the log start of a partition written to the disk soon, and may be called by any thread. */
-    LoopContext(EventLoop loop, RetentionPace retention, Consumer<PartitionRuntime> recorder) {
+    public LoopContext(EventLoop loop, RetentionPace retention, Consumer<PartitionId> recorder) {
         this.loop = loop;
         this.retention = retention;
         this.recorder = recorder;
@@ -37,7 +38,7 @@ final class LoopContext {
     }
 
     /** The log starts elsewhere, which is to be on the disk soon. */
-    void logStartMoved(PartitionRuntime partition) {
+    void logStartMoved(PartitionId partition) {
         recorder.accept(partition);
     }
 

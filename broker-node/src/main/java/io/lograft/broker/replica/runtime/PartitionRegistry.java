@@ -26,7 +26,7 @@ public final class PartitionRegistry implements ReplicaInbox {
     }
 
     /** The first of numbers for a replica's Follow messages that no earlier run of it in this process has used. */
-    long firstFollowNumber(PartitionId partition) {
+    public long firstFollowNumber(PartitionId partition) {
         return followNumbers.merge(partition, FOLLOW_NUMBERS_PER_RUN, Long::sum);
     }
 
@@ -50,14 +50,14 @@ public final class PartitionRegistry implements ReplicaInbox {
         watchers.add(watcher);
     }
 
-    void add(PartitionRuntime runtime) {
+    public void add(PartitionRuntime runtime) {
         if (runtimes.putIfAbsent(runtime.id(), runtime) != null) {
             throw new IllegalStateException(runtime.name() + " runs already");
         }
         watchers.forEach(watcher -> watcher.added(runtime));
     }
 
-    void remove(PartitionRuntime runtime) {
+    public void remove(PartitionRuntime runtime) {
         if (runtimes.remove(runtime.id(), runtime)) {
             watchers.forEach(watcher -> watcher.removed(runtime));
         }

@@ -1,33 +1,25 @@
 package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.log.CorruptLogException;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.log.PartitionLog;
-import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.state.ProducerStates;
-import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.machine.Driver;
+import io.lograft.broker.machine.Interceptor;
 import io.lograft.broker.metrics.Traffic;
 import io.lograft.broker.produce.ProduceCheck;
 import io.lograft.broker.replica.FetchVerdict;
 import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.PartitionReplica;
-import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
-import io.lograft.broker.replica.transport.LeaderConnections;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -37,75 +29,71 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one replica: delivers events, executes effects, and tells those who wait. Owned by: partition loop. Only the
- * methods that say so may be called by other threads.
+ * Runs one replica on its loop, and is the way to it for all other threads. {@link LogEffects}, {@link PeerEffects} and
+ * {@link OpenRequests} execute its effects. Owned by: partition loop, but for the methods that say "any thread".
  */
 public final class PartitionRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionRuntime.class);
 
-    private final PartitionId id;
-    private final TopicPartition topicPartition;
+    private final ReplicaContext context;
     private final String name;
-    private final LoopContext context;
     private final PartitionLog log;
     private final PartitionReplica replica;
-    private final EffectExecutor executor;
+    private final Driver<ReplicaEvent, ReplicaEffect> driver;
+    private final OpenRequests requests;
+    private final LogEffects logEffects;
+    private final PeerEffects peerEffects;
     private final FlushDriver flushes;
-    private final RetentionCare retention;
-    private final Ports.StorageFailures failures;
-    private final BrokerMetrics metrics;
+    private final SegmentDeleter deleter;
+    private final RetentionCheck retention;
     private final Traffic traffic = new Traffic();
-    private final LeaderConnections leaders;
-    private final DiskRoom room;
-    private final Map<Long, ProduceWork> requests = new HashMap<>();
-    private final Map<Long, Consumer<ReplicaEffect.CompleteDeletion>> deletions = new HashMap<>();
     private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
-    private final List<ReplicaEffect> effects = new ArrayList<>();
-    private final Deque<ReplicaEvent> followUps = new ArrayDeque<>();
+    /** Completes once the replica has stopped and no other thread writes to its files. */
+    private final CompletableFuture<Void> idle = new CompletableFuture<>();
+
     private volatile ReadView view = ReadView.NOTHING;
     private volatile ProduceCheck produceCheck;
-    private long lastRequestId;
-    private boolean isTouched;
-    private boolean isExecuting;
     private volatile boolean isStopped;
     private volatile boolean areFilesHeld;
     private volatile boolean hasFailed;
+    private boolean isTouched;
     private boolean hasViewChanged;
-    private ReplicaSpec.Joining joining;
     private long tickDueMs = Long.MAX_VALUE;
     /** The checkpoint that is on disk; null as long as none of this replica is. */
     private LogDirectory.Checkpoint recorded;
 
-    PartitionRuntime(ReplicaSpec spec, LoopContext context, PartitionLog log, PartitionReplica replica, Ports ports) {
-        this.id = spec.id();
-        this.topicPartition = spec.name();
-        this.name = spec.name().toString();
-        this.produceCheck = new ProduceCheck(spec.produce());
-        this.joining = spec.joining();
-        this.context = context;
-        this.log = log;
-        this.replica = replica;
-        this.executor = new EffectExecutor(this, ports);
-        this.metrics = ports.metrics();
-        this.flushes = new FlushDriver(this, log, ports);
-        this.retention = new RetentionCare(this, spec.log().cleanup(), context.retention());
-        this.failures = ports.failures();
-        this.leaders = ports.leaders();
-        this.room = ports.room();
+    /** A pure replica with the log that it decides about. */
+    public record Core(
+            PartitionReplica replica, PartitionLog log, Interceptor<ReplicaEvent, ReplicaEffect> interceptor) {}
+
+    /** The replica is idle until its first {@link #configure}. */
+    public PartitionRuntime(ReplicaSpec spec, Core core, LoopContext turns, Ports ports) {
+        name = spec.name().toString();
+        log = core.log();
+        replica = core.replica();
+        produceCheck = new ProduceCheck(spec.produce());
+        context = new ReplicaContext(spec.id(), spec.name(), log, turns, ports, this::on);
+        driver = new Driver<>(replica::on, this::execute, turns.loop().clock()::nowMs, core.interceptor());
+        requests = new OpenRequests(context);
+        flushes = new FlushDriver(context);
+        deleter = new SegmentDeleter(context);
+        logEffects = new LogEffects(context, requests, flushes, traffic);
+        peerEffects = new PeerEffects(context);
+        retention = new RetentionCheck(context, spec.log().cleanup(), turns.retention());
     }
 
     public PartitionId id() {
-        return id;
+        return context.id();
     }
 
-    /** What clients write and read here. Any thread. */
+    /** Counts the bytes that clients write and read here. Any thread. */
     public Traffic traffic() {
         return traffic;
     }
 
     /** Counts a batch that was refused before it reached the replica. Any thread. */
     public void countRefusal(ErrorCode reason) {
-        metrics.produceRefused(reason);
+        context.ports().metrics().produceRefused(reason);
     }
 
     /** Topic name and partition number, for people. */
@@ -115,15 +103,15 @@ public final class PartitionRuntime {
 
     /** Topic name and partition number. */
     public TopicPartition topicPartition() {
-        return topicPartition;
+        return context.name();
     }
 
-    /** What checks the batches of clients. Any thread. */
+    /** The check for the batches of clients. Any thread. */
     public ProduceCheck produceCheck() {
         return produceCheck;
     }
 
-    /** What readers may know now. Any thread. */
+    /** The state that readers may rely on now. Any thread. */
     public ReadView view() {
         return view;
     }
@@ -138,7 +126,7 @@ public final class PartitionRuntime {
         return log;
     }
 
-    /** Registers somebody who is told when the view changes, on the partition's loop. Any thread. */
+    /** Registers a watcher that runs when the view changes, on the partition's loop. Any thread. */
     public void watch(Runnable watcher) {
         watchers.add(watcher);
     }
@@ -149,12 +137,12 @@ public final class PartitionRuntime {
     }
 
     /** Takes up what the metadata want now, from the next event on. Any thread. */
-    void configure(ReplicaSpec spec) {
+    public void configure(ReplicaSpec spec) {
         context.loop().execute(() -> {
             if (isStopped) {
                 return;
             }
-            joining = spec.joining();
+            peerEffects.throttle(spec.joining());
             log.reconfigure(spec.log());
             retention.reconfigure(spec.log().cleanup());
             if (!spec.produce().equals(produceCheck.rules())) {
@@ -165,28 +153,19 @@ public final class PartitionRuntime {
     }
 
     /**
-     * Deletes the records below an offset, see {@link ReplicaEvent.DeletionRequested}; the answer comes on the loop, once.
-     * Any thread; false as for {@link #produce}.
+     * Deletes the records below an offset, see {@link ReplicaEvent.DeletionRequested}; the answer comes on the loop,
+     * once. Any thread; false as for {@link #produce}.
      */
     public boolean deleteRecords(long beforeOffset, long timeoutMs, Consumer<ReplicaEffect.CompleteDeletion> answer) {
         return context.loop().tryExecute(() -> {
-            if (isStopped) {
-                answer.accept(refusedDeletion(ErrorCode.NOT_LEADER, name + " is no longer here"));
-            } else if (!retention.deletes()) {
-                answer.accept(refusedDeletion(
+            if (isStopped || retention.deletes()) {
+                requests.delete(beforeOffset, timeoutMs, answer);
+            } else {
+                answer.accept(OpenRequests.refusedDeletion(
                         ErrorCode.POLICY_VIOLATION,
                         name + ": with cleanup.policy=compact records go only when a newer one has their key"));
-            } else {
-                long requestId = ++lastRequestId;
-                deletions.put(requestId, answer);
-                long deadlineMs = context.loop().clock().nowMs() + timeoutMs;
-                on(new ReplicaEvent.DeletionRequested(requestId, beforeOffset, deadlineMs));
             }
         });
-    }
-
-    private static ReplicaEffect.CompleteDeletion refusedDeletion(ErrorCode code, String message) {
-        return new ReplicaEffect.CompleteDeletion(-1, code, message, -1);
     }
 
     /** Sends an event to the replica. Any thread. */
@@ -196,7 +175,7 @@ public final class PartitionRuntime {
 
     /** Takes a batch; false where the loop has too much to do, the work is not kept then. Any thread. */
     public boolean produce(ProduceWork work) {
-        return context.loop().tryExecute(() -> accept(work));
+        return context.loop().tryExecute(() -> requests.produce(work));
     }
 
     /** Asks what a fetch may get; the answer comes on the loop. Any thread; false as for {@link #produce}. */
@@ -226,63 +205,39 @@ public final class PartitionRuntime {
                 ErrorCode.NOT_LEADER, name + " is no longer here", Optional.empty(), -1, -1, -1, -1);
     }
 
-    private void accept(ProduceWork work) {
-        if (isStopped) {
-            work.reply()
-                    .complete(
-                            new ProduceOutcome.Refused(
-                                    ErrorCode.NOT_LEADER, name + " is no longer here", Optional.empty(), -1),
-                            -1);
-            context.touched(work.stream());
-            return;
-        }
-        long requestId = ++lastRequestId;
-        requests.put(requestId, work);
-        long deadlineMs = context.loop().clock().nowMs() + work.timeoutMs();
-        on(new ReplicaEvent.Produced(
-                requestId,
-                work.header(),
-                work.acks(),
-                deadlineMs,
-                work.clientLeaderEpoch(),
-                work.sequences(),
-                work.atOffset()));
-    }
+    // ---- a turn: all events of one batch of the loop
 
-    /** Delivers an event, now. Loop only. */
-    void on(ReplicaEvent event) {
-        if (isStopped) {
-            return;
-        }
+    private void on(ReplicaEvent event) {
         if (!isTouched) {
             isTouched = true;
-            context.touched(this);
+            context.turns().touched(this);
         }
-        if (isExecuting) {
-            followUps.addLast(event);
-            return;
-        }
-        deliverNow(event);
-        for (ReplicaEvent next = followUps.poll(); next != null && !isStopped; next = followUps.poll()) {
-            deliverNow(next);
-        }
+        driver.on(event);
     }
 
-    private void deliverNow(ReplicaEvent event) {
-        hasFailed |= event instanceof ReplicaEvent.StorageFailed;
-        effects.clear();
-        replica.on(event, context.loop().clock().nowMs(), effects);
-        isExecuting = true;
-        try {
-            for (int i = 0; i < effects.size() && !isStopped; i++) {
-                ReplicaEvent failure = executor.execute(effects.get(i));
-                if (failure != null) {
-                    followUps.addFirst(failure);
-                    break;
-                }
+    private ReplicaEvent execute(ReplicaEffect effect) {
+        switch (effect) {
+            case ReplicaEffect.OnLog onLog -> {
+                return logEffects.execute(onLog);
             }
-        } finally {
-            isExecuting = false;
+            case ReplicaEffect.ToPeer toPeer -> peerEffects.execute(toPeer);
+            case ReplicaEffect.ToClient toClient -> requests.execute(toClient);
+            case ReplicaEffect.HighWatermarkChanged changed -> hasViewChanged = true;
+            case ReplicaEffect.ToController toController -> tellController(toController);
+        }
+        return null;
+    }
+
+    private void tellController(ReplicaEffect.ToController effect) {
+        ClusterProposals proposals = context.ports().proposals();
+        switch (effect) {
+            case ReplicaEffect.ProposeIsr proposal -> proposals.proposeIsr(id(), proposal);
+            case ReplicaEffect.RequestHandOver request -> proposals.requestHandOver(id(), request);
+            case ReplicaEffect.FailReplica failure -> {
+                LOG.error("{}: this replica stops, an invariant is broken: {}", name, failure.reason());
+                proposals.replicaFailed(id(), failure.reason());
+                stopNow();
+            }
         }
     }
 
@@ -299,6 +254,9 @@ public final class PartitionRuntime {
     }
 
     private void publish() {
+        if (replica.failure().isPresent()) {
+            hasFailed = true;
+        }
         boolean isLeader = replica.isLeader();
         int epoch =
                 replica.configuration().map(PartitionConfiguration::leaderEpoch).orElse(-1);
@@ -330,36 +288,36 @@ public final class PartitionRuntime {
         }
     }
 
-    /** Stops running the replica; what waits is answered. Loop only. */
-    void stop() {
+    // ---- for the replica's host
+
+    /** Makes the replica refuse all further work, as its log is damaged; completes then. Any thread. */
+    public CompletableFuture<Void> halt(String reason) {
+        deliver(new ReplicaEvent.StorageFailed(reason));
+        return CompletableFuture.runAsync(() -> {}, context.loop());
+    }
+
+    /** Stops the replica and answers its open requests; completes once the log can be closed. Any thread. */
+    public CompletableFuture<Void> stop() {
+        context.loop().execute(this::stopNow);
+        return idle;
+    }
+
+    private void stopNow() {
         if (isStopped) {
             return;
         }
         isStopped = true;
-        leaders.forget(id);
+        driver.stop();
+        context.ports().leaders().forget(id());
         view = ReadView.NOTHING;
-        for (ProduceWork work : requests.values()) {
-            work.reply()
-                    .complete(
-                            new ProduceOutcome.Refused(
-                                    ErrorCode.OUTCOME_UNKNOWN,
-                                    "the replica of " + name + " stopped before the outcome was known",
-                                    Optional.empty(),
-                                    -1),
-                            -1);
-            context.touched(work.stream());
-        }
-        requests.clear();
-        List.copyOf(deletions.values())
-                .forEach(answer -> answer.accept(refusedDeletion(
-                        ErrorCode.OUTCOME_UNKNOWN, "the replica of " + name + " stopped before all had heard")));
-        deletions.clear();
+        requests.stop();
         watchers.forEach(Runnable::run);
         LOG.info("{} stopped here", name);
+        flushes.stop(() -> deleter.stop(() -> idle.complete(null)));
     }
 
-    /** What depends on time alone in the log. Loop only. */
-    void tickLog() {
+    /** Applies retention, expires producers and rolls an old segment. Loop only. */
+    public void tickLog() {
         try {
             retention.tick(replica, log);
             if (retention.isClockSound()) {
@@ -373,36 +331,22 @@ public final class PartitionRuntime {
             // The segment stays as it is, however old, until the next tick finds room for another.
             LOG.debug("{}: no room for a new segment: {}", name, full.getMessage());
         } catch (IOException failed) {
-            storageFailed(failed);
+            context.storageFailed(failed);
         }
-        flushes.deleteDiscarded();
-    }
-
-    /**
-     * Something was wrong with the files under this replica, and whoever cares is told. If the directory failed, the
-     * replica stops; if its log is damaged, it goes on with what can be read until it is given up. Loop only.
-     */
-    void storageFailed(IOException failed) {
-        report(failed);
-        if (!(failed instanceof CorruptLogException)) {
-            on(new ReplicaEvent.StorageFailed(DiskFault.inWords(failed)));
-        }
+        deleter.deleteDiscarded();
     }
 
     /** A reader could not read; what a damaged log means for the replica is seen to. Any thread. */
     public void readFailed(IOException failed) {
         if (Ports.StorageFailures.isOfOneReplica(failed)) {
-            report(failed);
+            context.report(failed);
         }
     }
 
-    /** Tells whoever cares whether it is this log that is damaged, or the directory that failed. Any thread. */
-    void report(IOException failed) {
-        failures.tell(id, name, failed);
-    }
-
-    /** What to checkpoint; null where nothing has changed since the last time, or the replica has stopped. Any thread. */
-    CompletableFuture<LogDirectory.Checkpoint> checkpoint() {
+    /**
+     * The next checkpoint; null where nothing has changed since the last time, or the replica has stopped. Any thread.
+     */
+    public CompletableFuture<LogDirectory.Checkpoint> checkpoint() {
         CompletableFuture<LogDirectory.Checkpoint> point = new CompletableFuture<>();
         context.loop().execute(() -> point.complete(isStopped ? null : changedCheckpoint()));
         return point;
@@ -426,7 +370,7 @@ public final class PartitionRuntime {
     }
 
     /** The checkpoint is on disk. Any thread. */
-    void checkpointed(LogDirectory.Checkpoint point) {
+    public void checkpointed(LogDirectory.Checkpoint point) {
         context.loop().execute(() -> {
             if (isStopped) {
                 return;
@@ -439,7 +383,7 @@ public final class PartitionRuntime {
                     on(ReplicaEvent.LogStartRecorded.INSTANCE);
                 }
             } catch (IOException failed) {
-                storageFailed(failed);
+                context.storageFailed(failed);
             }
         });
     }
@@ -449,7 +393,9 @@ public final class PartitionRuntime {
         T on(PartitionLog log, long highWatermark) throws IOException;
     }
 
-    /** Has something done with the log, for a thread that waits for it; null for a replica that has stopped. Any thread. */
+    /**
+     * Has something done with the log, for a thread that waits for it; null for a replica that has stopped. Any thread.
+     */
     public <T> CompletableFuture<T> withLog(LogWork<T> work) {
         CompletableFuture<T> done = new CompletableFuture<>();
         context.loop().execute(() -> {
@@ -458,7 +404,7 @@ public final class PartitionRuntime {
             } catch (DiskFullException full) {
                 done.completeExceptionally(full);
             } catch (IOException failed) {
-                storageFailed(failed);
+                context.storageFailed(failed);
                 done.completeExceptionally(failed);
             }
         });
@@ -477,17 +423,14 @@ public final class PartitionRuntime {
 
     /** True while records are refused for want of room. Any thread. */
     public boolean isDiskShort() {
-        return room.isShort();
-    }
-
-    /** Stops; the future completes once nothing uses the log any more, which can be closed then. Loop only. */
-    void stopForGood(CompletableFuture<PartitionRuntime> stopped) {
-        stop();
-        flushes.whenIdle(() -> stopped.complete(this));
+        return context.ports().room().isShort();
     }
 
     /** Flushes and closes the log of a replica that has stopped; the last checkpoint. Blocks for a few fsyncs. */
-    LogDirectory.Checkpoint closeLog() throws IOException {
+    public LogDirectory.Checkpoint closeLog() throws IOException {
+        if (flushes.hasFailed()) {
+            throw new IOException(name + " cannot be closed cleanly, as a flush has failed");
+        }
         log.closeCleanly();
         return checkpointNow();
     }
@@ -497,43 +440,11 @@ public final class PartitionRuntime {
     }
 
     /** True once something was wrong with its files so that it serves nothing more. Any thread. */
-    boolean hasFailed() {
+    public boolean hasFailed() {
         return hasFailed;
     }
 
-    ProduceWork request(long requestId) {
-        return requests.get(requestId);
-    }
-
-    void completeDeletion(ReplicaEffect.CompleteDeletion deletion) {
-        deletions.remove(deletion.requestId()).accept(deletion);
-    }
-
-    ProduceWork takeRequest(long requestId) {
-        return requests.remove(requestId);
-    }
-
-    void viewChanged() {
-        hasViewChanged = true;
-    }
-
-    LoopContext context() {
-        return context;
-    }
-
-    ReplicaSpec.Joining joining() {
-        return joining;
-    }
-
-    EventLoop loop() {
+    public EventLoop loop() {
         return context.loop();
-    }
-
-    FlushDriver flushes() {
-        return flushes;
-    }
-
-    PartitionReplica replica() {
-        return replica;
     }
 }

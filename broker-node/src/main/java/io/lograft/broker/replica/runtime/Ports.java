@@ -6,11 +6,12 @@ import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.transport.LeaderConnections;
 import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.model.PartitionId;
+import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 
 /**
- * What every partition's runtime reaches besides its own log.
+ * The parts of the broker that a partition's runtime uses besides its log.
  *
  * @param followers streams from followers
  * @param leaders streams to leaders
@@ -26,23 +27,23 @@ public record Ports(
         DiskRoom room,
         BrokerMetrics metrics) {
 
-    /** Who is told what is wrong with the directory. Any thread. */
+    /** Takes reports of failed files. Any thread. */
     public interface StorageFailures {
         /** The directory has failed, and is not used again. */
         void failed(String what, IOException cause);
 
         /**
-         * The files of one replica hold something else than what was written, or cannot be used; all else in the directory
-         * is sound.
+         * The files of one replica hold something else than what was written, or cannot be used; all else in the
+         * directory is sound.
          */
-        void damaged(PartitionId partition, String name, IOException damage);
+        void damaged(PartitionId partition, TopicPartition name, IOException damage);
 
         /** An operation on a replica's files failed: tells of the replica or of the directory, whichever it is. */
-        default void tell(PartitionId partition, String name, IOException failure) {
+        default void report(PartitionId partition, TopicPartition name, IOException failure) {
             if (isOfOneReplica(failure)) {
                 damaged(partition, name, failure);
             } else {
-                failed(name, failure);
+                failed(name.toString(), failure);
             }
         }
 

@@ -1,8 +1,8 @@
 package io.lograft.broker.replica.runtime;
 
-import io.lograft.broker.replica.Acks;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.transport.Flushable;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.SentSequences;
@@ -25,7 +25,7 @@ import java.nio.ByteBuffer;
 public record ProduceWork(
         ByteBuffer batch,
         BatchHeader header,
-        Acks acks,
+        RequiredAcks acks,
         long arrivedNs,
         long timeoutMs,
         int clientLeaderEpoch,
@@ -38,7 +38,7 @@ public record ProduceWork(
     public ProduceWork(
             ByteBuffer batch,
             BatchHeader header,
-            Acks acks,
+            RequiredAcks acks,
             long arrivedNs,
             long timeoutMs,
             int clientLeaderEpoch,
@@ -62,7 +62,7 @@ public record ProduceWork(
     public ProduceWork(
             ByteBuffer batch,
             BatchHeader header,
-            Acks acks,
+            RequiredAcks acks,
             long arrivedNs,
             long timeoutMs,
             int clientLeaderEpoch,

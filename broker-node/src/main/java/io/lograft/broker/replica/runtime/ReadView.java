@@ -1,7 +1,7 @@
 package io.lograft.broker.replica.runtime;
 
 /**
- * What readers on other threads may know of a replica; immutable, published by one volatile write.
+ * A replica's state for readers on other threads; immutable, published by one volatile write.
  *
  * @param isLeader false: nothing may be read here
  * @param leaderEpoch epoch of the leadership that the view belongs to

@@ -9,7 +9,7 @@ import io.lograft.model.TopicPartition;
 import java.util.Set;
 
 /**
- * What the metadata want of one replica of this broker.
+ * One replica of this broker as the metadata want it.
  *
  * @param produce what batches from clients must be like
  * @param joining whom a leader here sends what has been written before at a limited rate only
@@ -29,7 +29,7 @@ public record ReplicaSpec(
             LogConfig log,
             ProduceRules produce,
             PartitionConfiguration configuration) {
-        this(id, name, log, produce, configuration, Joining.NOBODY);
+        this(id, name, log, produce, configuration, Joining.NONE);
     }
 
     /**
@@ -38,7 +38,7 @@ public record ReplicaSpec(
      * @param bytesPerSecond what this broker sends in all to such replicas of all its partitions; positive
      */
     public record Joining(Set<BrokerId> replicas, long bytesPerSecond) {
-        public static final Joining NOBODY = new Joining(Set.of(), Long.MAX_VALUE);
+        public static final Joining NONE = new Joining(Set.of(), Long.MAX_VALUE);
 
         public Joining {
             replicas = Set.copyOf(replicas);

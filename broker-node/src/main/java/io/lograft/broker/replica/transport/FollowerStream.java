@@ -11,6 +11,7 @@ import io.lograft.proto.v1.ReplicaAppend;
 import io.lograft.proto.v1.ReplicateResponse;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The leaders' end of one stream from a follower's broker. Partition loops add messages, {@link #flush} sends them
@@ -83,7 +84,9 @@ public final class FollowerStream implements Flushable {
         return false;
     }
 
-    /** Adds batches or marks. A large batch has a message to itself: together with others it might be too large for one. */
+    /**
+     * Adds batches or marks. A large batch has a message to itself: together with others it might be too large for one.
+     */
     public synchronized void add(ReplicaAppend append) {
         if (append.getRecords().size() >= MESSAGE_BYTES_AIM) {
             flush();
@@ -138,7 +141,7 @@ public final class FollowerStream implements Flushable {
 
     /** The partitions that wait for room; they wait no more. */
     synchronized Set<PartitionId> takeBlocked() {
-        Set<PartitionId> taken = Set.copyOf(blocked);
+        Set<PartitionId> taken = new TreeSet<>(blocked);
         blocked.clear();
         return taken;
     }
@@ -146,7 +149,7 @@ public final class FollowerStream implements Flushable {
     /** Ends the stream for good; returns the partitions that followed on it, the first time only. */
     synchronized Set<PartitionId> close() {
         isClosed = true;
-        Set<PartitionId> taken = Set.copyOf(followed);
+        Set<PartitionId> taken = new TreeSet<>(followed);
         followed.clear();
         return taken;
     }

@@ -8,15 +8,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Limits what this broker sends in all to replicas that join by reassignments with the same limit: what was sent is a debt
- * that goes down at that rate, and while there is any, nothing more is sent. Then it is the turn of who has waited longest.
- * Safe for use by several threads.
+ * Limits what this broker sends in all to replicas that join by reassignments with the same limit: what was sent is a
+ * debt that goes down at that rate, and while there is any, nothing more is sent. Then it is the turn of who has waited
+ * longest. Safe for use by several threads.
  */
 public final class JoiningThrottle {
     /** The longest time until the next look, as the rate may be another by then. */
     static final long WAIT_MS_MAX = 1_000;
 
-    /** Who has not asked for so long does not wait any more. */
+    /** A follower that has not asked for so long does not wait any more. */
     private static final long ABSENT_MS = 2 * WAIT_MS_MAX;
 
     /** A message of less is not worth its overhead. */
@@ -30,7 +30,9 @@ public final class JoiningThrottle {
     /** A replica that something is to be sent to. */
     public record Joiner(PartitionId partition, BrokerId follower) {}
 
-    /** What was sent at one rate, and who waits, the longest first, each with when it asked last. */
+    /**
+     * The bytes sent at one rate, and the waiting followers, the longest first, each with the time of its last request.
+     */
     private static final class Bucket {
         private final Map<Joiner, Long> waiting = new LinkedHashMap<>();
         private double debtBytes;
@@ -58,7 +60,8 @@ public final class JoiningThrottle {
     }
 
     /**
-     * How long a replica has to wait before more may be sent to it, in milliseconds; 0: send now, and say {@link #sent}.
+     * How long a replica has to wait before more may be sent to it, in milliseconds; 0: send now, and say
+     * {@link #sent}.
      *
      * @param nowMs of a clock that never goes back
      */

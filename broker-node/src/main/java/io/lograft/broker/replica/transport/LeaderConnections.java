@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -26,9 +27,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The streams to the brokers that lead partitions which this broker follows: two to each, opened when the first
- * partition wants them, opened anew with growing pauses while any still does. To brokers that may come to lead one ({@link
- * #keepOpen}) they are open beforehand, so that writes need not wait for that when leadership moves. Its state is owned by
- * the loop given to it; the public methods may be called by any thread.
+ * partition wants them, reopened with growing pauses while any still does. To brokers that may come to lead one
+ * ({@link #keepOpen}) they are open beforehand, so that writes need not wait for that when leadership moves. Its state
+ * is owned by the loop given to it; the public methods may be called by any thread.
  */
 public final class LeaderConnections implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderConnections.class);
@@ -88,7 +89,7 @@ public final class LeaderConnections implements AutoCloseable {
 
     /** Keeps streams to exactly these brokers open, besides those that a partition wants. */
     public void keepOpen(Set<BrokerId> brokers) {
-        Set<BrokerId> kept = Set.copyOf(brokers);
+        Set<BrokerId> kept = new TreeSet<>(brokers);
         loop.execute(() -> {
             for (Leader entry : List.copyOf(leaders.values())) {
                 entry.isKept = kept.contains(entry.id);
@@ -102,8 +103,8 @@ public final class LeaderConnections implements AutoCloseable {
         });
     }
 
-    /** Opens all streams anew: they introduce this broker under a registration that has ended. */
-    public void introduceAnew() {
+    /** Reopens all streams: they introduce this broker under a registration that has ended. */
+    public void reopenAll() {
         loop.execute(
                 () -> leaders.values().forEach(leader -> leader.links.values().forEach(Link::renew)));
     }

@@ -10,8 +10,8 @@ import io.lograft.proto.v1.ReplicateRequest;
 import io.lograft.proto.v1.Unfollow;
 
 /**
- * The followers' end of one stream to a leader's broker. What is sent is small and bounded by what the leader's window
- * lets in, so it is not held back by flow control. Safe for use by several threads.
+ * The followers' end of one stream to a leader's broker. Its messages are small and bounded by the leader's window, so
+ * they are not held back by flow control. Safe for use by several threads.
  */
 public final class LeaderStream implements Flushable {
     private final long id;

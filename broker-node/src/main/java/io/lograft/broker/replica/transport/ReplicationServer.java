@@ -9,15 +9,12 @@ import io.lograft.model.BrokerId;
 import io.lograft.model.EpochStart;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
-import io.lograft.proto.v1.Failure;
 import io.lograft.proto.v1.Follow;
-import io.lograft.proto.v1.FollowRefused;
 import io.lograft.proto.v1.FollowerAck;
 import io.lograft.proto.v1.ReplicateRequest;
 import io.lograft.proto.v1.ReplicateResponse;
 import io.lograft.proto.v1.ReplicationServiceGrpc;
 import io.lograft.proto.v1.Unfollow;
-import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.WireBytes;
 import java.util.List;
@@ -48,7 +45,7 @@ public final class ReplicationServer extends ReplicationServiceGrpc.ReplicationS
         this.inbox = inbox;
     }
 
-    /** What limits the sending to replicas that join by reassignments. */
+    /** Limits the sending to replicas that join by reassignments. */
     public JoiningThrottle throttle() {
         return throttle;
     }
@@ -63,7 +60,7 @@ public final class ReplicationServer extends ReplicationServiceGrpc.ReplicationS
         return new Session((ServerCallStreamObserver<ReplicateResponse>) responses);
     }
 
-    /** What one stream's callbacks need; they come one at a time. */
+    /** The callbacks of one stream, which come one at a time. */
     private final class Session implements StreamObserver<ReplicateRequest> {
         private final ServerCallStreamObserver<ReplicateResponse> observer;
         private FollowerStream stream;
@@ -144,14 +141,11 @@ public final class ReplicationServer extends ReplicationServiceGrpc.ReplicationS
                             epochs,
                             follow.getRefilledBelow()));
             if (!isKnown) {
-                stream.add(FollowRefused.newBuilder()
-                        .setTopicId(follow.getTopicId())
-                        .setPartition(follow.getPartition())
-                        .setNumber(follow.getNumber())
-                        .setFailure(Failure.newBuilder()
-                                .setCode(ErrorCodes.toProto(ErrorCode.UNKNOWN_PARTITION))
-                                .setMessage("no replica of " + partition + " here yet"))
-                        .build());
+                stream.add(new PartitionMessages(partition)
+                        .refusal(
+                                follow.getNumber(),
+                                ErrorCode.UNKNOWN_PARTITION,
+                                "no replica of " + partition + " here yet"));
                 stream.flush();
             }
         }

@@ -8,25 +8,24 @@ import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.concurrent.Workers;
+import io.lograft.broker.host.BareHost;
+import io.lograft.broker.host.ReplicaHost;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.produce.ProduceRules;
-import io.lograft.broker.replica.Acks;
 import io.lograft.broker.replica.FetchVerdict;
 import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.ProduceOutcome;
-import io.lograft.broker.replica.ReplicaSettings;
+import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.CollectedFailures;
 import io.lograft.broker.replica.runtime.DiskRoom;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.Ports;
 import io.lograft.broker.replica.runtime.ProduceWork;
-import io.lograft.broker.replica.runtime.ReplicaHost;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
-import io.lograft.broker.replica.runtime.RetentionPace;
 import io.lograft.broker.replica.runtime.UnansweredProposals;
 import io.lograft.broker.replica.transport.LeaderConnections;
 import io.lograft.broker.replica.transport.ReplicationServer;
@@ -65,8 +64,6 @@ import org.junit.jupiter.api.Timeout;
 /** Ages and times of records of a real replica that leads alone, on a disk in memory. */
 @Timeout(60)
 final class LeaderOffsetsTest {
-    private static final ReplicaHost.Settings SETTINGS =
-            new ReplicaHost.Settings(ReplicaSettings.DEFAULT, 2, new RetentionPace(300_000, () -> true));
     private static final BrokerId SELF = new BrokerId(1);
     private static final PartitionId ORDERS = new PartitionId(new TopicId(3, 4), 5);
     private static final int LAST_OFFSET_DELTA_POSITION = 23;
@@ -108,7 +105,7 @@ final class LeaderOffsetsTest {
         disk.capacityBytes(1 << 20);
         host = new ReplicaHost(
                 LogDirectory.open(disk, "boot"),
-                new ReplicaHost.Setup(loops, storage, flushes, Clock.SYSTEM, SETTINGS, failures::add),
+                BareHost.setup(loops, storage),
                 registry,
                 new Ports(
                         new ReplicationServer(() -> "cluster", registry),
@@ -118,7 +115,7 @@ final class LeaderOffsetsTest {
                         new CollectedFailures(failures::add),
                         new DiskRoom(),
                         BrokerMetrics.NONE));
-        host.recover(name -> LogConfig.DEFAULTS).get(20, TimeUnit.SECONDS);
+        host.recover(LogConfig.DEFAULTS).get(20, TimeUnit.SECONDS);
         configure(Optional.of(SELF));
     }
 
@@ -247,7 +244,7 @@ final class LeaderOffsetsTest {
     void aReplicaThatWasTakenAwayTellsNothing() throws Exception {
         append(0, 300);
         PartitionRuntime runtime = registry.find(ORDERS).orElseThrow();
-        host.remove(ORDERS, new TopicPartition("orders", ORDERS.partition())).get(20, TimeUnit.SECONDS);
+        BareHost.stop(host, ORDERS);
         CompletableFuture<FetchVerdict> end = new CompletableFuture<>();
         assertThat(runtime.judgeEnd(-1, end::complete)).isTrue();
         assertThat(end.get(20, TimeUnit.SECONDS)).isInstanceOf(FetchVerdict.Refused.class);
@@ -322,7 +319,7 @@ final class LeaderOffsetsTest {
                         .produce(new ProduceWork(
                                 batch,
                                 BatchHeader.read(batch, 0),
-                                Acks.ALL,
+                                RequiredAcks.ALL,
                                 System.nanoTime(),
                                 20_000,
                                 -1,
@@ -335,21 +332,23 @@ final class LeaderOffsetsTest {
     private void configure(Optional<BrokerId> leader) throws Exception {
         configurations++;
         known = new Leaderships.Absence(ErrorCode.NOT_LEADER, "led elsewhere", leader, configurations);
-        host.configure(new ReplicaSpec(
-                ORDERS,
-                new TopicPartition("orders", ORDERS.partition()),
-                LogConfig.DEFAULTS,
-                ProduceRules.of(1 << 20),
-                new PartitionConfiguration(
-                        SELF,
-                        7,
-                        leader,
-                        configurations,
-                        configurations,
-                        List.of(new PartitionConfiguration.Member(SELF, 7, true, false, true)),
-                        1,
-                        FlushMode.COMMIT,
-                        -1)));
+        BareHost.configure(
+                host,
+                new ReplicaSpec(
+                        ORDERS,
+                        new TopicPartition("orders", ORDERS.partition()),
+                        LogConfig.DEFAULTS,
+                        ProduceRules.of(1 << 20),
+                        new PartitionConfiguration(
+                                SELF,
+                                7,
+                                leader,
+                                configurations,
+                                configurations,
+                                List.of(new PartitionConfiguration.Member(SELF, 7, true, false, true)),
+                                1,
+                                FlushMode.COMMIT,
+                                -1)));
         // The storage thread makes the replica, whose loop then takes the configuration in.
         CompletableFuture<Void> passed = new CompletableFuture<>();
         storage.execute(() -> storage.execute(() -> passed.complete(null)));

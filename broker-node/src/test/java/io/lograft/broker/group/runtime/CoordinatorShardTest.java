@@ -11,21 +11,20 @@ import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.GroupShard;
 import io.lograft.broker.group.TopicCatalog;
+import io.lograft.broker.host.BareHost;
+import io.lograft.broker.host.ReplicaHost;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.produce.ProduceRules;
 import io.lograft.broker.replica.PartitionConfiguration;
-import io.lograft.broker.replica.ReplicaSettings;
 import io.lograft.broker.replica.runtime.CollectedFailures;
 import io.lograft.broker.replica.runtime.DiskRoom;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.Ports;
-import io.lograft.broker.replica.runtime.ReplicaHost;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
-import io.lograft.broker.replica.runtime.RetentionPace;
 import io.lograft.broker.replica.runtime.UnansweredProposals;
 import io.lograft.broker.replica.transport.LeaderConnections;
 import io.lograft.broker.replica.transport.ReplicationServer;
@@ -51,8 +50,6 @@ import org.junit.jupiter.api.Timeout;
 /** A shard over a real replica that leads alone, on a disk in memory, with the broker's own threads. */
 @Timeout(60)
 final class CoordinatorShardTest {
-    private static final ReplicaHost.Settings SETTINGS =
-            new ReplicaHost.Settings(ReplicaSettings.DEFAULT, 2, new RetentionPace(300_000, () -> true));
     private static final BrokerId SELF = new BrokerId(1);
     private static final PartitionId OFFSETS = new PartitionId(new TopicId(1, 2), 0);
     private static final PartitionId ORDERS = new PartitionId(new TopicId(3, 4), 5);
@@ -72,7 +69,7 @@ final class CoordinatorShardTest {
         try {
             ReplicaHost made = new ReplicaHost(
                     LogDirectory.open(disk, "boot"),
-                    new ReplicaHost.Setup(loops, storage, flushes, Clock.SYSTEM, SETTINGS, failures::add),
+                    BareHost.setup(loops, storage),
                     registry,
                     new Ports(
                             new ReplicationServer(() -> "cluster", registry),
@@ -82,7 +79,7 @@ final class CoordinatorShardTest {
                             new CollectedFailures(failures::add),
                             new DiskRoom(),
                             BrokerMetrics.NONE));
-            made.recover(name -> LogConfig.DEFAULTS).join();
+            made.recover(LogConfig.DEFAULTS).join();
             return made;
         } catch (IOException failed) {
             throw new IllegalStateException(failed);
@@ -140,12 +137,14 @@ final class CoordinatorShardTest {
                 1,
                 FlushMode.COMMIT,
                 -1);
-        host.configure(new ReplicaSpec(
-                OFFSETS,
-                new TopicPartition(CoordinatorRuntime.OFFSETS_TOPIC, 0),
-                LogConfig.DEFAULTS,
-                ProduceRules.of(1 << 20),
-                configuration));
+        BareHost.configure(
+                host,
+                new ReplicaSpec(
+                        OFFSETS,
+                        new TopicPartition(CoordinatorRuntime.OFFSETS_TOPIC, 0),
+                        LogConfig.DEFAULTS,
+                        ProduceRules.of(1 << 20),
+                        configuration));
     }
 
     private CompletableFuture<GroupReply> ask(CoordinatorShard shard, GroupRequest request) {
@@ -160,7 +159,9 @@ final class CoordinatorShardTest {
 
     private static GroupRequest commit(String groupId, long offset) {
         return new GroupRequest.CommitOffsets(
-                groupId, GroupRequest.MemberRef.OUTSIDER, List.of(new GroupRequest.OffsetCommit(ORDERS, offset, 1, "")));
+                groupId,
+                GroupRequest.MemberRef.OUTSIDER,
+                List.of(new GroupRequest.OffsetCommit(ORDERS, offset, 1, "")));
     }
 
     private long committed(CoordinatorShard shard) throws Exception {

@@ -44,7 +44,8 @@ final class SimClocks {
             survey.heard(i + 1, machines.get(i).own.wallMs(), world.nowMs());
         }
         long controllerWallMs = machines.getFirst().own.wallMs();
-        machines.forEach(machine -> machine.agreement.recordControllerTime(controllerWallMs, survey.agreedWallMs(world.nowMs())));
+        machines.forEach(machine ->
+                machine.agreement.recordControllerTime(controllerWallMs, survey.agreedWallMs(world.nowMs())));
         world.after(COMPARE_EVERY_MS, this::compare);
     }
 

@@ -317,7 +317,11 @@ final class SimSdkMember implements SimMember {
             });
         } else if (call instanceof ClassicCall.Leave leave) {
             MemberRef self = new MemberRef(leave.memberId(), place.instanceId(), -1);
-            ask(number, new GroupRequest.Leave(place.groupId(), self), CALL_MS, reply -> new MemberEvent.Accepted(number));
+            ask(
+                    number,
+                    new GroupRequest.Leave(place.groupId(), self),
+                    CALL_MS,
+                    reply -> new MemberEvent.Accepted(number));
         }
     }
 

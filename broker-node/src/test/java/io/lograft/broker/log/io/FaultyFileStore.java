@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
@@ -145,8 +146,8 @@ public final class FaultyFileStore implements FileStore {
     private static final Contents DIRECTORY = new Contents();
     private LongSupplier clock = System::currentTimeMillis;
 
-    private Map<String, Contents> names = new TreeMap<>();
-    private Map<String, Contents> durableNames = new TreeMap<>();
+    private NavigableMap<String, Contents> names = new TreeMap<>();
+    private NavigableMap<String, Contents> durableNames = new TreeMap<>();
     private final List<NameChange> unsyncedNames = new ArrayList<>();
     private final List<OpenFile> open = new ArrayList<>();
     private final Map<String, Object> locks = new HashMap<>();
@@ -215,8 +216,8 @@ public final class FaultyFileStore implements FileStore {
         unsyncedNames.add(change);
     }
 
-    private Map<String, Contents> someNames(Random random) {
-        Map<String, Contents> some = new TreeMap<>(durableNames);
+    private NavigableMap<String, Contents> someNames(Random random) {
+        NavigableMap<String, Contents> some = new TreeMap<>(durableNames);
         for (NameChange change : unsyncedNames) {
             if (random.nextBoolean()) {
                 change.apply(some);
@@ -368,8 +369,8 @@ public final class FaultyFileStore implements FileStore {
         if (!isDirectory(directory)) {
             throw new FileNotFoundException(directory);
         }
-        return names.keySet().stream()
-                .filter(path -> WholeFile.parent(path).equals(directory))
+        return below(names, directory).keySet().stream()
+                .filter(path -> isIn(directory, path))
                 .map(path -> path.substring(path.lastIndexOf('/') + 1))
                 .sorted()
                 .toList();
@@ -437,9 +438,9 @@ public final class FaultyFileStore implements FileStore {
         operate(null);
         unsyncedNames.removeIf(change -> change.isIn(directory));
         forgetBelowGoneDirectories(directory);
-        durableNames.keySet().removeIf(path -> WholeFile.parent(path).equals(directory) && !names.containsKey(path));
-        names.forEach((path, contents) -> {
-            if (WholeFile.parent(path).equals(directory)) {
+        below(durableNames, directory).keySet().removeIf(path -> isIn(directory, path) && !names.containsKey(path));
+        below(names, directory).forEach((path, contents) -> {
+            if (isIn(directory, path)) {
                 durableNames.put(path, contents);
             }
         });
@@ -447,10 +448,8 @@ public final class FaultyFileStore implements FileStore {
 
     /** What was below a directory that is renamed or deleted for good must not show up below a later one. */
     private void forgetBelowGoneDirectories(String parent) {
-        for (String path : List.copyOf(durableNames.keySet())) {
-            boolean isGone = durableNames.get(path) == DIRECTORY
-                    && WholeFile.parent(path).equals(parent)
-                    && !names.containsKey(path);
+        for (String path : List.copyOf(below(durableNames, parent).keySet())) {
+            boolean isGone = isIn(parent, path) && durableNames.get(path) == DIRECTORY && !names.containsKey(path);
             if (isGone) {
                 durableNames.keySet().removeIf(below -> below.startsWith(path + "/"));
             }
@@ -465,6 +464,19 @@ public final class FaultyFileStore implements FileStore {
     @Override
     public synchronized long totalBytes() {
         return capacityBytes;
+    }
+
+    /** True from a {@link Fault#POWER_CUT} until the {@link #crash} that follows it. */
+    public synchronized boolean isPowerless() {
+        return isPowerless;
+    }
+
+    private static Map<String, Contents> below(NavigableMap<String, Contents> all, String directory) {
+        return directory.isEmpty() ? all : all.subMap(directory + '/', directory + (char) ('/' + 1));
+    }
+
+    private static boolean isIn(String directory, String path) {
+        return path.startsWith(directory) && Math.max(0, path.lastIndexOf('/')) == directory.length();
     }
 
     private long usedBytes() {
@@ -543,7 +555,7 @@ public final class FaultyFileStore implements FileStore {
                 }
                 all.flip();
                 operate(() -> contents.write(position, all.slice(0, count / 2)));
-                if (usedBytes() + count > capacityBytes) {
+                if (capacityBytes < Long.MAX_VALUE && usedBytes() + count > capacityBytes) {
                     throw new DiskFullException("no space left for " + count + " bytes", null);
                 }
                 contents.write(position, all);

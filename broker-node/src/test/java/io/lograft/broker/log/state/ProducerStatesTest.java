@@ -111,13 +111,13 @@ final class ProducerStatesTest {
             append(0, 3 + 2 * i, 2, 200 + 2 * i);
         }
         ProducerStates begun = ProducerStates.of(states.entriesBelow(200));
-        assertThat(begun.check(batch(0, 3, 2, 0))).isEqualTo(SequenceCheck.New.INSTANCE);
+        assertThat(begun.check(batch(0, 3, 2, 0))).isEqualTo(SequenceCheck.NEW);
         assertRefused(begun.check(batch(0, 5, 2, 0)), ErrorCode.OUT_OF_ORDER_SEQUENCE);
         assertRefused(begun.check(batch(0, 0, 3, 0)), ErrorCode.DUPLICATE_SEQUENCE);
 
         ProducerStates within = ProducerStates.of(states.entriesBelow(204));
         assertThat(within.check(batch(0, 5, 2, 0))).isEqualTo(new SequenceCheck.Duplicate(202, 203));
-        assertThat(within.check(batch(0, 7, 2, 0))).isEqualTo(SequenceCheck.New.INSTANCE);
+        assertThat(within.check(batch(0, 7, 2, 0))).isEqualTo(SequenceCheck.NEW);
     }
 
     @Test

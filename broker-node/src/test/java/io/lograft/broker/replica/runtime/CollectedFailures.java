@@ -1,6 +1,7 @@
 package io.lograft.broker.replica.runtime;
 
 import io.lograft.model.PartitionId;
+import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.util.function.Consumer;
 
@@ -12,7 +13,7 @@ public record CollectedFailures(Consumer<? super IOException> failures) implemen
     }
 
     @Override
-    public void damaged(PartitionId partition, String name, IOException damage) {
+    public void damaged(PartitionId partition, TopicPartition name, IOException damage) {
         failures.accept(damage);
     }
 }

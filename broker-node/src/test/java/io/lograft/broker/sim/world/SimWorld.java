@@ -1,5 +1,6 @@
 package io.lograft.broker.sim.world;
 
+import io.lograft.broker.concurrent.Clock;
 import java.util.ArrayDeque;
 import java.util.Locale;
 import java.util.PriorityQueue;
@@ -33,6 +34,21 @@ public final class SimWorld {
 
     public long nowMs() {
         return nowMs;
+    }
+
+    /** Virtual time, on the wall as well. */
+    public Clock clock() {
+        return new Clock() {
+            @Override
+            public long nowMs() {
+                return nowMs;
+            }
+
+            @Override
+            public long wallMs() {
+                return nowMs;
+            }
+        };
     }
 
     public long steps() {

@@ -56,7 +56,8 @@ public record LogSummary(
 
         private void segment(Path segment) throws IOException {
             endOffset = Math.max(endOffset, LogCopy.baseOffset(segment));
-            try (KafkaSegmentFrames frames = new KafkaSegmentFrames(segment, LogCopy.baseOffset(segment), WINDOW_BYTES)) {
+            try (KafkaSegmentFrames frames =
+                    new KafkaSegmentFrames(segment, LogCopy.baseOffset(segment), WINDOW_BYTES)) {
                 while (frames.advance()) {
                     if (frames.isOldFormat()) {
                         recordCount++;

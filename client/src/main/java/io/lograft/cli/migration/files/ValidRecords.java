@@ -20,7 +20,8 @@ final class ValidRecords {
     }
 
     /** Hands over all that is left of a log. */
-    static void read(LogCopyReader batches, TransactionOutcomes fates, Consumer<DecodedRecord> reader) throws IOException {
+    static void read(LogCopyReader batches, TransactionOutcomes fates, Consumer<DecodedRecord> reader)
+            throws IOException {
         for (RecordBatch batch = batches.next(); batch != null; batch = batches.next()) {
             boolean isValid = !batch.header().isControl()
                     && !(batch.header().isTransactional()

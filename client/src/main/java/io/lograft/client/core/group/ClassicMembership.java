@@ -423,7 +423,9 @@ public final class ClassicMembership extends MemberLifecycle {
             case SYNCING -> new ClassicCall.Sync(generation, memberId, assignments);
             case LEAVING -> new ClassicCall.Leave(memberId);
             default ->
-                question == AssignmentQuery.DUE ? new ClassicCall.Describe() : new ClassicCall.Heartbeat(generation, memberId);
+                question == AssignmentQuery.DUE
+                        ? new ClassicCall.Describe()
+                        : new ClassicCall.Heartbeat(generation, memberId);
         };
         question = call instanceof ClassicCall.Describe ? AssignmentQuery.IN_FLIGHT : question;
         return new MemberEffect.Call(number, call);

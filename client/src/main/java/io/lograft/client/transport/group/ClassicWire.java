@@ -79,7 +79,10 @@ final class ClassicWire {
                     .setGroupInstanceId(settings.instanceId())
                     .build();
             caller.call(
-                    GroupServiceGrpc.getHeartbeatMethod(), request, CALL_MS, answer -> new MemberEvent.Accepted(number));
+                    GroupServiceGrpc.getHeartbeatMethod(),
+                    request,
+                    CALL_MS,
+                    answer -> new MemberEvent.Accepted(number));
         } else if (effect.call() instanceof ClassicCall.Describe) {
             DescribeGroupsRequest request = DescribeGroupsRequest.newBuilder()
                     .addGroupIds(settings.groupId())
@@ -93,7 +96,10 @@ final class ClassicWire {
                     .setGroupInstanceId(settings.instanceId())
                     .build();
             caller.call(
-                    GroupServiceGrpc.getLeaveGroupMethod(), request, CALL_MS, answer -> new MemberEvent.Accepted(number));
+                    GroupServiceGrpc.getLeaveGroupMethod(),
+                    request,
+                    CALL_MS,
+                    answer -> new MemberEvent.Accepted(number));
         }
     }
 
@@ -176,9 +182,7 @@ final class ClassicWire {
     private static MemberEvent described(long number, DescribeGroupsResponse answer) {
         GroupDescription group = answer.getGroups(0);
         if (group.hasFailure()) {
-            return new MemberEvent.Refused(
-                    number,
-                    WireFailures.read(group.getFailure()));
+            return new MemberEvent.Refused(number, WireFailures.read(group.getFailure()));
         }
         List<TopicPartition> partitions = new ArrayList<>();
         group.getMembersList()

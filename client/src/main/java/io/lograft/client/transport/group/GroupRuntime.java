@@ -192,7 +192,8 @@ public final class GroupRuntime {
             if (isClosed) {
                 done.complete(CLOSED);
             } else if (asMember
-                    && (membership.memberEpoch() == Membership.NO_EPOCH || pendingAssignments.isAnyLost(points.keySet()))) {
+                    && (membership.memberEpoch() == Membership.NO_EPOCH
+                            || pendingAssignments.isAnyLost(points.keySet()))) {
                 done.complete(notAMember());
             } else {
                 starts.replacedBy(points, done);

@@ -78,9 +78,7 @@ final class GroupWire {
         Map<PartitionId, Failure> refusals = new HashMap<>();
         for (CommittedOffset result : answer.getResultsList()) {
             if (result.hasFailure()) {
-                refusals.put(
-                        id(result),
-                        WireFailures.read(result.getFailure()));
+                refusals.put(id(result), WireFailures.read(result.getFailure()));
             }
         }
         return refusals;

@@ -263,7 +263,8 @@ class ClassicMembershipTest {
     void whoSubscribesAnewWhileItJoinsTellsSoAfterwards() {
         start("", COOPERATIVE);
         Call join = call(on(new Subscribed(TO_ORDERS)));
-        assertThat(on(new Subscribed(TopicSelection.toTopics(List.of("bills"))))).isEmpty();
+        assertThat(on(new Subscribed(TopicSelection.toTopics(List.of("bills")))))
+                .isEmpty();
         Call sync = call(on(joined(join, 1, "leader", Map.of())));
 
         List<MemberEffect> after = on(new Synced(sync.number(), partitions("orders", 0)));

@@ -55,7 +55,8 @@ class StartPositionsTest {
     void anotherSubscriptionBeginsNowOnlyWithTopicsThatItAdds() {
         beginnings.subscribed(TO_ORDERS, view(Map.of("orders", 1, "bills", 1)));
 
-        beginnings.subscribed(TopicSelection.toTopics(List.of("orders", "bills")), view(Map.of("orders", 2, "bills", 2)));
+        beginnings.subscribed(
+                TopicSelection.toTopics(List.of("orders", "bills")), view(Map.of("orders", 2, "bills", 2)));
 
         assertThat(place("orders", ORDERS, 1)).isEqualTo(START);
         assertThat(place("bills", ORDERS, 1)).isEqualTo(END);

@@ -1,0 +1,55 @@
+package io.lograft.broker.cluster.session;
+
+import io.lograft.metadata.command.LostReplica;
+import io.lograft.model.ErrorCode;
+import java.util.List;
+
+/** An output of {@link SessionCore}. */
+public sealed interface SessionEffect {
+    /** Concerns the stream to the controller. */
+    sealed interface OnStream extends SessionEffect {}
+
+    /** Tells the rest of the broker. */
+    sealed interface ToBroker extends SessionEffect {}
+
+    /** Ask the voters for the controller. */
+    record Seek(long round) implements SessionEffect {}
+
+    /** Deliver the event later. */
+    record Schedule(long delayMs, SessionEvent event) implements SessionEffect {}
+
+    /** Take a new random process id, so that the next registration is a new one. */
+    record ChangeIncarnation() implements SessionEffect {}
+
+    /**
+     * Open a stream and register.
+     *
+     * @param brokerEpoch the registration to resume, 0 for none
+     */
+    record Register(SessionEvent.ControllerFound controller, long brokerEpoch, boolean hasDirectories)
+            implements OnStream {}
+
+    /** Send a heartbeat, unless the stream is full. */
+    record SendHeartbeat() implements OnStream {}
+
+    /** Ask to be let in. */
+    record SendUnfence(List<LostReplica> lost) implements OnStream {}
+
+    /** Ask that other brokers take over all leaderships. */
+    record SendDrain() implements OnStream {}
+
+    /** Give the stream up. */
+    record Cancel(String reason) implements OnStream {}
+
+    /** The broker is registered. */
+    record Connected(long brokerEpoch, boolean isResumed) implements ToBroker {}
+
+    /** The broker is without a controller. */
+    record Disconnected() implements ToBroker {}
+
+    /** The broker must stop. */
+    record Refused(ErrorCode code, String message) implements ToBroker {}
+
+    /** The broker leads nothing that another could lead. */
+    record Drained() implements ToBroker {}
+}

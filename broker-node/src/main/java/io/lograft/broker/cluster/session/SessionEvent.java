@@ -1,0 +1,55 @@
+package io.lograft.broker.cluster.session;
+
+import io.lograft.metadata.command.LostReplica;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import java.util.List;
+
+/** An input of {@link SessionCore}. */
+public sealed interface SessionEvent {
+    /** It is time for this round of the search; the first is 0. */
+    record SeekDue(long round) implements SessionEvent {}
+
+    /** A round of the search has found the controller. */
+    record ControllerFound(BrokerId broker, String host, int port) implements SessionEvent {}
+
+    /** A round of the search has found none so far. */
+    record SeekFailed(long round) implements SessionEvent {}
+
+    /** A message of any kind came down the stream. */
+    record Received() implements SessionEvent {}
+
+    /** The controller accepted the registration. */
+    record Registered(long brokerEpoch, boolean isResumed) implements SessionEvent {}
+
+    /** The broker has newer metadata. */
+    record ImageChanged(ClusterImage image) implements SessionEvent {}
+
+    /** The stream has ended, or has brought a message that makes no sense. */
+    record StreamFailed(ErrorCode code, String message) implements SessionEvent {}
+
+    /** The heartbeat interval has passed. */
+    record HeartbeatDue() implements SessionEvent {}
+
+    /** The broker is ready to take part under this registration, but cannot vouch for these replicas. */
+    record UnfenceWanted(long brokerEpoch, List<LostReplica> lost) implements SessionEvent {}
+
+    /** The controller keeps the broker fenced for now. */
+    record UnfenceRefused(long retryAfterMs) implements SessionEvent {}
+
+    /** The pause after {@link UnfenceRefused} is over. */
+    record UnfenceDue() implements SessionEvent {}
+
+    /** The broker no longer has all replicas that its registration stands for. */
+    record RegistrationOutdated(String reason) implements SessionEvent {}
+
+    /** The broker is about to stop. */
+    record DrainWanted() implements SessionEvent {}
+
+    /** The stop has waited long enough for other replicas to come in sync. */
+    record DrainOverdue() implements SessionEvent {}
+
+    /** The broker stops. */
+    record Closed() implements SessionEvent {}
+}

@@ -1,0 +1,43 @@
+package io.lograft.broker.concurrent;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** Starts real threads, and ends all of them when it is closed. Safe for use by several threads. */
+public final class SystemThreads implements ThreadSource, AutoCloseable {
+    private static final int LOOP_TASKS_MAX = 20_000;
+
+    private final Consumer<Throwable> fatal;
+    private final List<EventLoop> loops = new CopyOnWriteArrayList<>();
+    private final List<Workers> pools = new CopyOnWriteArrayList<>();
+
+    /** {@code fatal} gets the throwable of a task, and is expected to end the process. */
+    public SystemThreads(Consumer<Throwable> fatal) {
+        this.fatal = fatal;
+    }
+
+    @Override
+    public EventLoop loop(String name, Clock clock) {
+        EventLoop loop = new EventLoop(name, clock, LOOP_TASKS_MAX, fatal);
+        loops.add(loop);
+        return loop;
+    }
+
+    @Override
+    public Executor workers(String name, int count) {
+        Workers pool = new Workers(name, count, fatal);
+        pools.add(pool);
+        return pool;
+    }
+
+    /**
+     * Loops end first, then pools in the order of their making: a closed pool throws at a task, a closed loop drops it.
+     */
+    @Override
+    public void close() {
+        loops.forEach(EventLoop::close);
+        pools.forEach(Workers::close);
+    }
+}

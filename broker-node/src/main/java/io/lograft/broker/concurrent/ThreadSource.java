@@ -1,0 +1,20 @@
+package io.lograft.broker.concurrent;
+
+import java.util.concurrent.Executor;
+
+/** Gives a broker its threads: {@link SystemThreads}, or the simulator's, which all run in one under virtual time. */
+public interface ThreadSource {
+    EventLoop loop(String name, Clock clock);
+
+    default EventLoopGroup loops(String name, int count, Clock clock) {
+        return new EventLoopGroup(name, count, numbered -> loop(numbered, clock));
+    }
+
+    /** For tasks that may block. With a count of one they run in their order. */
+    Executor workers(String name, int count);
+
+    /** For tasks whose caller blocks until they are done; they may run on the caller's thread. */
+    default Executor helpers(String name, int count) {
+        return workers(name, count);
+    }
+}

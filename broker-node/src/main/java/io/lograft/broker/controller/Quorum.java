@@ -1,0 +1,38 @@
+package io.lograft.broker.controller;
+
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.ratis.MetadataQuorum;
+import io.lograft.metadata.ratis.QuorumStatus;
+import io.lograft.metadata.ratis.Voter;
+import io.lograft.metadata.ratis.VoterSet;
+import io.lograft.model.BrokerId;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** The quorum in which this broker has a part, as the services of brokers use it: see {@link MetadataQuorum}. */
+public interface Quorum {
+    boolean isController();
+
+    Optional<BrokerId> leader();
+
+    ClusterImage image();
+
+    CompletableFuture<CommandReply> submit(MetadataCommand command);
+
+    CompletableFuture<Long> barrier();
+
+    List<Voter> formation();
+
+    VoterSet voters();
+
+    QuorumStatus status();
+
+    CompletableFuture<CommandReply> setVoters(VoterSet present, List<Voter> wanted, long timeoutMs);
+
+    CompletableFuture<CommandReply> transferTo(Voter voter, long timeoutMs);
+
+    CompletableFuture<Boolean> handOver(long timeoutMs);
+}

@@ -1,0 +1,119 @@
+package io.lograft.broker.controller;
+
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.metadata.ratis.MetadataQuorum;
+import io.lograft.metadata.ratis.QuorumFormation;
+import io.lograft.metadata.ratis.VoterSet;
+import io.lograft.model.BrokerId;
+import io.lograft.proto.v1.SessionResponse;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks after the voters: has {@link VoterWatch} notice one that stands still and carries out what follows, and tells
+ * all sessions who the voters are. Owned by: controller loop.
+ */
+final class VoterAnnouncer {
+    private static final Logger LOG = LoggerFactory.getLogger(VoterAnnouncer.class);
+    private static final long LOOK_MS = 1_000;
+    private static final long STALL_MS = 10_000;
+    private static final long HAND_OVER_MS = 5_000;
+
+    private final EventLoop loop;
+    private final Consumer<SessionResponse> sessions;
+    private final VoterWatch watch = new VoterWatch(STALL_MS);
+    private VoterSet voters = VoterSet.UNKNOWN;
+    private volatile NavigableSet<BrokerId> stalled = new TreeSet<>();
+    private MetadataQuorum quorum;
+
+    /** Announces nothing before {@link #quorumStarted}. */
+    VoterAnnouncer(EventLoop loop, Consumer<SessionResponse> sessions) {
+        this.loop = loop;
+        this.sessions = sessions;
+        loop.scheduleEvery(LOOK_MS, this::look);
+    }
+
+    void quorumStarted(MetadataQuorum started) {
+        quorum = started;
+    }
+
+    void quorumStopped() {
+        quorum = null;
+        voters = VoterSet.UNKNOWN;
+    }
+
+    /** The members of the quorum are others. */
+    void votersChanged(VoterSet now) {
+        LOG.info("the voters of the metadata quorum are {}, since index {}", now.voters(), now.index());
+        voters = now;
+        sessions.accept(message());
+    }
+
+    /** The message that names the voters to a new session; empty before they are known. */
+    Optional<SessionResponse> greeting() {
+        return voters.voters().isEmpty() ? Optional.empty() : Optional.of(message());
+    }
+
+    private SessionResponse message() {
+        return SessionResponse.newBuilder()
+                .setVoters(VoterMessages.of(voters, stalled))
+                .build();
+    }
+
+    /** Voters whose log stands still, as far as is known here. Any thread. */
+    NavigableSet<BrokerId> stalled() {
+        return stalled;
+    }
+
+    /** Takes the controller's list of the voters that stand still. */
+    void stalledAnnounced(Set<BrokerId> standing) {
+        watch.told(standing);
+    }
+
+    private void look() {
+        if (quorum == null) {
+            return;
+        }
+        boolean isLeader = quorum.isController();
+        List<VoterWatch.Effect> effects =
+                watch.observe(quorum.status(), isLeader, loop.clock().nowMs());
+        // Each session has this, by its greeting or by a message since.
+        Set<BrokerId> told = stalled;
+        stalled = watch.stalled();
+        // First, so that the next leader knows it when it takes over.
+        if (isLeader && !told.equals(stalled) && !voters.voters().isEmpty()) {
+            sessions.accept(message());
+        }
+        effects.forEach(this::carryOut);
+    }
+
+    private void carryOut(VoterWatch.Effect effect) {
+        switch (effect) {
+            case VoterWatch.Effect.Alarm alarm ->
+                LOG.error(
+                        "voter {} answers, but its metadata log stands still at {} while {} is committed",
+                        alarm.voter(),
+                        alarm.matchIndex(),
+                        alarm.commitIndex());
+            case VoterWatch.Effect.HandOver handOver -> {
+                LOG.warn("handing over, so that another leader tries to bring voter {} on", handOver.stalled());
+                var unused = quorum.handOver(HAND_OVER_MS);
+            }
+            case VoterWatch.Effect.ReplacementNeeded needed ->
+                LOG.error(
+                        "voter {} still stands still, another leader did not help. {}",
+                        needed.voter(),
+                        QuorumFormation.replacement(needed.voter()));
+            case VoterWatch.Effect.Recovered recovered ->
+                LOG.info("the metadata log of voter {} moves again", recovered.voter());
+            case VoterWatch.Effect.Silent silent -> LOG.warn("voter {} does not answer the controller", silent.voter());
+            case VoterWatch.Effect.Heard heard -> LOG.info("voter {} answers the controller again", heard.voter());
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package io.lograft.broker.host;
+
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.service.DirectoryOperations;
+import io.lograft.cli.reassign.Move;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.Collectors;
+
+/** The administrators' operations on the log directories. Safe for use by several threads. */
+public record DirectoryAdmin(LogStorages storages, DirectoryHosts hosts, DirectoryMoves replicaMoves)
+        implements DirectoryOperations {
+
+    @Override
+    public CompletableFuture<List<Directory>> directories() {
+        List<CompletableFuture<Directory>> asked = new ArrayList<>();
+        List<DirectoryHosts.Host> usable = hosts.usable();
+        for (DirectoryHosts.Host host : hosts.all()) {
+            if (usable.contains(host)) {
+                asked.add(asked(host));
+            } else {
+                asked.add(CompletableFuture.completedFuture(
+                        offline(host.storage().toString(), host.id().toString())));
+            }
+        }
+        storages.absentPaths().forEach(path -> asked.add(CompletableFuture.completedFuture(offline(path, ""))));
+        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
+                .thenApply(
+                        nothing -> asked.stream().map(CompletableFuture::join).toList());
+    }
+
+    /** On the directory's own thread, so that a hanging disk delays no other answer. */
+    private static CompletableFuture<Directory> asked(DirectoryHosts.Host host) {
+        CompletableFuture<Directory> one = new CompletableFuture<>();
+        try {
+            host.replicas().onDirectory(() -> one.complete(online(host))).whenComplete((done, failure) -> {
+                if (failure != null) {
+                    one.completeExceptionally(failure);
+                }
+            });
+        } catch (RejectedExecutionException stopping) {
+            one.completeExceptionally(stopping);
+        }
+        return one;
+    }
+
+    private static Directory offline(String path, String id) {
+        return new Directory(path, id, State.OFFLINE, Map.of(), -1, -1);
+    }
+
+    private static Directory online(DirectoryHosts.Host host) {
+        long usableBytes = -1;
+        long totalBytes = -1;
+        try {
+            usableBytes = host.storage().directory().usableBytes();
+            totalBytes = host.storage().directory().totalBytes();
+        } catch (IOException unknown) {
+            // Said by -1; whether the directory can be used is not decided by this.
+            usableBytes = -1;
+        }
+        return new Directory(
+                host.storage().toString(),
+                host.id().toString(),
+                host.room().isShort() ? State.FULL : State.ONLINE,
+                host.replicas().replicas().stream()
+                        .collect(Collectors.toMap(
+                                PartitionRuntime::id, replica -> replica.log().sizeBytes())),
+                usableBytes,
+                totalBytes);
+    }
+
+    @Override
+    public List<Move> moves() {
+        return replicaMoves.list();
+    }
+
+    @Override
+    public CompletableFuture<CommandReply> move(TopicPartition partition, String directory) {
+        return replicaMoves.move(partition, directory);
+    }
+}

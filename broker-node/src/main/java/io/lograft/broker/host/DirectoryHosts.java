@@ -1,0 +1,144 @@
+package io.lograft.broker.host;
+
+import io.lograft.broker.cluster.LostReplicas;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.log.io.DiskFault;
+import io.lograft.broker.replica.runtime.DiskRoom;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.LostReplica;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The opened log directories of the broker. One that fails takes its own replicas offline; the last one that fails ends
+ * the broker. Safe for use by several threads once all are added.
+ */
+public final class DirectoryHosts {
+    private static final Logger LOG = LoggerFactory.getLogger(DirectoryHosts.class);
+    /** A broker that has to end waits so long for the mark of the failure, as the disk may hang. */
+    private static final long MARK_MS_MAX = 2_000;
+
+    /** A directory with its replicas. */
+    public record Host(LogStorage storage, ReplicaHost replicas, DiskRoom room) {
+        DirectoryId id() {
+            return storage.directoryId();
+        }
+    }
+
+    /** A write to a directory. */
+    @FunctionalInterface
+    public interface Recording {
+        void run(LogStorage storage) throws IOException;
+    }
+
+    private final EventLoop loop;
+    private final LogStorages storages;
+    private final Consumer<Throwable> fatal;
+    private final Map<DirectoryId, Host> hosts = new LinkedHashMap<>();
+
+    /** Has no directory yet. */
+    public DirectoryHosts(EventLoop loop, LogStorages storages, Consumer<Throwable> fatal) {
+        this.loop = loop;
+        this.storages = storages;
+        this.fatal = fatal;
+    }
+
+    /** Adds a directory; before anything else. */
+    public void add(Host host) {
+        hosts.put(host.id(), host);
+    }
+
+    /** Failed directories too. */
+    Collection<Host> all() {
+        return hosts.values();
+    }
+
+    /** Empty for a directory that could not be opened. */
+    Optional<Host> find(DirectoryId id) {
+        return Optional.ofNullable(hosts.get(id));
+    }
+
+    List<Host> usable() {
+        return hosts.values().stream()
+                .filter(host -> storages.isUsable(host.id()))
+                .toList();
+    }
+
+    Set<DirectoryId> failed() {
+        return storages.failed();
+    }
+
+    /** The directories that refuse records as their disks are full. */
+    public List<Host> full() {
+        return usable().stream().filter(host -> host.room().isShort()).toList();
+    }
+
+    /** Keeps so many bytes of each disk from being taken by records. */
+    public void withhold(long bytes) {
+        hosts.values().forEach(host -> host.room().withhold(bytes));
+    }
+
+    /** The replicas that this broker cannot vouch for after its start. */
+    public List<LostReplica> losses(ClusterImage image, BrokerId self, Map<DirectoryId, FoundLogs> found) {
+        List<LostReplicas.Directory> directories = usable().stream()
+                .map(host -> found.get(host.id()).inventory(host.storage(), image))
+                .toList();
+        return LostReplicas.find(image, self, directories, storages.isComplete());
+    }
+
+    /** Records a registration in each usable directory; one that cannot be written to fails. */
+    public CompletableFuture<Void> onEach(Recording recording) {
+        return forEachUsable(host -> host.replicas()
+                .write(() -> {
+                    try {
+                        recording.run(host.storage());
+                    } catch (IOException failed) {
+                        fail(host.id(), "the registration", failed);
+                    }
+                })
+                .exceptionally(closedMeanwhile -> null));
+    }
+
+    CompletableFuture<Void> forEachUsable(Function<Host, CompletableFuture<?>> work) {
+        return CompletableFuture.allOf(usable().stream().map(work).toArray(CompletableFuture[]::new));
+    }
+
+    /** Writes the checkpoints of all directories. */
+    public void checkpoint() {
+        usable().forEach(host -> host.replicas().checkpoint());
+    }
+
+    /** Takes a directory out of use until the next start. */
+    void fail(DirectoryId id, String what, IOException cause) {
+        if (cause instanceof ReplicaHost.ClosedException || !storages.fail(id)) {
+            return;
+        }
+        Host host = hosts.get(id);
+        LOG.error(
+                "{}: log directory {} has failed, its replicas are offline: {}",
+                what,
+                host.storage(),
+                DiskFault.inWords(cause));
+        LOG.debug("{}: where it failed", host.storage(), cause);
+        CompletableFuture<Void> marked = host.replicas().abandon(cause);
+        if (storages.usable().isEmpty()) {
+            loop.schedule(MARK_MS_MAX, () -> marked.complete(null));
+            FileWork.then(
+                    marked,
+                    loop,
+                    () -> fatal.accept(new LastDirectoryException(host.storage().toString(), cause)));
+        }
+    }
+}

@@ -1,0 +1,19 @@
+package io.lograft.broker.host;
+
+import io.lograft.broker.log.io.FileStore;
+import io.lograft.metadata.command.DirectoryId;
+import java.io.IOException;
+
+/** A configured log directory before it is opened: a path of the machine, or a simulated disk. Prints as its path. */
+public interface Disk {
+    FileStore open() throws IOException;
+
+    /** Changes with each start of the machine; empty where the platform does not tell. */
+    String bootId() throws IOException;
+
+    /** The id of a directory that has never been used. */
+    DirectoryId newId();
+
+    /** Gives a regular file a second name, which takes no room; does nothing where that name exists. */
+    void link(String file, String secondName) throws IOException;
+}

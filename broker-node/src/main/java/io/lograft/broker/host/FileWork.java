@@ -1,0 +1,59 @@
+package io.lograft.broker.host;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** Work on files whose failure is an outcome. Any other exception is a broken invariant, and ends the process. */
+@FunctionalInterface
+interface FileWork<T> {
+    T run() throws IOException;
+
+    /** Work without a result. */
+    @FunctionalInterface
+    interface Step {
+        void run() throws IOException;
+    }
+
+    static <T> CompletableFuture<T> supply(Executor thread, FileWork<T> work) {
+        CompletableFuture<T> outcome = new CompletableFuture<>();
+        thread.execute(() -> {
+            try {
+                outcome.complete(work.run());
+            } catch (IOException failed) {
+                outcome.completeExceptionally(failed);
+            }
+        });
+        return outcome;
+    }
+
+    static CompletableFuture<Void> execute(Executor thread, Step step) {
+        return supply(thread, () -> {
+            step.run();
+            return null;
+        });
+    }
+
+    /** Hands an outcome to another thread, outside the future, which would swallow the exception of a callback. */
+    static <T> void then(
+            CompletableFuture<T> outcome, Executor thread, Consumer<T> done, Consumer<IOException> failed) {
+        outcome.whenComplete((result, failure) -> thread.execute(() -> {
+            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            switch (cause) {
+                case null -> done.accept(result);
+                case IOException ofFiles -> failed.accept(ofFiles);
+                default -> throw new IllegalStateException(cause);
+            }
+        }));
+    }
+
+    /** The same for an outcome that cannot be a failure. */
+    static void then(CompletableFuture<?> outcome, Executor thread, Runnable done) {
+        then(outcome, thread, result -> done.run(), failed -> {
+            throw new UncheckedIOException(failed);
+        });
+    }
+}

@@ -1,0 +1,102 @@
+package io.lograft.broker.host;
+
+import io.lograft.broker.cluster.LostReplicas;
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.host.life.IdleFiles;
+import io.lograft.broker.host.life.IdleFiles.Condition;
+import io.lograft.broker.log.CorruptLogException;
+import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.io.DiskFault;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The files that a start found in one log directory.
+ *
+ * @param logs opened and recovered
+ * @param files all names that are taken, those of the logs too
+ */
+public record FoundLogs(Map<PartitionId, PartitionLog> logs, Map<TopicPartition, IdleFiles> files) {
+    private static final Logger LOG = LoggerFactory.getLogger(FoundLogs.class);
+
+    /** Opens every log of the directory on the round's threads; fails where the directory as a whole does. */
+    static CompletableFuture<FoundLogs> recover(
+            LogDirectory directory, LogConfig config, Clock clock, LogRounds.Round round) throws IOException {
+        FoundLogs found = new FoundLogs(new ConcurrentSkipListMap<>(), new ConcurrentSkipListMap<>());
+        LogDirectory.Inventory inventory = directory.inventory();
+        for (TopicPartition name : inventory.damaged()) {
+            LOG.error("{}: this replica is lost: partition.metadata does not say whose it is", name);
+            found.files.put(name, new IdleFiles(Optional.empty(), Condition.DAMAGED));
+        }
+        inventory
+                .shut()
+                .forEach((name, failed) ->
+                        found.files.put(name, new IdleFiles(Optional.empty(), unreadable(name, failed))));
+        return LogRounds.run(round, inventory.topics().keySet(), name -> {
+                    PartitionId id = new PartitionId(inventory.topics().get(name), name.partition());
+                    Condition condition =
+                            found.open(id, name, () -> directory.openPartition(name, config, clock.wallMs()));
+                    found.files.put(name, new IdleFiles(Optional.of(id), condition));
+                })
+                .whenComplete((nothing, failure) -> {
+                    if (failure != null) {
+                        found.logs.values().forEach(PartitionLog::abandon);
+                    }
+                })
+                .thenApply(nothing -> found);
+    }
+
+    private Condition open(PartitionId id, TopicPartition name, FileWork<PartitionLog> opening) throws IOException {
+        try {
+            logs.put(id, opening.run());
+            return Condition.RECOVERED;
+        } catch (CorruptLogException corrupt) {
+            LOG.error("{}: this replica is lost and will be refilled: {}", name, corrupt.getMessage());
+            return Condition.DAMAGED;
+        } catch (IOException failed) {
+            if (DiskFault.of(failed) != DiskFault.FILE) {
+                throw failed;
+            }
+            return unreadable(name, failed);
+        }
+    }
+
+    private static Condition unreadable(TopicPartition name, IOException failed) {
+        LOG.error("{}: this replica cannot be opened: {}", name, DiskFault.inWords(failed));
+        return Condition.UNREADABLE;
+    }
+
+    public long damagedCount() {
+        return files.values().stream()
+                .filter(found -> found.condition() == Condition.DAMAGED)
+                .count();
+    }
+
+    /** Files without a topic id count as a damaged replica of the topic that has their name today. */
+    LostReplicas.Directory inventory(LogStorage storage, ClusterImage image) {
+        Map<PartitionId, LostReplicas.LogState> states = new HashMap<>();
+        logs.forEach((id, log) -> states.put(id, LostReplicas.LogState.of(log)));
+        Set<PartitionId> damaged = new HashSet<>();
+        Set<TopicPartition> nameless = new HashSet<>();
+        files.forEach((name, found) -> {
+            if (found.condition() == Condition.DAMAGED) {
+                found.id().ifPresentOrElse(damaged::add, () -> nameless.add(name));
+            }
+        });
+        damaged.addAll(LostReplicas.byName(image, nameless));
+        return new LostReplicas.Directory(storage.directoryId(), storage.found(), states, damaged);
+    }
+}

@@ -1,0 +1,318 @@
+package io.lograft.broker.host;
+
+import io.lograft.broker.cluster.ControllerLink;
+import io.lograft.broker.cluster.LostReplicas;
+import io.lograft.broker.cluster.ReplicaKeeper;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.host.life.LifeEffect;
+import io.lograft.broker.host.life.LifeEvent;
+import io.lograft.broker.host.life.LifeEvent.Obstacle;
+import io.lograft.broker.host.life.Place;
+import io.lograft.broker.host.life.ReplicaLife;
+import io.lograft.broker.host.life.ReplicaLife.State;
+import io.lograft.broker.log.CorruptLogException;
+import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.io.DiskFault;
+import io.lograft.broker.log.io.DiskFullException;
+import io.lograft.broker.machine.Driver;
+import io.lograft.broker.machine.Interceptor;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.Ports;
+import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The shell of {@link ReplicaLife}: keeps one for each partition name on this broker, has the log directories execute
+ * its effects, and brings their outcomes back as events. Owned by: metadata loop, but for methods that say "any
+ * thread".
+ */
+public final class HostedReplicas implements ReplicaKeeper {
+    private static final Logger LOG = LoggerFactory.getLogger(HostedReplicas.class);
+    private static final long RETRY_MS = 5_000;
+
+    private record Hosted(ReplicaLife life, Driver<LifeEvent, LifeEffect> driver) {}
+
+    private final ControllerLink controller;
+    private final EventLoop loop;
+    private final DirectoryHosts hosts;
+    private final Function<TopicPartition, Interceptor<LifeEvent, LifeEffect>> interceptors;
+    private final DirectoryChooser chooser;
+    private final Map<TopicPartition, Hosted> lives = new LinkedHashMap<>();
+    /** Publishes {@link ReplicaLife#isTroubled} to other threads. */
+    private final Set<TopicPartition> troubled = ConcurrentHashMap.newKeySet();
+
+    private final CompletableFuture<Map<DirectoryId, FoundLogs>> recovered = new CompletableFuture<>();
+
+    public HostedReplicas(
+            ControllerLink controller,
+            EventLoop loop,
+            DirectoryHosts hosts,
+            Function<TopicPartition, Interceptor<LifeEvent, LifeEffect>> interceptors) {
+        this.controller = controller;
+        this.loop = loop;
+        this.hosts = hosts;
+        this.interceptors = interceptors;
+        this.chooser = new DirectoryChooser(
+                controller,
+                loop,
+                hosts,
+                () -> placesIn(State.CHOOSING, State.OPENING, State.WAITING_FOR_ROOM),
+                this::on);
+    }
+
+    // ---- events
+
+    /**
+     * Opens the logs of all directories at the same time; a directory whose logs cannot be opened fails. Any thread.
+     */
+    public void recover(LogConfig config) {
+        Map<DirectoryId, FoundLogs> found = new LinkedHashMap<>();
+        CompletableFuture<Void> all = hosts.forEachUsable(host -> {
+            CompletableFuture<Void> done = new CompletableFuture<>();
+            FileWork.then(
+                    host.replicas().recover(config),
+                    loop,
+                    logs -> {
+                        found.put(host.id(), logs);
+                        logs.files()
+                                .forEach((name, files) ->
+                                        on(name, new LifeEvent.Found(host.id(), files.id(), files.condition())));
+                        done.complete(null);
+                    },
+                    failed -> {
+                        hosts.fail(host.id(), "the logs cannot be opened", failed);
+                        done.complete(null);
+                    });
+            return done;
+        });
+        all.thenRun(() -> recovered.complete(found));
+    }
+
+    /** The outcome of {@link #recover}. Any thread. */
+    public CompletableFuture<Map<DirectoryId, FoundLogs>> recovered() {
+        return recovered;
+    }
+
+    @Override
+    public void removeUnknown(Map<PartitionId, DirectoryId> known) {
+        List.copyOf(lives.keySet()).forEach(name -> on(name, new LifeEvent.Admitted(known)));
+        hosts.usable()
+                .forEach(host -> host.replicas().dropCopies(id -> !host.id().equals(known.get(id))));
+    }
+
+    @Override
+    public void configure(ReplicaSpec spec, DirectoryId directory) {
+        on(spec.name(), new LifeEvent.Wanted(spec, directory));
+    }
+
+    @Override
+    public void remove(PartitionId partition, TopicPartition name) {
+        on(name, new LifeEvent.Unwanted(partition));
+    }
+
+    /** Takes the failures that the replicas of a directory meet. Any thread. */
+    public Ports.StorageFailures failuresOf(DirectoryId directory) {
+        return new Ports.StorageFailures() {
+            @Override
+            public void failed(String what, IOException cause) {
+                hosts.fail(directory, what, cause);
+            }
+
+            @Override
+            public void damaged(PartitionId id, TopicPartition name, IOException damage) {
+                loop.execute(() -> on(name, damageOf(id, damage)));
+            }
+        };
+    }
+
+    private LifeEvent damageOf(PartitionId id, IOException cause) {
+        boolean canBeSpared = LostReplicas.canBeSpared(
+                controller.image(), controller.registration().id(), id);
+        return new LifeEvent.Damaged(id, DiskFault.inWords(cause), cause instanceof CorruptLogException, canBeSpared);
+    }
+
+    void on(TopicPartition name, LifeEvent event) {
+        Hosted hosted = lives.computeIfAbsent(name, this::newLife);
+        hosted.driver().on(event);
+        if (hosted.life().isTroubled()) {
+            troubled.add(name);
+        } else {
+            troubled.remove(name);
+        }
+        if (hosted.life().isOver()) {
+            lives.remove(name);
+        }
+    }
+
+    private Hosted newLife(TopicPartition name) {
+        ReplicaLife life = new ReplicaLife();
+        return new Hosted(
+                life,
+                new Driver<>(
+                        (event, nowMs, effects) -> life.on(event, effects),
+                        Driver.Shell.of(effect -> execute(name, effect)),
+                        loop.clock()::nowMs,
+                        interceptors.apply(name)));
+    }
+
+    // ---- effects
+
+    private void execute(TopicPartition name, LifeEffect effect) {
+        switch (effect) {
+            case LifeEffect.InDirectory work ->
+                hosts.find(work.place().directory())
+                        .ifPresentOrElse(
+                                host -> executeIn(host.replicas(), name, work),
+                                () -> answerForAbsentDirectory(name, work));
+            case LifeEffect.Choose choose -> chooser.choose(name, choose.former());
+            case LifeEffect.RetryLater retry -> loop.schedule(RETRY_MS, () -> on(name, new LifeEvent.RetryDue()));
+            case LifeEffect.RegisterAgain again -> controller.registerAgain(name + " is damaged here");
+            case LifeEffect.Report report -> {
+                switch (report.level()) {
+                    case ERROR -> LOG.error("{}: {}", name, report.text());
+                    case WARNING -> LOG.warn("{}: {}", name, report.text());
+                    default -> LOG.info("{}: {}", name, report.text());
+                }
+            }
+        }
+    }
+
+    private void executeIn(ReplicaHost host, TopicPartition name, LifeEffect.InDirectory effect) {
+        Place place = effect.place();
+        switch (effect) {
+            case LifeEffect.Open open ->
+                FileWork.then(
+                        host.open(open.spec()),
+                        loop,
+                        runtime -> on(name, new LifeEvent.Opened()),
+                        failed -> openFailed(name, place, failed));
+            case LifeEffect.Configure configure ->
+                host.replica(place.id()).ifPresent(runtime -> runtime.configure(configure.spec()));
+            case LifeEffect.Halt halt ->
+                FileWork.then(
+                        host.replica(place.id())
+                                .map(runtime -> runtime.halt(halt.reason()))
+                                .orElseGet(() -> CompletableFuture.completedFuture(null)),
+                        loop,
+                        () -> on(
+                                name,
+                                new LifeEvent.Halted(controller.registration().epoch())));
+            case LifeEffect.Stop stop ->
+                FileWork.then(host.stop(place.id()), loop, () -> on(name, new LifeEvent.Stopped()));
+            case LifeEffect.Delete delete ->
+                FileWork.then(
+                        host.delete(name, place.id().topic()),
+                        loop,
+                        nothing -> on(name, new LifeEvent.Deleted(place.directory())),
+                        failed -> deleteFailed(name, place, failed));
+            case LifeEffect.DropCopy drop -> host.dropCopies(place.id()::equals);
+            case LifeEffect.AwaitRoom await ->
+                host.whenRoom(() -> loop.execute(() -> on(name, new LifeEvent.RoomFound())));
+        }
+    }
+
+    private void answerForAbsentDirectory(TopicPartition name, LifeEffect.InDirectory effect) {
+        switch (effect) {
+            case LifeEffect.Open open -> on(name, new LifeEvent.OpenFailed(Obstacle.FAILED_DIRECTORY, ""));
+            case LifeEffect.Stop stop -> on(name, new LifeEvent.Stopped());
+            case LifeEffect.Delete delete ->
+                on(name, new LifeEvent.Deleted(delete.place().directory()));
+            case LifeEffect.Configure _, LifeEffect.Halt _, LifeEffect.DropCopy _, LifeEffect.AwaitRoom _ ->
+                throw new IllegalStateException(name + " was never opened: " + effect);
+        }
+    }
+
+    private void openFailed(TopicPartition name, Place place, IOException failed) {
+        Obstacle obstacle = switch (failed) {
+            case DiskFullException full -> Obstacle.NO_ROOM;
+            case ReplicaHost.OtherTopicException other -> Obstacle.FILES_OF_ANOTHER_TOPIC;
+            default ->
+                Ports.StorageFailures.isOfOneReplica(failed) ? Obstacle.UNUSABLE_FILES : Obstacle.FAILED_DIRECTORY;
+        };
+        on(name, new LifeEvent.OpenFailed(obstacle, DiskFault.inWords(failed)));
+        if (obstacle == Obstacle.UNUSABLE_FILES) {
+            on(name, damageOf(place.id(), failed));
+        } else if (obstacle == Obstacle.FAILED_DIRECTORY) {
+            hosts.fail(place.directory(), name.toString(), failed);
+        }
+    }
+
+    /** Files in a failed directory are not tried again; the next start finds them. */
+    private void deleteFailed(TopicPartition name, Place place, IOException failed) {
+        if (DiskFault.of(failed) == DiskFault.FILE) {
+            on(name, new LifeEvent.DeleteFailed(place.directory(), DiskFault.inWords(failed)));
+        } else {
+            hosts.fail(place.directory(), name.toString(), failed);
+        }
+    }
+
+    // ---- all lives
+
+    /** The replicas that are in one of these states. */
+    public List<Place> placesIn(State first, State... more) {
+        Set<State> states = EnumSet.of(first, more);
+        return lives.values().stream()
+                .map(Hosted::life)
+                .filter(life -> states.contains(life.state()))
+                .flatMap(life -> life.place().stream())
+                .toList();
+    }
+
+    Optional<ReplicaLife> life(TopicPartition name) {
+        return Optional.ofNullable(lives.get(name)).map(Hosted::life);
+    }
+
+    /** Names full disks and replicas that need an operator; empty where all is well. Any thread. */
+    public String note() {
+        Stream<String> failed = hosts.usable().stream()
+                .flatMap(host -> host.replicas().replicas().stream())
+                .filter(PartitionRuntime::hasFailed)
+                .map(PartitionRuntime::name);
+        return Stream.of(
+                        listed(
+                                "disk full, records are refused: ",
+                                hosts.full().stream().map(host -> host.storage().toString())),
+                        listed(
+                                "replicas that do not run, as the log says: ",
+                                Stream.concat(failed, troubled.stream().map(TopicPartition::toString))
+                                        .sorted()))
+                .flatMap(Optional::stream)
+                .collect(Collectors.joining("; "));
+    }
+
+    private static Optional<String> listed(String heading, Stream<String> names) {
+        return Optional.of(names.collect(Collectors.joining(", ")))
+                .filter(all -> !all.isEmpty())
+                .map(heading::concat);
+    }
+
+    /**
+     * Closes all logs, and marks the directories that need no recovery; fails where a log cannot be closed. Any thread.
+     */
+    public CompletableFuture<Void> stopCleanly() {
+        return recovered.thenCompose(found -> hosts.forEachUsable(
+                host -> host.replicas().closeLogs().thenComposeAsync(closed -> markIfSound(host), loop)));
+    }
+
+    private CompletableFuture<Void> markIfSound(DirectoryHosts.Host host) {
+        boolean isSound = hosts.usable().contains(host)
+                && lives.values().stream().allMatch(hosted -> hosted.life().allowsCleanStopOf(host.id()));
+        return isSound ? host.replicas().markClean() : CompletableFuture.completedFuture(null);
+    }
+}

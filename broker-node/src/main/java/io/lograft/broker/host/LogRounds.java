@@ -1,0 +1,95 @@
+package io.lograft.broker.host;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Does the same to each of many logs, several at a time, and tells about once a second how far it is. For one round; to
+ * be used by several threads.
+ */
+final class LogRounds {
+    private static final Logger LOG = LoggerFactory.getLogger(LogRounds.class);
+    private static final long TELL_MS = 1_000;
+
+    /** The work on one log. Any thread. */
+    interface Work<T> {
+        void run(T log) throws IOException;
+    }
+
+    /**
+     * The threads of a round, and its words in the log.
+     *
+     * @param verb as in "opened 3 of 10 partitions"
+     * @param where the log directory
+     */
+    record Round(String verb, String where, Executor threads) {}
+
+    private final Round round;
+    private final int count;
+    private final AtomicInteger done = new AtomicInteger();
+    private final AtomicLong toldNs = new AtomicLong(System.nanoTime());
+    private final AtomicReference<IOException> failure = new AtomicReference<>();
+    private final CompletableFuture<Void> finished = new CompletableFuture<>();
+
+    private LogRounds(Round round, int count) {
+        this.round = round;
+        this.count = count;
+    }
+
+    /** Completes once all are done, whatever becomes of them; with the first failure, where there is one. */
+    static <T> CompletableFuture<Void> run(Round round, Collection<T> logs, Work<T> work) {
+        LogRounds rounds = new LogRounds(round, logs.size());
+        if (logs.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        logs.forEach(log -> round.threads().execute(() -> rounds.one(log, work)));
+        return rounds.finished;
+    }
+
+    private <T> void one(T log, Work<T> work) {
+        boolean isReturned = false;
+        try {
+            work.run(log);
+            isReturned = true;
+        } catch (IOException failed) {
+            failure.compareAndSet(null, failed);
+            isReturned = true;
+        } finally {
+            if (!isReturned) {
+                // The fatal handler gets the cause; who waits for the round must not wait for ever.
+                failure.compareAndSet(null, new IOException(log + " ended the round"));
+            }
+            ended();
+        }
+    }
+
+    private void ended() {
+        int now = done.incrementAndGet();
+        if (now == count) {
+            IOException failed = failure.get();
+            if (failed == null) {
+                finished.complete(null);
+            } else {
+                finished.completeExceptionally(failed);
+            }
+            return;
+        }
+        long told = toldNs.get();
+        long nowNs = System.nanoTime();
+        if (nowNs - told >= TELL_MS * 1_000_000 && toldNs.compareAndSet(told, nowNs)) {
+            LOG.info(
+                    "{}: {} {} of {} partitions",
+                    round.where(),
+                    round.verb(),
+                    String.format("%,d", now),
+                    String.format("%,d", count));
+        }
+    }
+}

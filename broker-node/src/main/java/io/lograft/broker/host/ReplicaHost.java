@@ -1,0 +1,418 @@
+package io.lograft.broker.host;
+
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.EventLoopGroup;
+import io.lograft.broker.concurrent.ThreadSource;
+import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.io.DiskFault;
+import io.lograft.broker.log.move.FutureReplicas;
+import io.lograft.broker.machine.Interceptor;
+import io.lograft.broker.replica.PartitionReplica;
+import io.lograft.broker.replica.ReplicaLog;
+import io.lograft.broker.replica.ReplicaSettings;
+import io.lograft.broker.replica.runtime.LoopContext;
+import io.lograft.broker.replica.runtime.PartitionLogPort;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.Ports;
+import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.runtime.RetentionPace;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens, closes and deletes the replicas of one log directory when it is told to; {@link ReplicaLife} decides when. The
+ * methods may be called by any thread, and do their work on the directory's storage thread, in order.
+ */
+public final class ReplicaHost {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaHost.class);
+    private static final long LOG_TICK_MS = 1_000;
+    private static final long ROOM_LOOK_MS = 250;
+
+    /**
+     * The threads and settings of a host.
+     *
+     * @param loops partitions are spread over them
+     */
+    public record Setup(EventLoopGroup loops, ThreadSource threads, Settings settings, Cores cores) {}
+
+    /**
+     * The settings of replicas.
+     *
+     * @param recoveryThreads so many logs are opened or closed at a time, at a start and a stop
+     */
+    public record Settings(ReplicaSettings replica, int recoveryThreads, RetentionPace retention) {}
+
+    /** Joins a pure replica to its log; the simulator puts its {@link Interceptor} between them. */
+    @FunctionalInterface
+    public interface Cores {
+        Cores PLAIN = (log, replica) ->
+                new PartitionRuntime.Core(replica.apply(new PartitionLogPort(log)), log, Interceptor.none());
+
+        PartitionRuntime.Core of(PartitionLog log, Function<ReplicaLog, PartitionReplica> replica);
+    }
+
+    /** The directory has failed or is stopping, and is not written to any more. */
+    static final class ClosedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        private ClosedException(LogDirectory directory) {
+            super(directory + " is closed");
+        }
+    }
+
+    /** The log under a partition's name belongs to a former topic. */
+    static final class OtherTopicException extends IOException {
+        private static final long serialVersionUID = 1;
+    }
+
+    private final LogDirectory directory;
+    private final Setup setup;
+    private final PartitionRegistry registry;
+    private final Ports ports;
+    private final Clock clock;
+    private final Executor storage;
+    private final Executor recoveryThreads;
+    private final Map<EventLoop, LoopContext> contexts = new HashMap<>();
+    private final Purger purger;
+    private final FutureReplicas copies;
+    private final HostCheckpoints checkpoints;
+    private final NewLogs newLogs;
+    /** Changed by the storage thread. */
+    private final Map<PartitionId, PartitionRuntime> running = new ConcurrentHashMap<>();
+
+    // Owned by the storage thread.
+    private final Map<TopicPartition, PartitionLog> recovered = new HashMap<>();
+    private final List<Runnable> awaitingRoom = new ArrayList<>();
+    private boolean isClosed;
+
+    /** Opens nothing yet. */
+    public ReplicaHost(LogDirectory directory, Setup setup, PartitionRegistry registry, Ports ports) {
+        this.directory = directory;
+        this.setup = setup;
+        this.registry = registry;
+        this.ports = ports;
+        clock = setup.loops().loopFor(0).clock();
+        storage = setup.threads().workers("storage", 1);
+        recoveryThreads = setup.threads().workers("recovery", setup.settings().recoveryThreads());
+        purger = new Purger(directory.store(), setup.threads().workers("purge", 1));
+        newLogs = new NewLogs(storage, setup.threads().helpers("new-log", NewLogs.AT_ONCE));
+        copies = new FutureReplicas(directory.store());
+        checkpoints = new HostCheckpoints(directory, this::unlessClosed, ports, running);
+        for (EventLoop loop : setup.loops().all()) {
+            contexts.put(loop, new LoopContext(loop, setup.settings().retention(), checkpoints::recordSoon));
+            loop.scheduleEvery(LOG_TICK_MS, () -> tickLogs(loop));
+        }
+        setup.loops().loopFor(0).scheduleEvery(ROOM_LOOK_MS, () -> unlessClosed(this::lookForRoom));
+    }
+
+    /** Opens and recovers every log of the directory; to be done once, before anything else. */
+    public CompletableFuture<FoundLogs> recover(LogConfig config) {
+        return FileWork.supply(storage, () -> {
+                    directory.beginWriting();
+                    copies.giveAwayUnfinished();
+                    return FoundLogs.recover(directory, config, clock, round("opened"));
+                })
+                .thenCompose(Function.identity())
+                .thenApplyAsync(
+                        found -> {
+                            found.logs().values().forEach(log -> recovered.put(log.name(), log));
+                            // A former process may have left deleted logs.
+                            purger.begin();
+                            return found;
+                        },
+                        storage);
+    }
+
+    private LogRounds.Round round(String verb) {
+        return new LogRounds.Round(verb, directory.toString(), recoveryThreads);
+    }
+
+    // ---- one replica
+
+    /** Executes {@link LifeEffect.Open}. */
+    public CompletableFuture<PartitionRuntime> open(ReplicaSpec spec) {
+        CompletableFuture<PartitionRuntime> opened = new CompletableFuture<>();
+        Consumer<PartitionLog> start = log -> start(spec, log, opened);
+        storage.execute(() -> {
+            try {
+                existingLog(spec)
+                        .ifPresentOrElse(
+                                start, () -> newLogs.make(() -> newLog(spec), start, opened::completeExceptionally));
+            } catch (IOException failed) {
+                opened.completeExceptionally(failed);
+            }
+        });
+        return opened;
+    }
+
+    private Optional<PartitionLog> existingLog(ReplicaSpec spec) throws IOException {
+        requireOpen();
+        TopicPartition name = spec.name();
+        TopicId topic = spec.id().topic();
+        if (copies.has(name, topic)) {
+            // The metadata name this copy; a log beside it is older.
+            deleteNow(name, topic);
+            copies.promote(name, topic);
+        }
+        if (recovered.containsKey(name) && recovered.get(name).topicId().equals(topic)) {
+            return Optional.of(recovered.remove(name));
+        }
+        if (!directory.store().exists(name.toString())) {
+            return Optional.empty();
+        }
+        if (!directory.topicOf(name).orElse(topic).equals(topic)) {
+            throw new OtherTopicException();
+        }
+        return Optional.of(directory.openPartition(name, spec.log(), clock.wallMs()));
+    }
+
+    private PartitionLog newLog(ReplicaSpec spec) throws IOException {
+        requireOpen();
+        return directory.createPartition(
+                spec.name(), spec.id().topic(), spec.configuration().flushMode(), spec.log());
+    }
+
+    private void start(ReplicaSpec spec, PartitionLog log, CompletableFuture<PartitionRuntime> opened) {
+        try {
+            long highWatermark = directory.checkpointedHighWatermark(spec.name());
+            long firstNumber = registry.firstFollowNumber(spec.id());
+            PartitionRuntime runtime = new PartitionRuntime(
+                    spec,
+                    setup.cores()
+                            .of(
+                                    log,
+                                    port -> new PartitionReplica(
+                                            port, setup.settings().replica(), highWatermark, firstNumber)),
+                    contexts.get(setup.loops().loopFor(spec.id().hashCode())),
+                    ports);
+            registry.add(runtime);
+            running.put(spec.id(), runtime);
+            opened.complete(runtime);
+        } catch (IOException failed) {
+            recovered.put(spec.name(), log);
+            opened.completeExceptionally(failed);
+        }
+    }
+
+    /** Executes {@link LifeEffect.Stop}. */
+    CompletableFuture<Void> stop(PartitionId id) {
+        return FileWork.supply(
+                        storage,
+                        () -> replica(id).map(this::discard).orElseGet(() -> CompletableFuture.completedFuture(null)))
+                .thenCompose(Function.identity());
+    }
+
+    private CompletableFuture<Void> discard(PartitionRuntime runtime) {
+        return takeOut(runtime).thenRun(runtime.log()::abandon);
+    }
+
+    private CompletableFuture<Void> takeOut(PartitionRuntime runtime) {
+        running.remove(runtime.id());
+        registry.remove(runtime);
+        return runtime.stop();
+    }
+
+    /** Executes {@link LifeEffect.Delete}: the name is free afterwards, and the files go in the background. */
+    CompletableFuture<Void> delete(TopicPartition name, TopicId topic) {
+        return write(() -> deleteNow(name, topic));
+    }
+
+    private void deleteNow(TopicPartition name, TopicId topic) throws IOException {
+        Optional.ofNullable(recovered.remove(name)).ifPresent(PartitionLog::abandon);
+        if (directory.store().exists(name.toString())) {
+            directory.deletePartition(name, topic);
+            purger.begin();
+            LOG.info("{} is deleted here, its files go in the background", name);
+        }
+    }
+
+    /** Runs the task on the storage thread once the disk has room. */
+    void whenRoom(Runnable task) {
+        storage.execute(() -> awaitingRoom.add(task));
+    }
+
+    private void lookForRoom() {
+        ports.room().measure(directory);
+        if (!ports.room().isShort()) {
+            awaitingRoom.forEach(Runnable::run);
+            awaitingRoom.clear();
+        }
+    }
+
+    // ---- moves between directories
+
+    /** Stops a replica, and closes and checkpoints its log, so that a copy of it can be completed. */
+    CompletableFuture<LogDirectory.Checkpoint> release(PartitionRuntime runtime) {
+        return FileWork.supply(storage, () -> takeOut(runtime))
+                .thenCompose(Function.identity())
+                .thenCompose(stopped -> FileWork.supply(storage, () -> closeAndRecord(runtime)));
+    }
+
+    private LogDirectory.Checkpoint closeAndRecord(PartitionRuntime stopped) throws IOException {
+        requireOpen();
+        try {
+            LogDirectory.Checkpoint point = stopped.closeLog();
+            directory.checkpoint(Map.of(stopped.topicPartition(), point));
+            return point;
+        } catch (IOException failed) {
+            stopped.log().abandon();
+            ports.failures().report(stopped.id(), stopped.topicPartition(), failed);
+            throw failed;
+        }
+    }
+
+    /** The checkpoint of a complete copy has to be durable before the metadata name the copy. */
+    CompletableFuture<Void> recordCopy(TopicPartition name, LogDirectory.Checkpoint point) {
+        return write(() -> directory.checkpoint(Map.of(name, point)));
+    }
+
+    /** Deletes the complete copies of these replicas. */
+    void dropCopies(Predicate<PartitionId> isUnwanted) {
+        unlessClosed(() -> {
+            try {
+                copies.list().forEach((id, name) -> {
+                    if (isUnwanted.test(id)) {
+                        dropCopy(id, name);
+                    }
+                });
+            } catch (IOException failed) {
+                ports.failures().failed("copies of replicas", failed);
+            }
+        });
+    }
+
+    private void dropCopy(PartitionId id, TopicPartition name) {
+        try {
+            copies.giveAway(name, id.topic());
+            purger.begin();
+        } catch (IOException failed) {
+            ports.failures().report(id, name, failed);
+        }
+    }
+
+    // ---- all replicas
+
+    /** The replicas that run in this directory. */
+    Collection<PartitionRuntime> replicas() {
+        return running.values();
+    }
+
+    Optional<PartitionRuntime> replica(PartitionId id) {
+        return Optional.ofNullable(running.get(id));
+    }
+
+    private void tickLogs(EventLoop loop) {
+        for (PartitionRuntime runtime : running.values()) {
+            if (runtime.loop() == loop && !runtime.isStopped()) {
+                runtime.tickLog();
+            }
+        }
+    }
+
+    /** Writes the checkpoints of all replicas; to be called every few seconds. */
+    public CompletableFuture<Void> checkpoint() {
+        return checkpoints.write();
+    }
+
+    CompletableFuture<Void> onDirectory(Runnable task) {
+        return CompletableFuture.runAsync(task, storage);
+    }
+
+    /** Fails with {@link ClosedException} where the directory must not be written to. */
+    CompletableFuture<Void> write(FileWork.Step step) {
+        return FileWork.execute(storage, () -> {
+            requireOpen();
+            step.run();
+        });
+    }
+
+    private void requireOpen() throws ClosedException {
+        if (isClosed) {
+            throw new ClosedException(directory);
+        }
+    }
+
+    private void unlessClosed(Runnable task) {
+        storage.execute(() -> {
+            if (!isClosed) {
+                task.run();
+            }
+        });
+    }
+
+    // ---- the end
+
+    /** The directory has failed: its replicas stop, and only the mark of that failure is still written. */
+    CompletableFuture<Void> abandon(IOException cause) {
+        return FileWork.execute(storage, () -> {
+            if (!DiskFault.isDenial(cause)) {
+                directory.markFailed();
+            }
+            close().forEach(PartitionLog::abandon);
+            List.copyOf(running.values()).forEach(this::discard);
+        });
+    }
+
+    /** Returns the open logs on which no replica runs. */
+    private List<PartitionLog> close() {
+        isClosed = true;
+        purger.end();
+        List<PartitionLog> idle = List.copyOf(recovered.values());
+        recovered.clear();
+        return idle;
+    }
+
+    /** Stops every replica, flushes and closes the logs, and writes their last checkpoints. */
+    public CompletableFuture<Void> closeLogs() {
+        Map<TopicPartition, LogDirectory.Checkpoint> points = new ConcurrentHashMap<>();
+        return FileWork.supply(storage, () -> closeAll(points))
+                .thenCompose(Function.identity())
+                .thenCompose(closed -> FileWork.execute(storage, () -> directory.checkpoint(points)));
+    }
+
+    private CompletableFuture<Void> closeAll(Map<TopicPartition, LogDirectory.Checkpoint> points) throws IOException {
+        requireOpen();
+        List<FileWork.Step> closings = new ArrayList<>();
+        close().forEach(log -> closings.add(() -> points.put(log.name(), closeIdle(log))));
+        // No file may be deleted once the directory is unlocked.
+        List<CompletableFuture<Void>> stops = new ArrayList<>(List.of(purger.end()));
+        for (PartitionRuntime runtime : List.copyOf(running.values())) {
+            stops.add(takeOut(runtime));
+            closings.add(() -> points.put(runtime.topicPartition(), runtime.closeLog()));
+        }
+        return CompletableFuture.allOf(stops.toArray(CompletableFuture[]::new))
+                .thenCompose(stopped -> LogRounds.run(round("closed"), closings, FileWork.Step::run));
+    }
+
+    /** Recovery may have found other ends of this log than were recorded. */
+    private LogDirectory.Checkpoint closeIdle(PartitionLog log) throws IOException {
+        long highWatermark = directory.checkpointedHighWatermark(log.name());
+        log.closeCleanly();
+        return new LogDirectory.Checkpoint(log.recoveryPoint(), highWatermark, log.logStartOffset());
+    }
+
+    /** After {@link #closeLogs}: the next start trusts the logs without checking them. Unlocks the directory. */
+    public CompletableFuture<Void> markClean() {
+        return FileWork.execute(storage, directory::closeCleanly);
+    }
+}

@@ -1,0 +1,66 @@
+package io.lograft.broker.host;
+
+import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.io.FileStore;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the logs that restored metadata do not know. A broker deletes what the metadata do not place in its directory;
+ * but where the two are of different times, such a log may be the only copy of a topic that was made since the backup.
+ */
+public final class UnclaimedLogs {
+    private static final Logger LOG = LoggerFactory.getLogger(UnclaimedLogs.class);
+
+    private UnclaimedLogs() {}
+
+    /**
+     * Links their files below {@code unclaimed/}, which takes no room. On the storage thread, before the broker is let
+     * in.
+     */
+    public static void keep(LogStorage storage, ClusterImage image, BrokerId self) throws IOException {
+        String place = "unclaimed/" + image.index();
+        for (Map.Entry<TopicPartition, TopicId> log :
+                storage.directory().partitions().entrySet()) {
+            boolean isClaimed = image.partition(
+                            new PartitionId(log.getValue(), log.getKey().partition()))
+                    .flatMap(partition -> partition.replica(self))
+                    .filter(replica -> replica.directory().equals(storage.directoryId()))
+                    .isPresent();
+            if (!isClaimed) {
+                link(storage, log.getKey().toString(), place);
+            }
+        }
+    }
+
+    private static void link(LogStorage storage, String name, String place) throws IOException {
+        FileStore store = storage.directory().store();
+        String kept = place + "/" + name;
+        for (String directory : List.of("unclaimed", place, kept)) {
+            if (!store.exists(directory)) {
+                store.createDirectory(directory);
+            }
+        }
+        for (String file : store.list(name)) {
+            if (!LogDirectory.isLeftover(file)) {
+                storage.disk().link(name + "/" + file, kept + "/" + file);
+            }
+        }
+        for (String directory : List.of(kept, place, "unclaimed", "")) {
+            store.syncDirectory(directory);
+        }
+        LOG.warn(
+                "{}: the metadata are of another time than this log, and do not know it; it is kept in {}/{}",
+                name,
+                storage.disk(),
+                kept);
+    }
+}

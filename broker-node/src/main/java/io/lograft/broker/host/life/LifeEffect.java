@@ -1,0 +1,44 @@
+package io.lograft.broker.host.life;
+
+import io.lograft.broker.replica.runtime.ReplicaSpec;
+
+/** An output of {@link ReplicaLife}. */
+public sealed interface LifeEffect {
+    /** Is executed by a log directory, in the order of emission. */
+    sealed interface InDirectory extends LifeEffect {
+        Place place();
+    }
+
+    /** Start an idle replica on the complete copy that a move has left, else on the log there, else on a new one. */
+    record Open(Place place, ReplicaSpec spec) implements InDirectory {}
+
+    /** Pass the metadata on to the replica. */
+    record Configure(Place place, ReplicaSpec spec) implements InDirectory {}
+
+    /** Make the replica, if it runs, refuse all further work. */
+    record Halt(Place place, String reason) implements InDirectory {}
+
+    /** Stop the replica, if it runs, and close its log without a flush. */
+    record Stop(Place place) implements InDirectory {}
+
+    /** Delete the log under the partition's name, if there is one. */
+    record Delete(Place place) implements InDirectory {}
+
+    /** Delete the complete copy that a move has left, if there is one. */
+    record DropCopy(Place place) implements InDirectory {}
+
+    /** Wait until the disk has room. */
+    record AwaitRoom(Place place) implements InDirectory {}
+
+    /** Have the metadata name a directory: that of the place while it can be used, else the emptiest. */
+    record Choose(Place former) implements LifeEffect {}
+
+    /** Wait some seconds, in which an operator may mend the files. */
+    record RetryLater() implements LifeEffect {}
+
+    /** Register the broker under a new epoch, with which it reports its lost replicas. */
+    record RegisterAgain() implements LifeEffect {}
+
+    /** Write a line about this replica to the broker's log. */
+    record Report(System.Logger.Level level, String text) implements LifeEffect {}
+}

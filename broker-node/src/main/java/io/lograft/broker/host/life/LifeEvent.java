@@ -1,0 +1,79 @@
+package io.lograft.broker.host.life;
+
+import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.model.PartitionId;
+import java.util.Map;
+import java.util.Optional;
+
+/** An input of {@link ReplicaLife}. */
+public sealed interface LifeEvent {
+    /** The start found files under this name; {@code id} is empty where they do not say whose they are. */
+    record Found(DirectoryId directory, Optional<PartitionId> id, IdleFiles.Condition condition) implements LifeEvent {}
+
+    /** The broker is let in, and the metadata have exactly these replicas here. */
+    record Admitted(Map<PartitionId, DirectoryId> replicas) implements LifeEvent {}
+
+    /** The metadata want the replica to run like this; the directory may be unassigned. */
+    record Wanted(ReplicaSpec spec, DirectoryId directory) implements LifeEvent {
+        Place place() {
+            return new Place(spec.id(), directory);
+        }
+    }
+
+    /** The metadata no longer have the replica here. */
+    record Unwanted(PartitionId id) implements LifeEvent {}
+
+    /** The controller is being asked to name this directory. */
+    record Chosen(Place place) implements LifeEvent {}
+
+    /** The request for the chosen directory is over, and the metadata have had time to show it. */
+    record ChoiceExpired(Place place) implements LifeEvent {}
+
+    /** {@link LifeEffect.Open} succeeded. */
+    record Opened() implements LifeEvent {}
+
+    /** {@link LifeEffect.Open} failed. */
+    record OpenFailed(Obstacle obstacle, String message) implements LifeEvent {}
+
+    /** The reason why a log was not opened. */
+    enum Obstacle {
+        NO_ROOM,
+        UNUSABLE_FILES,
+        FILES_OF_ANOTHER_TOPIC,
+        FAILED_DIRECTORY
+    }
+
+    /** The outcome of {@link LifeEffect.AwaitRoom}. */
+    record RoomFound() implements LifeEvent {}
+
+    /** The outcome of {@link LifeEffect.RetryLater}. */
+    record RetryDue() implements LifeEvent {}
+
+    /**
+     * An operation on the replica's files failed.
+     *
+     * @param isPartlyReadable the rest of the log can still be served
+     * @param canBeSpared another live broker has every committed record
+     */
+    record Damaged(PartitionId id, String message, boolean isPartlyReadable, boolean canBeSpared)
+            implements LifeEvent {}
+
+    /** The outcome of {@link LifeEffect.Halt}: the replica has followed under this registration at the latest. */
+    record Halted(long brokerEpoch) implements LifeEvent {}
+
+    /** The outcome of {@link LifeEffect.Stop}. */
+    record Stopped() implements LifeEvent {}
+
+    /** {@link LifeEffect.Delete} succeeded. */
+    record Deleted(DirectoryId directory) implements LifeEvent {}
+
+    /** {@link LifeEffect.Delete} failed. */
+    record DeleteFailed(DirectoryId directory, String message) implements LifeEvent {}
+
+    /** A move to another directory is about to close the running replica's log. */
+    record MoveBegan() implements LifeEvent {}
+
+    /** The broker's metadata show the outcome of the move. */
+    record MoveEnded() implements LifeEvent {}
+}

@@ -1,0 +1,368 @@
+package io.lograft.broker.host.life;
+
+import io.lograft.broker.host.life.IdleFiles.Condition;
+import io.lograft.broker.replica.PartitionConfiguration;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.model.PartitionId;
+import java.lang.System.Logger.Level;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The life of this broker's replica of one partition name, through all log directories and all topics of that name. A
+ * replica is "displaced" when the metadata drop it, or want another topic id or directory.
+ *
+ * <pre>
+ * state             when                                    then
+ * IDLE              wanted, directory unassigned            CHOOSING
+ *                   wanted, no old files in the way         OPENING
+ * CHOOSING          the metadata name a directory           IDLE
+ * OPENING           the log is open                         RUNNING
+ *                   no room | bad files | failed directory  WAITING_FOR_ROOM | UNUSABLE | OFFLINE
+ * WAITING_FOR_ROOM  the disk has room                       OPENING
+ * UNUSABLE          every few seconds, or new metadata      OPENING
+ * RUNNING           a move closes the log                   MOVING
+ * MOVING            the outcome is known                    OPENING, or LEAVING if displaced
+ * RUNNING, UNUSABLE damaged, and can be spared              HALTING
+ * HALTING           the replica refuses all work            GIVEN_UP; the broker registers again
+ * GIVEN_UP          in neither set under a later epoch      LEAVING
+ * LEAVING           the replica has stopped                 IDLE; its files are deleted
+ * </pre>
+ *
+ * A displaced replica goes to LEAVING as soon as no operation is under way. Files on which no replica runs, such as
+ * recovered or damaged logs after a start, are {@link IdleFiles}. Owned by: metadata loop.
+ */
+public final class ReplicaLife {
+    /** A row of the table. */
+    public enum State {
+        IDLE,
+        CHOOSING,
+        OPENING,
+        WAITING_FOR_ROOM,
+        UNUSABLE,
+        OFFLINE,
+        RUNNING,
+        MOVING,
+        HALTING,
+        GIVEN_UP,
+        LEAVING
+    }
+
+    private final Map<DirectoryId, IdleFiles> idleFiles = new LinkedHashMap<>(2);
+    private State state = State.IDLE;
+    /** Null while IDLE. */
+    private Place place;
+    /** Null while the metadata have no replica of this name here. */
+    private LifeEvent.Wanted wanted;
+    /** The metadata have dropped the replica at {@link #place}; it does not go on even if they bring it back. */
+    private boolean isDropped;
+
+    private long givenUpInEpoch;
+    private boolean isRetrySet;
+    private String lastComplaint = "";
+
+    /** Takes one event, and appends the effects that the shell is to execute. */
+    public void on(LifeEvent event, List<LifeEffect> effects) {
+        switch (event) {
+            case LifeEvent.Found found ->
+                idleFiles.put(found.directory(), new IdleFiles(found.id(), found.condition()));
+            case LifeEvent.Admitted admitted -> deleteUnclaimed(admitted.replicas(), effects);
+            case LifeEvent.Wanted newer -> wanted(newer, effects);
+            case LifeEvent.Unwanted unwanted -> unwanted(unwanted.id());
+            case LifeEvent.Chosen chosen -> chosen(chosen.place());
+            case LifeEvent.ChoiceExpired expired -> chooseAgain(expired.place(), effects);
+            case LifeEvent.Opened opened -> opened(effects);
+            case LifeEvent.OpenFailed failed -> openFailed(failed, effects);
+            case LifeEvent.RoomFound room -> reopenFrom(State.WAITING_FOR_ROOM, effects);
+            case LifeEvent.RetryDue due -> retry(effects);
+            case LifeEvent.Damaged damaged -> damaged(damaged, effects);
+            case LifeEvent.Halted halted -> halted(halted.brokerEpoch(), effects);
+            case LifeEvent.Stopped stopped -> stopped(effects);
+            case LifeEvent.Deleted deleted -> idleFiles.remove(deleted.directory());
+            case LifeEvent.DeleteFailed failed -> deleteFailed(failed, effects);
+            case LifeEvent.MoveBegan began -> change(State.RUNNING, State.MOVING);
+            case LifeEvent.MoveEnded ended -> reopenFrom(State.MOVING, effects);
+        }
+        followMetadata(effects);
+    }
+
+    private void followMetadata(List<LifeEffect> effects) {
+        switch (state) {
+            case IDLE -> begin(effects);
+            case CHOOSING -> {
+                if (isDropped || wanted.directory().isAssigned()) {
+                    becomeIdle();
+                    begin(effects);
+                }
+            }
+            case WAITING_FOR_ROOM, UNUSABLE, OFFLINE, RUNNING -> {
+                if (isDisplaced()) {
+                    leave(effects);
+                }
+            }
+            case GIVEN_UP -> replaceIfForgotten(effects);
+            case OPENING, MOVING, HALTING, LEAVING -> {} // The outcome comes first.
+        }
+    }
+
+    // ---- the metadata
+
+    private void deleteUnclaimed(Map<PartitionId, DirectoryId> replicas, List<LifeEffect> effects) {
+        for (DirectoryId directory : List.copyOf(idleFiles.keySet())) {
+            idleFiles
+                    .get(directory)
+                    .id()
+                    .filter(id -> !directory.equals(replicas.get(id)))
+                    .ifPresent(id -> {
+                        effects.add(new LifeEffect.Report(
+                                Level.INFO,
+                                "the metadata do not have it (topic id " + id.topic() + ") in directory " + directory
+                                        + " any more"));
+                        delete(new Place(id, directory), effects);
+                    });
+        }
+    }
+
+    private void wanted(LifeEvent.Wanted newer, List<LifeEffect> effects) {
+        wanted = newer;
+        isDropped |= place != null && !place.id().equals(newer.spec().id());
+        configure(effects);
+        reopenFrom(State.UNUSABLE, effects);
+    }
+
+    private void unwanted(PartitionId id) {
+        if (wanted != null && wanted.spec().id().equals(id)) {
+            wanted = null;
+            isDropped = place != null;
+        }
+    }
+
+    private void configure(List<LifeEffect> effects) {
+        if (state == State.RUNNING && !isDisplaced()) {
+            effects.add(new LifeEffect.Configure(place, wanted.spec()));
+        }
+    }
+
+    private boolean isDisplaced() {
+        return isDropped || !wanted.place().equals(place);
+    }
+
+    // ---- the beginning
+
+    /** A log is made only where the metadata name it, so that one in a lost directory is never taken for a new one. */
+    private void begin(List<LifeEffect> effects) {
+        if (wanted == null) {
+            return;
+        }
+        if (!wanted.directory().isAssigned()) {
+            state = State.CHOOSING;
+            place = wanted.place();
+            effects.add(new LifeEffect.Choose(place));
+            return;
+        }
+        switch (conditionIn(wanted.directory()).orElse(Condition.RECOVERED)) {
+            case RECOVERED, UNREADABLE -> open(effects);
+            case DAMAGED -> delete(wanted.place(), effects);
+            case DELETING, UNDELETED -> {} // The name is still taken.
+        }
+    }
+
+    private void chosen(Place chosen) {
+        if (state == State.CHOOSING && place.id().equals(chosen.id())) {
+            place = chosen;
+        }
+    }
+
+    /** The choice stays: an earlier request that is carried out late must not name another directory. */
+    private void chooseAgain(Place expired, List<LifeEffect> effects) {
+        if (state == State.CHOOSING && place.equals(expired)) {
+            effects.add(new LifeEffect.Choose(place));
+        }
+    }
+
+    private void open(List<LifeEffect> effects) {
+        state = State.OPENING;
+        place = wanted.place();
+        effects.add(new LifeEffect.Open(place, wanted.spec()));
+    }
+
+    private void reopenFrom(State waiting, List<LifeEffect> effects) {
+        if (state == waiting && isDisplaced()) {
+            leave(effects);
+        } else if (state == waiting) {
+            open(effects);
+        }
+    }
+
+    private void opened(List<LifeEffect> effects) {
+        change(State.OPENING, State.RUNNING);
+        if (isTroubled()) {
+            effects.add(new LifeEffect.Report(Level.INFO, "this replica can be used again"));
+        }
+        idleFiles.remove(place.directory());
+        lastComplaint = "";
+        configure(effects);
+    }
+
+    private void openFailed(LifeEvent.OpenFailed failed, List<LifeEffect> effects) {
+        switch (failed.obstacle()) {
+            case NO_ROOM -> {
+                change(State.OPENING, State.WAITING_FOR_ROOM);
+                complain(Level.WARNING, "no room for its log, it is made once there is: " + failed.message(), effects);
+                effects.add(new LifeEffect.AwaitRoom(place));
+            }
+            case UNUSABLE_FILES -> {
+                change(State.OPENING, State.UNUSABLE);
+                idleFiles.put(place.directory(), new IdleFiles(Optional.of(place.id()), Condition.UNREADABLE));
+                retryLater(effects);
+            }
+            case FILES_OF_ANOTHER_TOPIC -> leave(effects);
+            case FAILED_DIRECTORY -> change(State.OPENING, State.OFFLINE);
+        }
+    }
+
+    // ---- damage
+
+    /** A damaged replica is better than none. A process that dies before it reports the loss finds the damage again. */
+    private void damaged(LifeEvent.Damaged damage, List<LifeEffect> effects) {
+        if ((state != State.RUNNING && state != State.UNUSABLE) || !place.id().equals(damage.id())) {
+            return;
+        }
+        if (damage.canBeSpared()) {
+            state = State.HALTING;
+            complain(Level.ERROR, "this replica is lost and will be refilled: " + damage.message(), effects);
+            effects.add(new LifeEffect.Halt(place, damage.message()));
+            return;
+        }
+        String consequence = damage.isPartlyReadable()
+                ? "this one goes on without that"
+                : "the partition is offline until that is mended; if it is not back some seconds later, restart this broker";
+        complain(Level.ERROR, damage.message() + "; no other replica could take over, so " + consequence, effects);
+    }
+
+    private void halted(long brokerEpoch, List<LifeEffect> effects) {
+        change(State.HALTING, State.GIVEN_UP);
+        givenUpInEpoch = brokerEpoch;
+        effects.add(new LifeEffect.RegisterAgain());
+    }
+
+    /** A leader's knowledge of the replica, and its proposals, are bound to the broker epoch and are void with it. */
+    private void replaceIfForgotten(List<LifeEffect> effects) {
+        if (isDisplaced()) {
+            leave(effects);
+            return;
+        }
+        PartitionConfiguration now = wanted.spec().configuration();
+        if (now.selfBrokerEpoch() > givenUpInEpoch && now.isOwnLife() && now.isExpendable()) {
+            effects.add(new LifeEffect.Report(
+                    Level.INFO, "nobody counts on this damaged replica any more, it is made anew and refilled"));
+            effects.add(new LifeEffect.DropCopy(place));
+            leave(effects);
+        }
+    }
+
+    // ---- the end
+
+    private void leave(List<LifeEffect> effects) {
+        state = State.LEAVING;
+        effects.add(new LifeEffect.Stop(place));
+    }
+
+    private void stopped(List<LifeEffect> effects) {
+        change(State.LEAVING, State.IDLE);
+        delete(place, effects);
+        becomeIdle();
+    }
+
+    private void becomeIdle() {
+        state = State.IDLE;
+        place = null;
+        isDropped = false;
+    }
+
+    private void delete(Place files, List<LifeEffect> effects) {
+        idleFiles.put(files.directory(), new IdleFiles(Optional.of(files.id()), Condition.DELETING));
+        effects.add(new LifeEffect.Delete(files));
+    }
+
+    private void deleteFailed(LifeEvent.DeleteFailed failed, List<LifeEffect> effects) {
+        idleFiles.computeIfPresent(failed.directory(), (same, files) -> new IdleFiles(files.id(), Condition.UNDELETED));
+        complain(
+                Level.ERROR,
+                "cannot be deleted here, and nothing be made under its name before; it is tried again: "
+                        + failed.message(),
+                effects);
+        retryLater(effects);
+    }
+
+    private void retryLater(List<LifeEffect> effects) {
+        if (!isRetrySet) {
+            isRetrySet = true;
+            effects.add(new LifeEffect.RetryLater());
+        }
+    }
+
+    private void retry(List<LifeEffect> effects) {
+        isRetrySet = false;
+        new LinkedHashMap<>(idleFiles).forEach((directory, files) -> {
+            if (files.condition() == Condition.UNDELETED) {
+                delete(new Place(files.id().orElseThrow(), directory), effects);
+            }
+        });
+        reopenFrom(State.UNUSABLE, effects);
+    }
+
+    private void complain(Level level, String text, List<LifeEffect> effects) {
+        if (!text.equals(lastComplaint)) {
+            lastComplaint = text;
+            effects.add(new LifeEffect.Report(level, text));
+        }
+    }
+
+    private void change(State from, State to) {
+        if (state != from) {
+            throw new IllegalStateException(place + " is " + state + ", and only " + from + " leads to " + to);
+        }
+        state = to;
+    }
+
+    private Optional<Condition> conditionIn(DirectoryId directory) {
+        return Optional.ofNullable(idleFiles.get(directory)).map(IdleFiles::condition);
+    }
+
+    // ---- reads
+
+    public State state() {
+        return state;
+    }
+
+    /** Empty while IDLE. */
+    public Optional<Place> place() {
+        return Optional.ofNullable(place);
+    }
+
+    /** True where the replica is wanted, and files that need an operator keep it from running. */
+    public boolean isTroubled() {
+        return wanted != null
+                && conditionIn(wanted.directory())
+                        .filter(files -> files == Condition.UNREADABLE || files == Condition.UNDELETED)
+                        .isPresent();
+    }
+
+    /** False where the next start has to check the files in this directory, as they are damaged or not flushed. */
+    public boolean allowsCleanStopOf(DirectoryId directory) {
+        boolean isUnsound = switch (state) {
+            case MOVING, HALTING, GIVEN_UP, LEAVING -> place.directory().equals(directory);
+            case IDLE, CHOOSING, OPENING, WAITING_FOR_ROOM, UNUSABLE, OFFLINE, RUNNING -> false;
+        };
+        IdleFiles files = idleFiles.get(directory);
+        return !isUnsound && (files == null || !files.needRecovery());
+    }
+
+    /** True where nothing is left to remember. */
+    public boolean isOver() {
+        return state == State.IDLE && idleFiles.isEmpty();
+    }
+}

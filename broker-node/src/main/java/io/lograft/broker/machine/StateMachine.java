@@ -1,0 +1,10 @@
+package io.lograft.broker.machine;
+
+import java.util.List;
+
+/** A pure core: the same state, event and time lead to the same effects. */
+@FunctionalInterface
+public interface StateMachine<E, F> {
+    /** Takes one event, and appends the effects that the shell is to execute. */
+    void on(E event, long nowMs, List<F> effects);
+}

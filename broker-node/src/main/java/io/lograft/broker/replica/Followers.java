@@ -1,0 +1,115 @@
+package io.lograft.broker.replica;
+
+import io.lograft.broker.replica.PartitionConfiguration.Member;
+import io.lograft.model.BrokerId;
+import io.lograft.model.FlushMode;
+import java.util.List;
+
+/**
+ * A leader's followers under the newest configuration, and how far they and the leader have come. Owned by: partition
+ * loop.
+ */
+final class Followers {
+    private final ReplicaLog log;
+    private PartitionConfiguration configuration;
+    private FollowerProgress[] followers = new FollowerProgress[0];
+
+    Followers(ReplicaLog log) {
+        this.log = log;
+    }
+
+    void configure(PartitionConfiguration newer, long nowMs) {
+        FollowerProgress[] former = followers;
+        List<Member> members = newer.replicas();
+        followers = new FollowerProgress[members.size()];
+        for (int i = 0; i < followers.length; i++) {
+            Member member = members.get(i);
+            if (member.id().equals(newer.self())) {
+                continue;
+            }
+            FollowerProgress known = find(former, member.id());
+            if (known == null) {
+                followers[i] = new FollowerProgress(member.id(), member.brokerEpoch(), nowMs);
+            } else {
+                followers[i] = known;
+                if (known.brokerEpoch() != member.brokerEpoch()) {
+                    known.reset(member.brokerEpoch(), nowMs);
+                }
+                if (member.inSync() && !isInSync(configuration, member.id())) {
+                    known.joined(nowMs);
+                }
+            }
+        }
+        configuration = newer;
+    }
+
+    private static boolean isInSync(PartitionConfiguration configuration, BrokerId id) {
+        return configuration.member(id).filter(Member::inSync).isPresent();
+    }
+
+    PartitionConfiguration configuration() {
+        return configuration;
+    }
+
+    /** In assignment order; null in the leader's own place. */
+    FollowerProgress[] all() {
+        return followers;
+    }
+
+    /** Null where that broker has no replica. */
+    FollowerProgress find(BrokerId id) {
+        return find(followers, id);
+    }
+
+    private static FollowerProgress find(FollowerProgress[] among, BrokerId id) {
+        for (FollowerProgress follower : among) {
+            if (follower != null && follower.id().equals(id)) {
+                return follower;
+            }
+        }
+        return null;
+    }
+
+    /** The offset up to which a follower has the records in the way that the flush mode demands. */
+    long position(FollowerProgress follower) {
+        return follower.position(isOsTopic());
+    }
+
+    /** The least position of the leader and the followers in this set. */
+    long leastPosition(long counted) {
+        long least = ownPosition();
+        for (int i = 0; i < followers.length; i++) {
+            if (followers[i] != null && (counted & (1L << i)) != 0) {
+                least = Math.min(least, position(followers[i]));
+            }
+        }
+        return least;
+    }
+
+    private boolean isOsTopic() {
+        return configuration.flushMode() == FlushMode.OS;
+    }
+
+    private long ownPosition() {
+        boolean pageCacheCounts = isOsTopic() && log.flushMode() == FlushMode.OS;
+        return HighWatermark.position(log.logEndOffset(), log.flushedOffset(), pageCacheCounts);
+    }
+
+    /** The number of replicas that have all records below the offset. */
+    int holding(long offset) {
+        int count = 1;
+        for (FollowerProgress follower : followers) {
+            count += follower != null && follower.isHolding(offset) ? 1 : 0;
+        }
+        return count;
+    }
+
+    /** The number of replicas that have them on disk. */
+    int flushed(long offset) {
+        int count = log.flushedOffset() >= offset ? 1 : 0;
+        for (FollowerProgress follower : followers) {
+            count += follower != null && follower.isFlushedTo(offset) ? 1 : 0;
+        }
+        return count;
+    }
+}

@@ -1,0 +1,190 @@
+package io.lograft.broker.replica;
+
+import io.lograft.broker.log.state.SequenceCheck;
+import io.lograft.broker.replica.PendingRequests.Pending;
+import io.lograft.model.Amount;
+import io.lograft.model.ErrorCode;
+import io.lograft.record.BatchHeader;
+import java.util.List;
+
+/** Appends or refuses the batches that clients send to a leader, and answers them. Owned by: partition loop. */
+final class LeaderWrites {
+    private final ReplicaLog log;
+    private final ReplicaSettings settings;
+    private final HighWatermark highWatermark;
+    private final HandOver handOver;
+    private final Followers followers;
+    private final PendingRequests pending;
+    private final int leaderEpoch;
+
+    private PartitionConfiguration configuration;
+    /** The request whose batch the newest append effect carries. */
+    private long appendingRequestId;
+
+    LeaderWrites(
+            ReplicaLog log,
+            ReplicaSettings settings,
+            HighWatermark highWatermark,
+            HandOver handOver,
+            Followers followers) {
+        this.log = log;
+        this.settings = settings;
+        this.highWatermark = highWatermark;
+        this.handOver = handOver;
+        this.followers = followers;
+        this.pending = new PendingRequests(settings.pendingRequestsMax());
+        this.configuration = followers.configuration();
+        this.leaderEpoch = configuration.leaderEpoch();
+    }
+
+    /** Takes a newer configuration of the same leader epoch. */
+    void configure(PartitionConfiguration newer, List<ReplicaEffect> effects) {
+        configuration = newer;
+        if (newer.isrSize() < newer.minimum()) {
+            pending.drain(request -> refuse(
+                    request.requestId,
+                    ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+                    "offset " + request.baseOffset + " was appended, but " + smallIsr(),
+                    effects));
+        }
+    }
+
+    /** Leadership is over: the waiting requests have an unknown outcome, and name the next leader. */
+    void depose(PartitionConfiguration newest, List<ReplicaEffect> effects) {
+        configuration = newest;
+        pending.drain(request -> refuse(
+                request.requestId,
+                ErrorCode.OUTCOME_UNKNOWN,
+                "offset " + request.baseOffset + " was appended, but leader epoch " + leaderEpoch
+                        + " ended before it was committed",
+                effects));
+    }
+
+    void produced(ReplicaEvent.Produced event, long nowMs, List<ReplicaEffect> effects) {
+        if (event.atOffset() != ReplicaEvent.Produced.AT_LOG_END && event.atOffset() != log.logEndOffset()) {
+            refuse(
+                    event.requestId(),
+                    ErrorCode.OFFSET_OUT_OF_RANGE,
+                    "the batch belongs at offset " + event.atOffset() + ", but the log ends at " + log.logEndOffset(),
+                    effects);
+            return;
+        }
+        switch (log.checkSequence(event.header(), event.sequences())) {
+            case SequenceCheck.New fresh -> append(event, nowMs, effects);
+            case SequenceCheck.Duplicate duplicate -> answerDuplicate(event, duplicate, effects);
+            case SequenceCheck.Refused refused ->
+                refuse(event.requestId(), refused.error(), refused.message(), effects);
+        }
+    }
+
+    private void append(ReplicaEvent.Produced event, long nowMs, List<ReplicaEffect> effects) {
+        BatchHeader header = event.header();
+        if (event.acks() == RequiredAcks.ALL) {
+            if (configuration.isrSize() < configuration.minimum()) {
+                refuse(event.requestId(), ErrorCode.NOT_ENOUGH_REPLICAS, smallIsr(), effects);
+                return;
+            }
+            if (pending.isFull()) {
+                refuse(event.requestId(), ErrorCode.BUSY, busy(), effects);
+                return;
+            }
+        }
+        long baseOffset = log.logEndOffset();
+        long nextOffset = baseOffset + header.lastOffsetDelta() + 1;
+        for (FollowerProgress follower : followers.all()) {
+            if (follower != null) {
+                follower.leaderAppends(baseOffset, nowMs);
+            }
+        }
+        handOver.leaderAppends(nowMs);
+        appendingRequestId = event.requestId();
+        effects.add(new ReplicaEffect.Append(event.requestId(), baseOffset, leaderEpoch));
+        if (event.acks() == RequiredAcks.ALL) {
+            pending.add(new Pending(event.requestId(), baseOffset, nextOffset, event.deadlineMs(), false));
+        } else {
+            // The log has it once this effect's turn comes, though no port can say so yet.
+            acknowledge(event.requestId(), baseOffset, 1, 0, false, effects);
+        }
+    }
+
+    /** A recognised retry waits for the commit as the first copy does (R7, P2). */
+    private void answerDuplicate(
+            ReplicaEvent.Produced event, SequenceCheck.Duplicate duplicate, List<ReplicaEffect> effects) {
+        long nextOffset = duplicate.lastOffset() + 1;
+        if (event.acks() != RequiredAcks.ALL || nextOffset <= highWatermark.offset()) {
+            acknowledge(
+                    event.requestId(),
+                    duplicate.firstOffset(),
+                    followers.holding(nextOffset),
+                    followers.flushed(nextOffset),
+                    true,
+                    effects);
+        } else if (configuration.isrSize() < configuration.minimum()) {
+            refuse(event.requestId(), ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND, smallIsr(), effects);
+        } else if (pending.isFull()) {
+            refuse(event.requestId(), ErrorCode.BUSY, busy(), effects);
+        } else {
+            pending.add(new Pending(event.requestId(), duplicate.firstOffset(), nextOffset, event.deadlineMs(), true));
+        }
+    }
+
+    /** The append of the newest request failed and the log is as it was. */
+    void appendFailed(ReplicaEvent.AppendFailed event, List<ReplicaEffect> effects) {
+        if (event.code() == ErrorCode.DISK_FULL) {
+            handOver.diskFull();
+        }
+        pending.takeBack(appendingRequestId);
+        refuse(appendingRequestId, event.code(), event.message(), effects);
+    }
+
+    /** Acknowledges the requests below the high watermark, and refuses those whose time is over. */
+    void answerDue(long nowMs, List<ReplicaEffect> effects) {
+        if (!pending.isEmpty()) {
+            pending.committed(
+                    highWatermark.offset(),
+                    request -> acknowledge(
+                            request.requestId,
+                            request.baseOffset,
+                            followers.holding(request.nextOffset),
+                            followers.flushed(request.nextOffset),
+                            request.duplicate,
+                            effects));
+        }
+        if (nowMs >= pending.earliestDeadlineMs()) {
+            pending.expire(
+                    nowMs,
+                    request -> refuse(
+                            request.requestId,
+                            ErrorCode.REQUEST_TIMED_OUT,
+                            "offset " + request.baseOffset + " was appended but not committed in time",
+                            effects));
+        }
+    }
+
+    long earliestDeadlineMs() {
+        return pending.earliestDeadlineMs();
+    }
+
+    private String smallIsr() {
+        return "the in-sync set has " + Amount.of(configuration.isrSize(), "member") + ", the minimum is "
+                + configuration.minimum();
+    }
+
+    private String busy() {
+        return settings.pendingRequestsMax() + " requests wait for their commit already";
+    }
+
+    private void acknowledge(
+            long requestId, long baseOffset, int holding, int flushed, boolean duplicate, List<ReplicaEffect> effects) {
+        effects.add(new ReplicaEffect.Complete(
+                requestId,
+                new ProduceOutcome.Acknowledged(
+                        baseOffset, leaderEpoch, log.logStartOffset(), holding, flushed, duplicate)));
+    }
+
+    private void refuse(long requestId, ErrorCode code, String message, List<ReplicaEffect> effects) {
+        effects.add(new ReplicaEffect.Complete(
+                requestId,
+                new ProduceOutcome.Refused(code, message, configuration.leader(), configuration.leaderEpoch())));
+    }
+}

@@ -1,0 +1,172 @@
+package io.lograft.broker.replica.runtime;
+
+import com.google.protobuf.ByteString;
+import io.lograft.broker.log.AppendResult;
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.io.DiskFault;
+import io.lograft.broker.log.io.DiskFullException;
+import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.metrics.Traffic;
+import io.lograft.broker.replica.ReplicaEffect;
+import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.FlushMode;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Executes a replica's effects on its log. Owned by: partition loop. */
+final class LogEffects {
+    private static final Logger LOG = LoggerFactory.getLogger(LogEffects.class);
+
+    private final ReplicaContext partition;
+    private final PartitionLog log;
+    private final Ports ports;
+    private final OpenRequests requests;
+    private final FlushDriver flushes;
+    private final Traffic traffic;
+
+    LogEffects(ReplicaContext partition, OpenRequests requests, FlushDriver flushes, Traffic traffic) {
+        this.partition = partition;
+        this.log = partition.log();
+        this.ports = partition.ports();
+        this.requests = requests;
+        this.flushes = flushes;
+        this.traffic = traffic;
+    }
+
+    /** Returns the event that reports the effect's failure, or null. */
+    ReplicaEvent execute(ReplicaEffect.OnLog effect) {
+        return switch (effect) {
+            case ReplicaEffect.Append append -> append(append);
+            case ReplicaEffect.AppendReplicated append -> append(append);
+            case ReplicaEffect.TruncateTo truncate -> onLog(() -> log.truncateTo(truncate.offset(), wallMs()));
+            case ReplicaEffect.StartOverAt start -> onLog(() -> startOver(start));
+            case ReplicaEffect.AdvanceLogStart start -> onLog(() -> advanceLogStart(start.offset()));
+            case ReplicaEffect.RecordFlushMode mode -> recordFlushMode(mode.mode());
+        };
+    }
+
+    private ReplicaEvent append(ReplicaEffect.Append append) {
+        ProduceWork work = requests.work(append.requestId());
+        if (!ports.room().take(work.batch().remaining())) {
+            return noRoom();
+        }
+        return onLog(() -> {
+            long startNs = System.nanoTime();
+            AppendResult.Appended result = work.isOfOtherLog()
+                    ? log.appendWithItsTimes(work.batch(), work.header(), append.leaderEpoch(), wallMs())
+                    : log.appendAsLeader(work.batch(), work.header(), append.leaderEpoch(), wallMs());
+            requests.appended(append.requestId(), result.logAppendTimeMs());
+            log.noteSequences(work.header(), work.sequences());
+            ports.metrics().appendTook(System.nanoTime() - startNs);
+            traffic.produced(work.header().recordCount(), result.sizeBytes());
+            ports.metrics().produced(work.header().recordCount(), result.sizeBytes());
+            if (result.firstOffset() != append.baseOffset()) {
+                throw new IllegalStateException(partition.name() + ": the log appended at " + result.firstOffset()
+                        + " what the replica put at " + append.baseOffset());
+            }
+            flushes.want();
+        });
+    }
+
+    private ReplicaEvent append(ReplicaEffect.AppendReplicated append) {
+        ByteBuffer batches = (ByteBuffer) append.payload();
+        if (!ports.room().take(batches.remaining())) {
+            return noRoom();
+        }
+        try {
+            AppendResult result = log.appendAsFollower(batches, wallMs());
+            flushes.want();
+            return switch (result) {
+                case AppendResult.Appended appended -> {
+                    ports.metrics().replicated(appended.sizeBytes());
+                    if (log.recordedLogStart() < log.logStartOffset()) {
+                        // The log started over just before.
+                        partition.turns().logStartMoved(partition.id());
+                    }
+                    yield null;
+                }
+                case AppendResult.Refused refused -> new ReplicaEvent.AppendFailed(refused.error(), refused.message());
+            };
+        } catch (DiskFullException full) {
+            // The first of the batches may have found room.
+            flushes.want();
+            ports.room().ranOut();
+            return new ReplicaEvent.AppendFailed(ErrorCode.DISK_FULL, String.valueOf(full.getMessage()));
+        } catch (IOException failed) {
+            return failed(failed);
+        }
+    }
+
+    private void startOver(ReplicaEffect.StartOverAt start) throws IOException {
+        List<ProducerStates.Entry> producers = start.producers() instanceof ByteString bytes && !bytes.isEmpty()
+                ? ProducerSnapshot.decode(bytes.toByteArray()).orElse(List.of())
+                : List.of();
+        log.startOver(start.offset(), start.tombstonesGoneBelow(), producers);
+        LOG.info("{}: the log starts over at {}", partition.name(), start.offset());
+        partition.turns().logStartMoved(partition.id());
+    }
+
+    private void advanceLogStart(long offset) throws IOException {
+        long sizeBytes = log.sizeBytes();
+        if (!log.advanceLogStart(offset)) {
+            return;
+        }
+        LOG.info(
+                "{}: the log starts at {} now, and has {} of {} bytes left",
+                partition.name(),
+                log.logStartOffset(),
+                log.sizeBytes(),
+                sizeBytes);
+        partition.turns().logStartMoved(partition.id());
+    }
+
+    private static ReplicaEvent noRoom() {
+        return new ReplicaEvent.AppendFailed(
+                ErrorCode.DISK_FULL, "the disk is full but for the reserve that keeps the broker going");
+    }
+
+    /**
+     * Where the disk is full the mode stays the recorded one: a log that says commit counts only what is flushed, and
+     * one that says os is not trusted after a power cut, so both err on the safe side. It is tried again with the next
+     * change of the partition.
+     */
+    private ReplicaEvent recordFlushMode(FlushMode mode) {
+        return onLog(() -> {
+            try {
+                log.recordFlushMode(mode);
+            } catch (DiskFullException full) {
+                LOG.warn("{}: flush mode {} cannot be recorded now: {}", partition.name(), mode, full.getMessage());
+            }
+        });
+    }
+
+    private interface LogAction {
+        void run() throws IOException;
+    }
+
+    private ReplicaEvent onLog(LogAction action) {
+        try {
+            action.run();
+            return null;
+        } catch (DiskFullException full) {
+            ports.room().ranOut();
+            return new ReplicaEvent.AppendFailed(ErrorCode.DISK_FULL, String.valueOf(full.getMessage()));
+        } catch (IOException failed) {
+            return failed(failed);
+        }
+    }
+
+    private ReplicaEvent failed(IOException failed) {
+        partition.report(failed);
+        return new ReplicaEvent.StorageFailed(DiskFault.inWords(failed));
+    }
+
+    private long wallMs() {
+        return partition.loop().clock().wallMs();
+    }
+}

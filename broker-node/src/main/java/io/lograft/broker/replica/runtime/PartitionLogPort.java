@@ -1,0 +1,72 @@
+package io.lograft.broker.replica.runtime;
+
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.state.SequenceCheck;
+import io.lograft.broker.replica.ReplicaLog;
+import io.lograft.model.EpochStart;
+import io.lograft.model.FlushMode;
+import io.lograft.record.BatchHeader;
+import io.lograft.record.SentSequences;
+import java.util.List;
+
+/** Shows the pure replica its log, for reading only. Owned by: partition loop. */
+public record PartitionLogPort(PartitionLog log) implements ReplicaLog {
+
+    @Override
+    public long logStartOffset() {
+        return log.logStartOffset();
+    }
+
+    @Override
+    public long recordedLogStartOffset() {
+        return log.recordedLogStart();
+    }
+
+    @Override
+    public long logEndOffset() {
+        return log.logEndOffset();
+    }
+
+    @Override
+    public long flushedOffset() {
+        return log.flushedOffset();
+    }
+
+    @Override
+    public List<EpochStart> epochs() {
+        return log.epochs();
+    }
+
+    @Override
+    public int lastEpoch() {
+        return log.lastEpoch();
+    }
+
+    @Override
+    public FlushMode flushMode() {
+        return log.flushMode();
+    }
+
+    @Override
+    public long tombstonesGoneBelow() {
+        return log.compactionCheckpoint().tombstonesGoneBelow();
+    }
+
+    @Override
+    public long compactedBelow() {
+        return log.compactionCheckpoint().cleanedTo();
+    }
+
+    @Override
+    public boolean hasLostProducers() {
+        return log.hasLostProducers();
+    }
+
+    @Override
+    public SequenceCheck checkSequence(BatchHeader header, SentSequences sent) {
+        if (!header.hasProducer()) {
+            return SequenceCheck.NEW;
+        }
+        return log.checkSequence(header, sent);
+    }
+}

@@ -1,0 +1,62 @@
+package io.lograft.broker.replica.runtime;
+
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.log.retention.RetentionPolicy;
+import io.lograft.broker.replica.PartitionReplica;
+import io.lograft.broker.replica.ReplicaEvent;
+import java.util.OptionalLong;
+
+/**
+ * Advances the log start of a led partition when {@link RetentionPolicy} finds expired segments. Followers get the new
+ * start from their leader, and {@link SegmentDeleter} deletes the files. Owned by: partition loop.
+ */
+final class RetentionCheck {
+    private final ReplicaContext partition;
+    private final RetentionPace pace;
+    private CleanupConfig config;
+    private long nextLookMs;
+
+    RetentionCheck(ReplicaContext partition, CleanupConfig config, RetentionPace pace) {
+        this.partition = partition;
+        this.pace = pace;
+        this.config = config;
+        this.nextLookMs = partition.loop().clock().nowMs() + pace.intervalMs();
+    }
+
+    /** Changed settings apply with the next tick. */
+    void reconfigure(CleanupConfig newer) {
+        if (!newer.equals(config)) {
+            config = newer;
+            nextLookMs = partition.loop().clock().nowMs();
+        }
+    }
+
+    /** False where records are kept by their keys alone. */
+    boolean deletes() {
+        return config.deletes();
+    }
+
+    /** False where nothing may go for its age. */
+    boolean isClockSound() {
+        return pace.isClockSound().getAsBoolean();
+    }
+
+    /** Applies the retention policy, once in each interval. */
+    void tick(PartitionReplica replica, PartitionLog log) {
+        long nowMs = partition.loop().clock().nowMs();
+        if (nowMs < nextLookMs || !replica.isLeader()) {
+            return;
+        }
+        nextLookMs = nowMs + pace.intervalMs();
+        if (!config.deletes()) {
+            return;
+        }
+        OptionalLong wallMs =
+                isClockSound() ? OptionalLong.of(partition.loop().clock().wallMs()) : OptionalLong.empty();
+        long start = RetentionPolicy.logStart(log.retained(), config.retention(), replica.highWatermark(), wallMs);
+        if (start > log.logStartOffset()) {
+            partition.on(new ReplicaEvent.RetentionDue(start));
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package io.lograft.broker.replica.runtime;
+
+import io.lograft.broker.log.io.Deletion;
+import io.lograft.broker.log.io.DiskFault;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the files of segments that retention or compaction has taken out of a log. Runs on a flush thread, one
+ * segment at a time, so that flushes keep their threads. Owned by: partition loop.
+ */
+final class SegmentDeleter {
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentDeleter.class);
+
+    private final ReplicaContext partition;
+    private final Deque<Deletion> deletions = new ArrayDeque<>();
+    private final BackgroundWork work = new BackgroundWork();
+
+    SegmentDeleter(ReplicaContext partition) {
+        this.partition = partition;
+    }
+
+    void deleteDiscarded() {
+        deletions.addAll(partition.log().takeDiscarded());
+        deleteNext();
+    }
+
+    private void deleteNext() {
+        Deletion next = work.mayBegin() ? deletions.poll() : null;
+        if (next != null) {
+            work.begin();
+            partition.ports().flushThreads().execute(() -> delete(next));
+        }
+    }
+
+    private void delete(Deletion segment) {
+        try {
+            segment.run();
+            if (segment.recordBytes() > 0) {
+                partition.ports().metrics().deleted(segment.recordBytes());
+            }
+            partition.loop().execute(this::deleted);
+        } catch (IOException failed) {
+            partition.loop().execute(() -> {
+                if (DiskFault.of(failed) == DiskFault.FILE) {
+                    // No record depends on it; it is tried again when the log is opened.
+                    LOG.warn(
+                            "{}: a segment that left the log takes room still: {}",
+                            partition.name(),
+                            DiskFault.inWords(failed));
+                } else {
+                    partition.storageFailed(failed);
+                }
+                deleted();
+            });
+        }
+    }
+
+    private void deleted() {
+        work.end();
+        deleteNext();
+    }
+
+    /** Runs the task once no deletion is under way. Segments that still wait go when the log is opened again. */
+    void stop(Runnable whenIdle) {
+        work.stop(whenIdle);
+    }
+}

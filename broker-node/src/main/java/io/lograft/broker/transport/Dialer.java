@@ -1,0 +1,9 @@
+package io.lograft.broker.transport;
+
+import io.grpc.ManagedChannel;
+
+/** Opens channels to other brokers: {@link GrpcTransport}, or the simulator's network. */
+@FunctionalInterface
+public interface Dialer {
+    ManagedChannel channel(String host, int port);
+}

@@ -1,0 +1,45 @@
+package io.lograft.broker.transport;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.function.Consumer;
+
+/** A listening TCP port on the broker's network loops. */
+public final class ServerPort implements AutoCloseable {
+    private final Channel listening;
+
+    /** Listens from now on; {@code accepted} sets up each connection. */
+    public ServerPort(ServerBootstrap bootstrap, InetSocketAddress address, Consumer<Channel> accepted)
+            throws IOException {
+        ChannelFuture bound = bootstrap
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childHandler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel connection) {
+                        accepted.accept(connection);
+                    }
+                })
+                .bind(address)
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw bound.cause() instanceof IOException taken ? taken : new IOException(bound.cause());
+        }
+        listening = bound.channel();
+    }
+
+    public int number() {
+        return ((InetSocketAddress) listening.localAddress()).getPort();
+    }
+
+    /** Open connections stay. */
+    @Override
+    public void close() {
+        listening.close().awaitUninterruptibly();
+    }
+}

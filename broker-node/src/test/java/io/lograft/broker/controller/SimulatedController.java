@@ -1,0 +1,91 @@
+package io.lograft.broker.controller;
+
+import io.grpc.BindableService;
+import io.lograft.broker.cluster.BrokerSession;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.transport.PeerChannels;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.ratis.CommittedListener;
+import io.lograft.metadata.ratis.VoterSet;
+import io.lograft.model.BrokerId;
+import io.lograft.proto.v1.DescribeVoterResponse;
+import io.lograft.proto.v1.ProbeResponse;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Opens this package to the simulator: a broker's controller and its service, over another quorum than Raft's. */
+public final class SimulatedController implements ControllerServiceApi.NodeFacts, BrokerFacts {
+    private static final ControllerSettings SETTINGS = ControllerSettings.of(LivenessSettings.of(3_000, 300));
+
+    private final Optional<Quorum> quorum;
+    private final BrokerSession session;
+    private final ControllerRuntime runtime;
+    private final ControllerServiceApi service;
+
+    /** The quorum is empty for a broker that does not vote. */
+    public SimulatedController(BrokerSession session, EventLoop loop, PeerChannels peers, Optional<Quorum> quorum) {
+        this.quorum = quorum;
+        this.session = session;
+        BrokerId self = session.registration().id();
+        BrokerProbe probe = new BrokerProbe(loop, peers, SETTINGS.probeTimeoutMs());
+        Function<MetadataCommand, CompletableFuture<CommandReply>> commands =
+                command -> quorum.orElseThrow().submit(command);
+        runtime = new ControllerRuntime(self, loop, SETTINGS, probe, commands);
+        quorum.ifPresent(runtime::quorumStarted);
+        service =
+                new ControllerServiceApi(self, loop, runtime, new Registrations(runtime, loop, probe, commands), this);
+    }
+
+    public BindableService service() {
+        return service;
+    }
+
+    public CommittedListener changes() {
+        return runtime;
+    }
+
+    public void elected(long term) {
+        runtime.becameController(term);
+    }
+
+    public void deposed() {
+        runtime.lostController();
+    }
+
+    @Override
+    public BrokerFacts broker() {
+        return this;
+    }
+
+    @Override
+    public Optional<Quorum> quorum() {
+        return quorum;
+    }
+
+    @Override
+    public boolean mayBecomeController() {
+        return quorum.isPresent();
+    }
+
+    @Override
+    public VoterSet voters() {
+        return VoterSet.UNKNOWN;
+    }
+
+    @Override
+    public VoterSet knownVoters() {
+        return VoterSet.UNKNOWN;
+    }
+
+    @Override
+    public Optional<DescribeVoterResponse> describeVoter() {
+        return Optional.empty();
+    }
+
+    @Override
+    public ProbeResponse identity() {
+        return session.identity().build();
+    }
+}

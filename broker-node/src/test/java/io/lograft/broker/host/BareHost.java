@@ -1,0 +1,44 @@
+package io.lograft.broker.host;
+
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.EventLoopGroup;
+import io.lograft.broker.concurrent.ThreadSource;
+import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.model.PartitionId;
+import java.util.concurrent.Executor;
+
+/** Runs replicas in one directory on a test's own threads, without the lives that a broker would keep for them. */
+public final class BareHost {
+    private BareHost() {}
+
+    /** All blocking work runs on the one storage thread. */
+    public static ReplicaHost.Setup setup(EventLoopGroup loops, Executor storage) {
+        ThreadSource threads = new ThreadSource() {
+            @Override
+            public EventLoop loop(String name, Clock clock) {
+                return loops.loopFor(0);
+            }
+
+            @Override
+            public Executor workers(String name, int count) {
+                return storage;
+            }
+
+            @Override
+            public Executor helpers(String name, int count) {
+                return Runnable::run;
+            }
+        };
+        return new ReplicaHost.Setup(loops, threads, HostFixture.SETTINGS, ReplicaHost.Cores.PLAIN);
+    }
+
+    /** Opens the replica unless it runs. */
+    public static void configure(ReplicaHost host, ReplicaSpec spec) {
+        host.replica(spec.id()).orElseGet(() -> host.open(spec).join()).configure(spec);
+    }
+
+    public static void stop(ReplicaHost host, PartitionId id) {
+        host.stop(id).join();
+    }
+}

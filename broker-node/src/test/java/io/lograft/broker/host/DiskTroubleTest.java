@@ -1,0 +1,163 @@
+package io.lograft.broker.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.host.life.ReplicaLife;
+import io.lograft.broker.log.LogRead;
+import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.io.FaultyFileStore;
+import io.lograft.broker.produce.ProduceRules;
+import io.lograft.broker.replica.PartitionConfiguration;
+import io.lograft.broker.replica.PartitionConfiguration.Member;
+import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.replica.RequiredAcks;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ProduceWork;
+import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.FlushMode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
+import io.lograft.record.BatchBuilder;
+import io.lograft.record.BatchHeader;
+import io.lograft.record.BatchOptions;
+import io.lograft.record.Compression;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A leader on a disk that fills up or fails. */
+final class DiskTroubleTest {
+    private static final BrokerId SELF = HostFixture.SELF;
+    private static final TopicId TOPIC = new TopicId(1, 2);
+    private static final long EMPTY_DISK_BYTES = 1 << 20;
+
+    private final HostFixture broker = new HostFixture();
+    private final FaultyFileStore disk = broker.first.files;
+
+    @BeforeEach
+    void writeOneBatch() throws IOException {
+        disk.capacityBytes(EMPTY_DISK_BYTES);
+        broker.start();
+        broker.configure(spec(0, FlushMode.COMMIT));
+        assertThat(produce(0)).isInstanceOf(ProduceOutcome.Acknowledged.class);
+    }
+
+    @Test
+    void writesAreRefusedReadsGoOnAndWritingResumesByItself() throws IOException {
+        leaveRoom(500);
+        assertThat(((ProduceOutcome.Refused) produce(0)).code()).isEqualTo(ErrorCode.DISK_FULL);
+        assertThat(broker.requests.getFirst()).contains("disk is full");
+        assertThat(((LogRead.Batches) runtime(0).read(0, 10_000, 1)).nextOffset())
+                .isEqualTo(1);
+
+        leaveRoom(0);
+        assertThat(broker.checkpoint()).isCompletedExceptionally();
+        broker.configure(spec(1, FlushMode.COMMIT));
+        assertThat(broker.replicas.placesIn(ReplicaLife.State.WAITING_FOR_ROOM)).hasSize(1);
+
+        leaveRoom(EMPTY_DISK_BYTES);
+        assertThat(((ProduceOutcome.Acknowledged) produce(0)).baseOffset()).isEqualTo(1);
+        assertThat(produce(1)).isInstanceOf(ProduceOutcome.Acknowledged.class);
+        assertThat(broker.checkpoint()).isCompleted();
+        broker.stop();
+        assertThat(broker.first.isMarkedClean()).isTrue();
+    }
+
+    @Test
+    void aFlushModeThatCannotBeRecordedStaysAsItWas() {
+        leaveRoom(0);
+        broker.configure(spec(0, FlushMode.OS));
+        assertThat(produce(0)).isInstanceOf(ProduceOutcome.Refused.class);
+        leaveRoom(EMPTY_DISK_BYTES);
+        assertThat(produce(0)).isInstanceOf(ProduceOutcome.Acknowledged.class);
+        assertThat(runtime(0).log().flushMode()).isEqualTo(FlushMode.COMMIT);
+    }
+
+    @Test
+    void aStopOnAFullDiskIsNotMarkedAsClean() {
+        leaveRoom(0);
+        assertThat(broker.stop()).isCompletedExceptionally();
+        assertThat(broker.first.isMarkedClean()).isFalse();
+    }
+
+    @Test
+    void aFailedFlushWithABatchBehindItTakesOnlyItsDirectoryOffline() {
+        broker.held.add("flush");
+        List<ProduceOutcome> first = send(0);
+        send(0);
+        disk.failAt(1, FaultyFileStore.Fault.IO_ERROR);
+        broker.held.add("storage");
+        broker.held.remove("flush");
+        broker.pass(100);
+        assertThat(first).singleElement().isInstanceOf(ProduceOutcome.Refused.class);
+        assertThat(broker.hosts.failed()).containsExactly(broker.first.id);
+        assertThat(broker.fatal).isEmpty();
+    }
+
+    private void leaveRoom(long bytes) {
+        disk.capacityBytes(disk.totalBytes() - disk.usableBytes() + bytes);
+        broker.pass(300);
+    }
+
+    private ProduceOutcome produce(int partition) {
+        return send(partition).getFirst();
+    }
+
+    private List<ProduceOutcome> send(int partition) {
+        ByteBuffer batch = batch(1_000);
+        List<ProduceOutcome> outcomes = new ArrayList<>();
+        runtime(partition)
+                .produce(new ProduceWork(
+                        batch,
+                        BatchHeader.read(batch, 0),
+                        RequiredAcks.ALL,
+                        0,
+                        20_000,
+                        -1,
+                        (outcome, appendTimeMs) -> outcomes.add(outcome),
+                        () -> {}));
+        broker.pass(0);
+        return outcomes;
+    }
+
+    private static ByteBuffer batch(int valueBytes) {
+        BatchBuilder builder = new BatchBuilder(1 << 20);
+        builder.append(1, null, new byte[valueBytes]);
+        return ByteBuffer.wrap(builder.build(BatchOptions.plain(Compression.NONE)));
+    }
+
+    private PartitionRuntime runtime(int partition) {
+        return broker.registry.find(id(partition)).orElseThrow();
+    }
+
+    private static PartitionId id(int partition) {
+        return new PartitionId(TOPIC, partition);
+    }
+
+    /** Led by this broker alone in the set; another is eligible and could take over. */
+    private static ReplicaSpec spec(int partition, FlushMode flushMode) {
+        PartitionConfiguration configuration = new PartitionConfiguration(
+                SELF,
+                7,
+                Optional.of(SELF),
+                0,
+                flushMode == FlushMode.OS ? 1 : 0,
+                List.of(new Member(SELF, 7, true, false, true), new Member(new BrokerId(2), 8, false, true, true)),
+                1,
+                flushMode,
+                -1);
+        return new ReplicaSpec(
+                id(partition),
+                new TopicPartition("orders", partition),
+                LogConfig.DEFAULTS,
+                ProduceRules.of(1 << 20),
+                configuration);
+    }
+}

@@ -1,0 +1,221 @@
+package io.lograft.broker.host;
+
+import io.lograft.broker.cluster.ControllerLink;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.io.FaultyFileStore;
+import io.lograft.broker.log.io.FileStore;
+import io.lograft.broker.log.io.ForwardingStore;
+import io.lograft.broker.log.io.LogFile;
+import io.lograft.broker.machine.Interceptor;
+import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.replica.ReplicaEffect;
+import io.lograft.broker.replica.ReplicaSettings;
+import io.lograft.broker.replica.runtime.ClusterProposals;
+import io.lograft.broker.replica.runtime.DiskRoom;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.Ports;
+import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.runtime.RetentionPace;
+import io.lograft.broker.replica.transport.LeaderConnections;
+import io.lograft.broker.replica.transport.ReplicationServer;
+import io.lograft.broker.sim.world.SimThreads;
+import io.lograft.broker.sim.world.SimWorld;
+import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.ReplicateRequest;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/** A broker's two log directories with their replicas, under virtual time. The test plays the metadata. */
+final class HostFixture implements ControllerLink, ClusterProposals {
+    static final ReplicaHost.Settings SETTINGS =
+            new ReplicaHost.Settings(ReplicaSettings.DEFAULT, 2, new RetentionPace(300_000, () -> true));
+    static final BrokerId SELF = new BrokerId(1);
+    static final long BROKER_EPOCH = 5;
+
+    final TestDisk first = new TestDisk(1);
+    final TestDisk second = new TestDisk(2);
+    /** The threads of these names stand still. */
+    final Set<String> held = new HashSet<>();
+    /** Reasons of new registrations and of hand-overs. */
+    final List<String> requests = new ArrayList<>();
+
+    final List<Throwable> fatal = new ArrayList<>();
+    PartitionRegistry registry;
+    DirectoryHosts hosts;
+    HostedReplicas replicas;
+    private SimWorld world;
+
+    /** A disk in memory that denies access to some paths. */
+    static final class TestDisk implements Disk {
+        final FaultyFileStore files = new FaultyFileStore();
+        final DirectoryId id;
+        Predicate<String> isDenied = path -> false;
+
+        TestDisk(int number) {
+            id = new DirectoryId(new UUID(1, number));
+        }
+
+        @Override
+        public FileStore open() {
+            files.crash(FaultyFileStore.Loss.NONE, 0);
+            return new ForwardingStore(files) {
+                @Override
+                public LogFile open(String path, OpenMode mode) throws IOException {
+                    return super.open(allowed(path), mode);
+                }
+
+                @Override
+                public void rename(String from, String to) throws IOException {
+                    super.rename(allowed(from), to);
+                }
+
+                @Override
+                public boolean delete(String path) throws IOException {
+                    return super.delete(allowed(path));
+                }
+            };
+        }
+
+        private String allowed(String path) throws AccessDeniedException {
+            if (isDenied.test(path)) {
+                throw new AccessDeniedException(path);
+            }
+            return path;
+        }
+
+        @Override
+        public String bootId() {
+            return "boot";
+        }
+
+        @Override
+        public DirectoryId newId() {
+            return id;
+        }
+
+        @Override
+        public void link(String file, String secondName) {
+            throw new UnsupportedOperationException();
+        }
+
+        boolean isMarkedClean() {
+            return files.exists(".clean-shutdown");
+        }
+    }
+
+    /** Kills the former process, if there is one, and recovers the logs. */
+    void start() throws IOException {
+        world = new SimWorld(1, false);
+        SimThreads threads = new SimThreads(world, held::contains);
+        EventLoop loop = threads.loop("metadata", world.clock());
+        LogStorages storages = LogStorages.open(SELF, List.of(first, second));
+        registry = new PartitionRegistry();
+        hosts = new DirectoryHosts(loop, storages, fatal::add);
+        replicas = new HostedReplicas(this, loop, hosts, name -> Interceptor.none());
+        ReplicaHost.Setup setup = new ReplicaHost.Setup(
+                threads.loops("partition", 1, world.clock()), threads, SETTINGS, ReplicaHost.Cores.PLAIN);
+        for (LogStorage storage : storages.opened()) {
+
+            Ports ports = new Ports(
+                    new ReplicationServer(() -> "cluster", registry),
+                    new LeaderConnections(loop, null, registry, ReplicateRequest.Hello::getDefaultInstance),
+                    this,
+                    threads.workers("flush", 2),
+                    replicas.failuresOf(storage.directoryId()),
+                    new DiskRoom(),
+                    BrokerMetrics.NONE);
+            hosts.add(new DirectoryHosts.Host(
+                    storage, new ReplicaHost(storage.directory(), setup, registry, ports), ports.room()));
+        }
+        replicas.recover(LogConfig.DEFAULTS);
+        hosts.onEach(storage -> storage.recordLetIn("cluster", BROKER_EPOCH));
+        pass(0);
+    }
+
+    void pass(long ms) {
+        world.runUntil(world.nowMs() + ms);
+    }
+
+    void releaseThreads() {
+        held.clear();
+        pass(100);
+    }
+
+    /** The metadata want the replica in the first directory. */
+    void configure(ReplicaSpec spec) {
+        replicas.configure(spec, first.id);
+        pass(0);
+    }
+
+    void remove(ReplicaSpec spec) {
+        replicas.remove(spec.id(), spec.name());
+        pass(0);
+    }
+
+    PartitionRuntime running(ReplicaSpec spec) {
+        return registry.find(spec.id()).orElseThrow();
+    }
+
+    CompletableFuture<Void> checkpoint() {
+        return afterAll(hosts.find(first.id).orElseThrow().replicas().checkpoint());
+    }
+
+    CompletableFuture<Void> stop() {
+        return afterAll(replicas.stopCleanly());
+    }
+
+    private CompletableFuture<Void> afterAll(CompletableFuture<Void> outcome) {
+        pass(0);
+        return outcome;
+    }
+
+    @Override
+    public ClusterImage image() {
+        return ClusterImage.empty();
+    }
+
+    @Override
+    public BrokerRef registration() {
+        return new BrokerRef(SELF, BROKER_EPOCH);
+    }
+
+    @Override
+    public CompletableFuture<CommandReply> submit(MetadataCommand command) {
+        throw new AssertionError(command);
+    }
+
+    @Override
+    public void registerAgain(String reason) {
+        requests.add(reason);
+    }
+
+    @Override
+    public void proposeIsr(PartitionId partition, ReplicaEffect.ProposeIsr proposal) {
+        throw new AssertionError(proposal);
+    }
+
+    @Override
+    public void requestHandOver(PartitionId partition, ReplicaEffect.RequestHandOver request) {
+        requests.add(request.reason());
+    }
+
+    @Override
+    public void replicaFailed(PartitionId partition, String reason) {
+        throw new AssertionError(reason);
+    }
+}

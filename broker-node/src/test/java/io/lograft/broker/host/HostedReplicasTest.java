@@ -1,0 +1,354 @@
+package io.lograft.broker.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.host.life.LifeEvent;
+import io.lograft.broker.host.life.ReplicaLife;
+import io.lograft.broker.log.FlushRound;
+import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.io.Deletion;
+import io.lograft.broker.log.io.FaultyFileStore;
+import io.lograft.broker.produce.ProduceRules;
+import io.lograft.broker.replica.PartitionConfiguration;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.model.FlushMode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
+import io.lograft.record.BatchBuilder;
+import io.lograft.record.BatchOptions;
+import io.lograft.record.Compression;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The lives of replicas, with the files that they leave. */
+final class HostedReplicasTest {
+    private static final ReplicaSpec OLD = spec("orders", 1, HostFixture.BROKER_EPOCH, true);
+    private static final ReplicaSpec NEW = spec("orders", 2, HostFixture.BROKER_EPOCH, true);
+    private static final ReplicaSpec OTHER = spec("other", 3, HostFixture.BROKER_EPOCH, true);
+    private static final long RETRY_MS = 5_000;
+
+    private final HostFixture broker = new HostFixture();
+    private final FaultyFileStore files = broker.first.files;
+
+    private static ReplicaSpec spec(String topic, int topicId, long brokerEpoch, boolean isInSync) {
+        PartitionConfiguration leaderless = new PartitionConfiguration(
+                HostFixture.SELF,
+                brokerEpoch,
+                Optional.empty(),
+                0,
+                0,
+                List.of(new PartitionConfiguration.Member(HostFixture.SELF, brokerEpoch, isInSync, false, true)),
+                1,
+                FlushMode.COMMIT,
+                -1);
+        return new ReplicaSpec(
+                new PartitionId(new TopicId(1, topicId), 0),
+                new TopicPartition(topic, 0),
+                LogConfig.DEFAULTS,
+                ProduceRules.of(1 << 20),
+                leaderless);
+    }
+
+    @BeforeEach
+    void runOneReplicaWithTwoRecords() throws IOException {
+        broker.start();
+        broker.configure(OLD);
+        appendTwoSegments(broker.running(OLD).log());
+    }
+
+    // ---- damage
+
+    @Test
+    void aGivenUpReplicaIsReplacedOnceItIsInNeitherSetUnderALaterRegistration() {
+        PartitionRuntime damaged = broker.running(OLD);
+        broker.held.add("partition-0");
+        damage(true);
+        broker.configure(spec("orders", 1, 5, false));
+        assertThat(broker.requests).as("it may still follow").isEmpty();
+        broker.releaseThreads();
+        assertThat(broker.requests).containsExactly("orders-0 is damaged here");
+        broker.configure(spec("orders", 1, 9, true));
+        assertThat(broker.running(OLD)).isSameAs(damaged);
+
+        broker.configure(spec("orders", 1, 9, false));
+        PartitionRuntime fresh = broker.running(OLD);
+        assertThat(fresh.log().logEndOffset()).isZero();
+        broker.configure(spec("orders", 1, 12, false));
+        assertThat(broker.running(OLD)).isSameAs(fresh);
+    }
+
+    @Test
+    void aDamagedReplicaThatCannotBeSparedGoesOn() {
+        damage(false);
+        assertThat(broker.running(OLD).hasFailed()).isFalse();
+        assertThat(broker.requests).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"orders-0/partition.metadata", "orders-0/00000000000000000000.log"})
+    void aFileThatCannotBeUsedKeepsOneReplicaOfflineUntilItCan(String denied) throws IOException {
+        restartWithout(denied);
+        assertThat(broker.replicas.recovered().resultNow().get(broker.first.id).damagedCount())
+                .isZero();
+        broker.configure(OTHER);
+        broker.configure(OLD);
+        assertThat(broker.registry.all()).containsExactly(broker.running(OTHER));
+        assertThat(broker.replicas.note()).endsWith(": orders-0");
+
+        allowAll();
+        assertThat(broker.running(OLD).log().logEndOffset()).isEqualTo(2);
+        assertThat(broker.replicas.note()).isEmpty();
+    }
+
+    @Test
+    void aReplicaWhoseFilesCannotBeUsedIsReplacedOnceOthersStandInForIt() throws IOException {
+        restartWithout("orders-0/");
+        broker.configure(OLD);
+        damage(true);
+        broker.configure(spec("orders", 1, 9, false));
+        assertThat(broker.registry.all()).isEmpty();
+        allowAll();
+        assertThat(broker.running(OLD).log().logEndOffset()).isZero();
+    }
+
+    @Test
+    void unreadableFilesThatTurnOutToBeOfAFormerTopicAreReplaced() throws IOException {
+        restartWithout("orders-0/partition.metadata");
+        broker.configure(NEW);
+        allowAll();
+        assertThat(broker.running(NEW).log().logEndOffset()).isZero();
+    }
+
+    @Test
+    void aDirectoryThatCannotBeRecoveredFailsAndTheLastOneEndsTheBroker() throws IOException {
+        broker.first.isDenied = ".clean-shutdown"::equals;
+        broker.start();
+        broker.configure(OLD);
+        assertThat(broker.replicas.placesIn(ReplicaLife.State.OFFLINE)).hasSize(1);
+        assertThat(broker.fatal).isEmpty();
+
+        broker.held.add("storage");
+        broker.hosts.fail(broker.second.id, "a flush", new IOException("input/output error"));
+        broker.pass(100);
+        assertThat(broker.fatal).as("the mark comes first").isEmpty();
+        broker.releaseThreads();
+        assertThat(broker.fatal).singleElement().isInstanceOf(LastDirectoryException.class);
+        assertThatThrownBy(() -> LogDirectory.open(broker.second.open(), "boot"))
+                .hasMessageContaining("an fsync failed");
+    }
+
+    // ---- names and directories
+
+    @Test
+    void aNewTopicWaitsUntilTheFilesUnderItsNameAreGone() {
+        broker.held.add("partition-0");
+        broker.remove(OLD);
+        broker.configure(NEW);
+        assertThat(broker.registry.all()).isEmpty();
+        broker.releaseThreads();
+        assertThat(broker.running(NEW).log().topicId()).isEqualTo(NEW.id().topic());
+    }
+
+    @Test
+    void aReplicaThatIsRemovedBeforeItsLogWasMadeLeavesNothing() {
+        broker.held.add("storage");
+        broker.configure(OTHER);
+        broker.remove(OTHER);
+        broker.releaseThreads();
+        assertThat(broker.registry.find(OTHER.id())).isEmpty();
+        assertThat(files.exists("other-0")).isFalse();
+        assertThat(broker.replicas.life(OTHER.name())).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReplicaBeginsNowhereBeforeItHasEndedElsewhere(boolean isDroppedMeanwhile) {
+        broker.held.add("partition-0");
+        broker.remove(OLD);
+        broker.replicas.configure(OLD, broker.second.id);
+        broker.pass(0);
+        assertThat(broker.second.files.exists("orders-0")).isFalse();
+        if (isDroppedMeanwhile) {
+            broker.remove(OLD);
+        }
+        broker.releaseThreads();
+        assertThat(files.exists("orders-0")).isFalse();
+        assertThat(broker.second.files.exists("orders-0")).isNotEqualTo(isDroppedMeanwhile);
+    }
+
+    // ---- deletion
+
+    @Test
+    void aReplicaThatCannotBeDeletedKeepsItsNameOnlyAndIsTriedAgain() {
+        broker.first.isDenied = "orders-0"::equals;
+        broker.remove(OLD);
+        broker.configure(NEW);
+        broker.configure(OTHER);
+        assertThat(broker.registry.all()).containsExactly(broker.running(OTHER));
+        allowAll();
+        assertThat(broker.registry.find(NEW.id())).isPresent();
+    }
+
+    @Test
+    void otherWorkGoesOnWhileTheFilesOfADroppedReplicaAreDeleted() {
+        broker.held.add("purge");
+        broker.remove(OLD);
+        broker.configure(NEW);
+        assertThat(broker.checkpoint()).isCompleted();
+        assertThat(broker.registry.find(NEW.id())).isPresent();
+        assertThat(awaitsPurge(OLD)).isTrue();
+        broker.releaseThreads();
+        assertThat(awaitsPurge(OLD)).isFalse();
+    }
+
+    @Test
+    void aStopWaitsForThePurgeAndLeavesItsRestToTheNextStart() throws IOException {
+        broker.held.add("purge");
+        broker.remove(OLD);
+        CompletableFuture<Void> stopped = broker.stop();
+        assertThat(stopped).isNotDone();
+        broker.releaseThreads();
+        assertThat(broker.first.isMarkedClean()).isTrue();
+        assertThat(awaitsPurge(OLD)).isTrue();
+        broker.start();
+        assertThat(awaitsPurge(OLD)).isFalse();
+    }
+
+    @Test
+    void theNextProcessDeletesWhatAKilledOneHadRenamed() throws IOException {
+        broker.held.add("purge");
+        broker.remove(OLD);
+        broker.start();
+        assertThat(broker.replicas.life(OLD.name())).isEmpty();
+        broker.releaseThreads();
+        assertThat(awaitsPurge(OLD)).isFalse();
+    }
+
+    @Test
+    void aFileThatCannotBeDeletedStopsNothingAndIsTriedAgainWithTheNextReplica() {
+        broker.first.isDenied = path -> path.contains("-delete/");
+        broker.remove(OLD);
+        broker.configure(NEW);
+        allowAll();
+        assertThat(awaitsPurge(OLD)).isTrue();
+        broker.remove(NEW);
+        assertThat(List.of(OLD, NEW)).noneMatch(this::awaitsPurge);
+        assertThat(broker.hosts.failed()).isEmpty();
+    }
+
+    @Test
+    void copiesThatAreOfNoUseAreDeletedInTheBackground() throws IOException {
+        files.createDirectory("orders-0." + NEW.id().topic() + "-copying");
+        files.createDirectory("other-0." + OTHER.id().topic() + "-future");
+        broker.held.add("purge");
+        broker.start();
+        broker.replicas.removeUnknown(Map.of(OLD.id(), broker.first.id));
+        broker.pass(0);
+        assertThat(List.of(NEW, OTHER)).allMatch(this::awaitsPurge);
+        broker.releaseThreads();
+        assertThat(files.list("")).filteredOn(files::isDirectory).containsExactly("orders-0");
+    }
+
+    // ---- the stop
+
+    @Test
+    void aStopIsCleanOnceAllLogsAreFlushed() {
+        assertThat(broker.stop()).isCompleted();
+        assertThat(broker.first.isMarkedClean()).isTrue();
+    }
+
+    @Test
+    void aStopIsNotCleanInTheDirectoryOfADamagedReplica() {
+        damage(true);
+        assertThat(broker.stop()).isCompleted();
+        assertThat(broker.first.isMarkedClean()).isFalse();
+        assertThat(broker.second.isMarkedClean()).isTrue();
+    }
+
+    @Test
+    void aStopIsNotCleanWhileALogOnItsWayOutIsNotFlushed() {
+        broker.held.add("partition-0");
+        broker.remove(OLD);
+        assertThat(broker.stop()).isCompleted();
+        assertThat(broker.first.isMarkedClean()).isFalse();
+    }
+
+    @Test
+    void aLogOnWhichNoReplicaRanIsRecordedByACleanStopAsItWasFound() throws IOException {
+        broker.checkpoint();
+        deleteFirstSegment(broker.running(OLD).log());
+        broker.start();
+        broker.stop();
+        broker.start();
+        broker.configure(OLD);
+        assertThat(broker.running(OLD).log().logStartOffset()).isEqualTo(1);
+    }
+
+    @Test
+    void logsAreOpenedSeveralAtATime() throws IOException {
+        broker.configure(OTHER);
+        List<Runnable> openings = new ArrayList<>();
+        CompletableFuture<FoundLogs> found = FoundLogs.recover(
+                LogDirectory.open(files.copy(), "boot"),
+                LogConfig.DEFAULTS,
+                Clock.SYSTEM,
+                new LogRounds.Round("opened", "here", openings::add));
+        assertThat(openings).hasSize(2);
+        openings.forEach(Runnable::run);
+        assertThat(found.resultNow().logs()).hasSize(2);
+    }
+
+    private void damage(boolean canBeSpared) {
+        broker.replicas.on(OLD.name(), new LifeEvent.Damaged(OLD.id(), "bits flipped", true, canBeSpared));
+        broker.pass(0);
+    }
+
+    private void restartWithout(String denied) throws IOException {
+        broker.stop();
+        broker.first.isDenied = path -> path.startsWith(denied);
+        broker.start();
+    }
+
+    private void allowAll() {
+        broker.first.isDenied = path -> false;
+        broker.pass(RETRY_MS);
+    }
+
+    private boolean awaitsPurge(ReplicaSpec replica) {
+        return files.exists(replica.name() + "." + replica.id().topic() + "-delete");
+    }
+
+    private static void appendTwoSegments(PartitionLog log) throws IOException {
+        log.reconfigure(LogConfig.DEFAULTS.withSegmentBytes(1_024));
+        for (int i = 0; i < 2; i++) {
+            BatchBuilder builder = new BatchBuilder(2_000);
+            builder.append(1_000, null, new byte[900]);
+            log.appendAsLeader(ByteBuffer.wrap(builder.build(BatchOptions.plain(Compression.NONE))), 0, 1_000);
+        }
+        FlushRound round = log.beginFlush();
+        round.run();
+        log.completeFlush(round);
+    }
+
+    private static void deleteFirstSegment(PartitionLog log) throws IOException {
+        assertThat(log.advanceLogStart(1)).isTrue();
+        for (Deletion segment : log.takeDiscarded()) {
+            segment.run();
+        }
+    }
+}

@@ -1,0 +1,267 @@
+package io.lograft.broker.sim;
+
+import io.lograft.broker.app.ClusterMember;
+import io.lograft.broker.cluster.session.SessionEffect;
+import io.lograft.broker.cluster.session.SessionEvent;
+import io.lograft.broker.host.FoundLogs;
+import io.lograft.broker.host.LogStorage;
+import io.lograft.broker.host.life.IdleFiles;
+import io.lograft.broker.host.life.LifeEffect;
+import io.lograft.broker.host.life.LifeEvent;
+import io.lograft.broker.host.life.ReplicaLife.State;
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.machine.Driver;
+import io.lograft.broker.machine.Interceptor;
+import io.lograft.broker.replica.PartitionReplica;
+import io.lograft.broker.replica.ReplicaLog;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.sim.world.SimWorld;
+import io.lograft.broker.sim.world.SimulationFailure;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.LostReplica;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
+
+/** Keeps a machine's {@link SimStorage} in step with the logs that its process recovers, opens, deletes and reports. */
+final class ProcessWatch implements PartitionRegistry.Watcher {
+    private final SimCluster cluster;
+    private final SimWorld world;
+    private final SimProcess process;
+    private final SimStorage storage;
+    private final BrokerMistakes mistakes;
+    private final Map<PartitionId, ReplicaWatch> running = new TreeMap<>();
+    /** The last replica of each partition; its log may still be flushed after it has stopped. */
+    private final Map<PartitionId, ReplicaWatch> latest = new TreeMap<>();
+
+    private final Set<PartitionId> recovered = new HashSet<>();
+    /** The registration that wants to be let in; -1 for none. */
+    private long askingEpoch = -1;
+    /** The storage's losses up to this one are in that request. */
+    private int reportedLosses;
+
+    private boolean isLetIn;
+
+    ProcessWatch(SimCluster cluster, SimProcess process) {
+        this.cluster = cluster;
+        this.world = cluster.world();
+        this.process = process;
+        this.storage = process.machine().storage();
+        this.mistakes = new BrokerMistakes(cluster, process);
+    }
+
+    ClusterMember.Interceptors interceptors() {
+        return new ClusterMember.Interceptors(
+                new SessionWatch(), LifeWatch::new, directory -> (log, replica) -> opened(directory, log, replica));
+    }
+
+    void begin() {
+        process.member().registry().watch(this);
+        // A step of its own, as the future would swallow a broken promise.
+        process.member()
+                .replicas()
+                .recovered()
+                .thenAccept(found -> world.after(0, () -> {
+                    for (LogStorage directory :
+                            process.isAlive() ? process.storages().usable() : List.<LogStorage>of()) {
+                        FoundLogs logs = found.get(directory.directoryId());
+                        logs.files().forEach((name, files) -> found(directory.directoryId(), files, logs));
+                    }
+                }));
+    }
+
+    void end() {
+        latest.values().forEach(replica -> replica.log().noteDurability());
+    }
+
+    // ---- logs
+
+    private void found(DirectoryId directory, IdleFiles files, FoundLogs logs) {
+        PartitionId id = files.id()
+                .orElseThrow(() ->
+                        new SimulationFailure("P3 broken: broker " + process.id() + " does not know whose a log is"));
+        if (!storage.mayHaveReplicaIn(id, directory)) {
+            return;
+        }
+        if (files.condition() == IdleFiles.Condition.RECOVERED) {
+            recovered.add(id);
+            storage.recovered(id, directory, read(id, logs.logs().get(id)));
+        } else {
+            storage.foundDamaged(id, directory);
+        }
+    }
+
+    /** Committed records may be lost since, and the log begin behind them nevertheless. */
+    private SimLog read(PartitionId id, PartitionLog log) {
+        SimLog before = storage.content(id);
+        LongUnaryOperator committed = offset -> cluster.checker().committedHash(id, offset);
+        SimLog content = SimReplicaLog.read(log, offset -> {
+            long known = before == null ? -1 : before.prefixHash(offset);
+            return known == -1 ? committed.applyAsLong(offset) : known;
+        });
+        content.hashes(committed);
+        world.trace(() -> "broker " + process.id() + " has " + cluster.nameOf(id) + " from " + log.logStartOffset()
+                + " to " + log.logEndOffset());
+        return content;
+    }
+
+    private PartitionRuntime.Core opened(
+            DirectoryId directory, PartitionLog log, Function<ReplicaLog, PartitionReplica> replica) {
+        PartitionId id = new PartitionId(log.topicId(), log.name().partition());
+        SimLog content = new SimLog(log.flushMode());
+        if (process.isAlive()) {
+            content = read(id, log);
+            storage.recovered(id, directory, content);
+        }
+        ReplicaWatch watch = new ReplicaWatch(cluster, process, new SimReplicaLog(log, content), replica);
+        latest.put(id, watch);
+        return new PartitionRuntime.Core(watch.core(), log, watch);
+    }
+
+    @Override
+    public void added(PartitionRuntime runtime) {
+        ReplicaWatch replica = latest.get(runtime.id());
+        replica.runsIn(runtime);
+        running.put(runtime.id(), replica);
+        cluster.replicaAdded(replica);
+    }
+
+    @Override
+    public void removed(PartitionRuntime runtime) {
+        ReplicaWatch replica = running.remove(runtime.id());
+        cluster.groups().ifPresent(groups -> groups.removed(replica));
+    }
+
+    Map<PartitionId, ReplicaWatch> running() {
+        return running;
+    }
+
+    private final class LifeWatch implements Interceptor<LifeEvent, LifeEffect> {
+        private final TopicPartition name;
+
+        LifeWatch(TopicPartition name) {
+            this.name = name;
+        }
+
+        @Override
+        public LifeEvent deliver(LifeEvent event) {
+            world.trace(() -> "broker " + process.id() + " " + name + ": "
+                    + (event instanceof LifeEvent.Wanted wanted ? "wanted in " + wanted.directory() : event));
+            return mistakes.deliver(event);
+        }
+
+        @Override
+        public LifeEvent execute(LifeEffect effect, Driver.Shell<LifeEvent, LifeEffect> shell) {
+            world.trace(() -> "broker " + process.id() + " " + name + " => "
+                    + effect.getClass().getSimpleName());
+            if (effect instanceof LifeEffect.Delete delete) {
+                storage.deleted(delete.place().id(), delete.place().directory());
+            } else if (effect instanceof LifeEffect.Halt) {
+                storage.damageIsRead();
+            }
+            return mistakes.execute(name, effect, shell);
+        }
+    }
+
+    // ---- losses
+
+    private final class SessionWatch implements Interceptor<SessionEvent, SessionEffect> {
+        @Override
+        public SessionEvent deliver(SessionEvent event) {
+            if (event instanceof SessionEvent.UnfenceWanted wanted) {
+                askingEpoch = wanted.brokerEpoch();
+                reportedLosses = storage.lossCount();
+                requireReported(wanted.lost());
+            } else if (event instanceof SessionEvent.ImageChanged changed
+                    && changed.image()
+                            .broker(process.brokerId())
+                            .filter(own -> own.epoch() == askingEpoch && own.isLive())
+                            .isPresent()) {
+                letIn();
+            }
+            return mistakes.deliver(event, isLetIn);
+        }
+
+        @Override
+        public SessionEvent execute(SessionEffect effect, Driver.Shell<SessionEvent, SessionEffect> shell) {
+            return shell.execute(mistakes.execute(effect));
+        }
+    }
+
+    /** A broker has to find out by itself which of its replicas in the sets the disk has lost. */
+    private void requireReported(List<LostReplica> reported) {
+        if (isLetIn || !process.storages().isComplete()) {
+            return;
+        }
+        for (PartitionId partition : storage.unreported()) {
+            boolean isCountedOn = process.member()
+                    .session()
+                    .image()
+                    .partition(partition)
+                    .filter(known -> known.isr().contains(process.brokerId())
+                            || known.eligible().contains(process.brokerId()))
+                    .isPresent();
+            // The complete copy of a move is not recovered, and has no tail that a power cut could take.
+            boolean isCopy = !recovered.contains(partition) && storage.content(partition) != null;
+            if (isCountedOn
+                    && !isCopy
+                    && reported.stream().noneMatch(lost -> lost.partition().equals(partition))) {
+                throw new SimulationFailure("P3 broken: broker " + process.id() + " vouches for its replica of "
+                        + cluster.nameOf(partition) + ", which its disk has lost");
+            }
+        }
+    }
+
+    /** Losses count until the directories, too, have recorded that the metadata know them. */
+    private void letIn() {
+        askingEpoch = -1;
+        isLetIn = true;
+        int reported = reportedLosses;
+        storage.lossesAccepted(reported);
+        process.member().hosts().onEach(directory -> {}).thenRun(() -> {
+            if (process.storages().isComplete()) {
+                storage.lossesReported(reported);
+            }
+        });
+    }
+
+    boolean hasGivenUp() {
+        return !process.member()
+                .replicas()
+                .placesIn(State.HALTING, State.GIVEN_UP)
+                .isEmpty();
+    }
+
+    // ---- the end of a run
+
+    boolean isSettled() {
+        return isLetIn
+                && !hasGivenUp()
+                && process.member()
+                        .replicas()
+                        .placesIn(State.CHOOSING, State.OPENING, State.MOVING, State.LEAVING)
+                        .isEmpty()
+                && logsOnDisks() == running.size();
+    }
+
+    private int logsOnDisks() {
+        try {
+            int count = 0;
+            for (LogStorage directory : process.storages().opened()) {
+                count += directory.directory().partitions().size();
+            }
+            return count;
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package io.lograft.broker.sim;
+
+import io.lograft.broker.machine.Driver;
+import io.lograft.broker.machine.Interceptor;
+import io.lograft.broker.replica.PartitionReplica;
+import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.replica.ReplicaEffect;
+import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.broker.replica.ReplicaLog;
+import io.lograft.broker.replica.RequiredAcks;
+import io.lograft.broker.replica.runtime.PartitionLogPort;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ProduceWork;
+import io.lograft.broker.sim.world.SimulationFailure;
+import io.lograft.model.PartitionId;
+import io.lograft.record.BatchHeader;
+import io.lograft.record.SentSequences;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Shows the {@link SimChecker} every step of one running replica, and is the way of simulated clients to it. */
+final class ReplicaWatch implements Interceptor<ReplicaEvent, ReplicaEffect> {
+    private final SimCluster cluster;
+    private final SimProcess process;
+    private final SimReplicaLog log;
+    private final SimMutant mutant;
+    private final PartitionReplica core;
+    private PartitionRuntime runtime;
+    private long verifiedHighWatermark = -1;
+
+    ReplicaWatch(
+            SimCluster cluster, SimProcess process, SimReplicaLog log, Function<ReplicaLog, PartitionReplica> replica) {
+        this.cluster = cluster;
+        this.process = process;
+        this.log = log;
+        this.mutant = new SimMutant(cluster, this);
+        this.core = replica.apply(mutant.port(new PartitionLogPort(log.real())));
+    }
+
+    void runsIn(PartitionRuntime started) {
+        runtime = started;
+    }
+
+    @Override
+    public ReplicaEvent deliver(ReplicaEvent event) {
+        if (!(event instanceof ReplicaEvent.TurnEnded)) {
+            cluster.world().trace(() -> this + " " + event);
+        }
+        log.noteDurability();
+        // Groups share the simulated topic, and need all of their records.
+        boolean isSpared = event instanceof ReplicaEvent.RetentionDue && cluster.holdsGroups(partition());
+        return isSpared ? ReplicaEvent.Tick.INSTANCE : mutant.deliver(event);
+    }
+
+    @Override
+    public ReplicaEvent execute(ReplicaEffect effect, Driver.Shell<ReplicaEvent, ReplicaEffect> shell) {
+        if (!process.isAlive()) {
+            return new ReplicaEvent.StorageFailed("the power is cut");
+        }
+        return mutant.execute(effect, real -> observe(real, shell));
+    }
+
+    ReplicaEvent observe(ReplicaEffect effect, Driver.Shell<ReplicaEvent, ReplicaEffect> shell) {
+        cluster.world().trace(() -> this + " => " + effect);
+        switch (effect) {
+            // Peers learn of it by the next effects, even from a leader whose disk fails at a later one.
+            case ReplicaEffect.HighWatermarkChanged changed -> cluster.checker().committed(this);
+            case ReplicaEffect.AdvanceLogStart advance -> cluster.checker().logStartMoves(this, advance.offset());
+            case ReplicaEffect.FailReplica fail -> throw new SimulationFailure(this + " stopped: " + fail.reason());
+            default -> {}
+        }
+        if (!(effect instanceof ReplicaEffect.OnLog change)) {
+            return shell.execute(effect);
+        }
+        log.expect(change);
+        ReplicaEvent failure = shell.execute(effect);
+        if (failure instanceof ReplicaEvent.StorageFailed || !process.isAlive()) {
+            log.failed();
+        } else {
+            log.changed(failure != null).forEach(batch -> cluster.checker().appended(this, batch));
+        }
+        return failure;
+    }
+
+    @Override
+    public void settled() {
+        if (process.isAlive() && core.failure().isEmpty()) {
+            cluster.checker().changed(this);
+        }
+    }
+
+    /** A client's batch with acks=all arrives. */
+    void produce(ByteBuffer batch, int leaderEpoch, SentSequences sent, Consumer<ProduceOutcome> answer) {
+        runtime.produce(new ProduceWork(
+                batch,
+                BatchHeader.read(batch, 0),
+                RequiredAcks.ALL,
+                0,
+                10_000,
+                leaderEpoch,
+                sent,
+                (outcome, appendTimeMs) -> answer.accept(outcome),
+                () -> {}));
+    }
+
+    /** For the checker: true where this replica was compared up to this high watermark before. */
+    boolean isVerifiedTo(long highWatermark) {
+        boolean before = verifiedHighWatermark == highWatermark;
+        verifiedHighWatermark = highWatermark;
+        return before;
+    }
+
+    PartitionId partition() {
+        return runtime.id();
+    }
+
+    SimLog content() {
+        return log.content();
+    }
+
+    PartitionReplica core() {
+        return core;
+    }
+
+    PartitionRuntime runtime() {
+        return runtime;
+    }
+
+    SimReplicaLog log() {
+        return log;
+    }
+
+    SimProcess process() {
+        return process;
+    }
+
+    @Override
+    public String toString() {
+        return process.id() + "/" + cluster.nameOf(partition());
+    }
+}

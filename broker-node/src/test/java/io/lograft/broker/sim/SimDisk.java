@@ -1,0 +1,241 @@
+package io.lograft.broker.sim;
+
+import io.lograft.broker.host.Disk;
+import io.lograft.broker.log.io.CheckpointFile;
+import io.lograft.broker.log.io.FaultyFileStore;
+import io.lograft.broker.log.io.FileStore;
+import io.lograft.broker.log.io.WholeFile;
+import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.broker.sim.world.SimWorld;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.model.TopicPartition;
+import io.lograft.record.BatchHeader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** One log directory's disk: files that lose in a power cut what was not forced. Outlives the processes. */
+final class SimDisk implements Disk {
+    private static final String IDENTITY = "meta.properties";
+    private static final String CLEAN = ".clean-shutdown";
+    private static final String FAILED = "failed-boot-id";
+
+    private final SimWorld world;
+    private final Mutation mutation;
+    private final String name;
+    private final LongSupplier wallMs;
+    private FaultyFileStore files;
+    private FaultyFileStore oldCopy;
+    private int boots = 1;
+
+    SimDisk(SimWorld world, Mutation mutation, String name, LongSupplier wallMs) {
+        this.world = world;
+        this.mutation = mutation;
+        this.name = name;
+        this.wallMs = wallMs;
+        wipe();
+    }
+
+    @Override
+    public FileStore open() throws IOException {
+        if (mutation == Mutation.RECOVERY_SKIPPED && files.exists(IDENTITY)) {
+            files.open(CLEAN, FileStore.OpenMode.REPLACE).close();
+        }
+        return mutation == Mutation.FSYNC_SKIPPED || mutation == Mutation.DIRECTORY_SYNC_SKIPPED
+                ? new CarelessStore(files, mutation)
+                : files;
+    }
+
+    @Override
+    public String bootId() {
+        return "boot-" + boots;
+    }
+
+    @Override
+    public DirectoryId newId() {
+        return new DirectoryId(new UUID(world.nextLong(), world.nextLong()));
+    }
+
+    /** Only an operator reads such links, and the simulated one does not. */
+    @Override
+    public void link(String file, String secondName) {
+        world.trace(() -> name + " would keep " + file + " as " + secondName);
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+
+    // ---- the broker's marks
+
+    boolean hasId(DirectoryId id) {
+        return text(files, IDENTITY).contains("=" + id + "\n");
+    }
+
+    boolean isMarkedClean() {
+        return files.exists(CLEAN);
+    }
+
+    boolean isMarkedFailed() {
+        return text(files, FAILED).strip().equals(bootId());
+    }
+
+    /** An operator overrides the refusal of a failed disk. */
+    void removeMarkOfFailure() throws IOException {
+        files.clearFault();
+        files.delete(FAILED);
+    }
+
+    private static String text(FileStore store, String file) {
+        try {
+            return store.exists(file) ? new String(WholeFile.read(store, file), StandardCharsets.UTF_8) : "";
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    // ---- faults
+
+    boolean isPowerless() {
+        return files.isPowerless();
+    }
+
+    /** The files are closed; the page cache stays. */
+    void processDied() {
+        files.crash(FaultyFileStore.Loss.NONE, 0);
+    }
+
+    void losePower(FaultyFileStore.Loss loss) {
+        files.crash(loss, world.nextLong());
+        boots++;
+    }
+
+    void wipe() {
+        files = new FaultyFileStore();
+        files.clock(wallMs);
+    }
+
+    /** Clones the disk, for {@link #putCopyBack}. */
+    void copy() {
+        oldCopy = files.copy();
+    }
+
+    /** The registration under which the clone was in use; -1 where there is none. */
+    long copyBrokerEpoch() {
+        Matcher epoch = Pattern.compile("broker.epoch=(\\d+)").matcher(oldCopy == null ? "" : text(oldCopy, IDENTITY));
+        return epoch.find() ? Long.parseLong(epoch.group(1)) : -1;
+    }
+
+    void putCopyBack() throws IOException {
+        if (mutation == Mutation.OLD_COPY_NOT_NOTICED && files.exists(IDENTITY)) {
+            WholeFile.replace(oldCopy, IDENTITY, WholeFile.read(files, IDENTITY));
+        }
+        files = oldCopy;
+        oldCopy = null;
+        boots++;
+    }
+
+    /** The disk takes so many more bytes. */
+    void leaveRoom(int bytes) {
+        files.capacityBytes(Long.MAX_VALUE);
+        long used = Long.MAX_VALUE - files.usableBytes();
+        files.capacityBytes(used + bytes);
+    }
+
+    void heal() {
+        files.capacityBytes(Long.MAX_VALUE);
+        files.clearFault();
+    }
+
+    /** No operation fails that was to fail soon. */
+    void failNoMore() {
+        files.clearFault();
+    }
+
+    /** An operation soon fails with an error other than a full disk. */
+    void failSoon() {
+        files.failAt(world.between(1, 40), FaultyFileStore.Fault.IO_ERROR);
+    }
+
+    /** The power goes in the middle of an operation soon. */
+    void losePowerSoon() {
+        files.failAt(world.between(1, 60), FaultyFileStore.Fault.POWER_CUT);
+    }
+
+    /**
+     * Damages a sealed segment of a log that recovery has to scan: one that had been flushed, of which the next one's
+     * producer snapshot is the proof. Returns the place; empty where the disk has none such.
+     */
+    Optional<String> flipBit(TopicPartition partition) throws IOException {
+        String directory = partition.toString();
+        if (!files.exists(directory)) {
+            return Optional.empty();
+        }
+        String entry = partition.topic() + " " + partition.partition() + " ";
+        long recoveryPoint = CheckpointFile.read(files, "recovery-point-offset-checkpoint").stream()
+                .flatMap(List::stream)
+                .filter(line -> line.startsWith(entry))
+                .mapToLong(line -> Long.parseLong(line.substring(entry.length())))
+                .findFirst()
+                .orElse(0);
+        List<Long> bases = new ArrayList<>();
+        for (String name : files.list(directory)) {
+            if (name.endsWith(".log")) {
+                bases.add(Long.parseLong(name.substring(0, name.length() - 4)));
+            }
+        }
+        List<Long> candidates = new ArrayList<>();
+        for (int i = 0; i + 1 < bases.size(); i++) {
+            if (bases.get(i) >= recoveryPoint && isProofOfFlush(path(directory, bases.get(i + 1), ".snapshot"))) {
+                candidates.add(bases.get(i));
+            }
+        }
+        boolean isTrusted = isMarkedClean() || files.exists(directory + "/truncation-point");
+        // What a recovery deletes without a look, as something else had begun to.
+        boolean isToGo = files.list(directory).stream()
+                .anyMatch(name -> name.endsWith(".start-over") || name.endsWith(".deleted"));
+
+        if (candidates.isEmpty() || isTrusted || isToGo) {
+            return Optional.empty();
+        }
+        String path = path(directory, candidates.get(world.between(0, candidates.size() - 1)), ".log");
+        int position = world.between(0, (int) files.sizeBytes(path) - 1);
+        if (isOutsideChecksum(path, position)) {
+            return Optional.empty();
+        }
+        int bit = world.between(0, 7);
+        files.flipBit(path, position, bit);
+        world.trace(() -> "bit " + bit + " of " + path + " at " + position + " is flipped");
+        return Optional.of(path + " at " + position);
+    }
+
+    private boolean isProofOfFlush(String snapshot) throws IOException {
+        return files.exists(snapshot)
+                && ProducerSnapshot.decode(WholeFile.read(files, snapshot)).isPresent();
+    }
+
+    /** The leader epoch of a batch has no checksum; damage of it may look like any other epoch. */
+    private boolean isOutsideChecksum(String path, int position) throws IOException {
+        ByteBuffer bytes = ByteBuffer.wrap(WholeFile.read(files, path));
+        int batch = 0;
+        while (batch + BatchHeader.read(bytes, batch).sizeBytes() <= position) {
+            batch += BatchHeader.read(bytes, batch).sizeBytes();
+        }
+        int inBatch = position - batch;
+        return inBatch >= BatchHeader.LEADER_EPOCH_POSITION && inBatch < BatchHeader.MAGIC_POSITION;
+    }
+
+    private static String path(String directory, long offset, String suffix) {
+        return String.format(Locale.ROOT, "%s/%020d%s", directory, offset, suffix);
+    }
+}

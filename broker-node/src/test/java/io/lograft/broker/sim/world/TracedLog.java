@@ -1,0 +1,34 @@
+package io.lograft.broker.sim.world;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.turbo.TurboFilter;
+import ch.qos.logback.core.spi.FilterReply;
+import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
+import org.slf4j.helpers.MessageFormatter;
+
+/** Puts the log lines of simulated brokers into their world's trace instead of the console. */
+public final class TracedLog extends TurboFilter {
+    private static final ScopedValue<SimWorld> WORLD = ScopedValue.newInstance();
+
+    static {
+        ((LoggerContext) LoggerFactory.getILoggerFactory()).addTurboFilter(new TracedLog());
+    }
+
+    public static <T> T during(SimWorld world, Supplier<T> run) {
+        return ScopedValue.where(WORLD, world).call(run::get);
+    }
+
+    @Override
+    public FilterReply decide(
+            Marker marker, Logger logger, Level level, String format, Object[] values, Throwable cause) {
+        if (!WORLD.isBound()) {
+            return FilterReply.NEUTRAL;
+        }
+        WORLD.get().trace(() -> level + " " + MessageFormatter.basicArrayFormat(format, values));
+        return FilterReply.DENY;
+    }
+}
