@@ -1,5 +1,7 @@
 package io.lograft.broker.host;
 
+import java.util.ArrayList;
+import java.util.Optional;
 import io.lograft.broker.cluster.ControllerLink;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.host.life.LifeEvent;
@@ -30,72 +32,64 @@ final class DirectoryChooser {
 
     private final ControllerLink controller;
     private final EventLoop loop;
+private final DirectoryRequests requests;
     private final DirectoryHosts hosts;
     private final Supplier<List<Place>> planned;
     private final BiConsumer<TopicPartition, LifeEvent> lives;
-    private Map<TopicPartition, Place> waiting = new LinkedHashMap<>();
+    private Map<PartitionId, TopicPartition> waiting = new LinkedHashMap<>();
 
     /** {@code planned} gives the replicas that are about to be made. */
     DirectoryChooser(
             ControllerLink controller,
-            EventLoop loop,
+            DirectoryRequests requests, EventLoop loop,
             DirectoryHosts hosts,
             Supplier<List<Place>> planned,
             BiConsumer<TopicPartition, LifeEvent> lives) {
         this.controller = controller;
         this.loop = loop;
+this.requests = requests;
         this.hosts = hosts;
         this.planned = planned;
         this.lives = lives;
     }
 
     /** Executes {@link LifeEffect.Choose}. */
-    void choose(TopicPartition name, Place former) {
+    void choose(TopicPartition name, PartitionId id) {
         if (waiting.isEmpty()) {
             loop.execute(this::chooseAll);
         }
-        waiting.put(name, former);
+        waiting.put(id, name);
     }
+
+
 
     private void chooseAll() {
-        Map<TopicPartition, Place> places = waiting;
+        Map<PartitionId, TopicPartition> names = waiting;
         waiting = new LinkedHashMap<>();
         // To name a directory for a replica that has got one meanwhile would move it.
-        places.values().removeIf(place -> !isUnassigned(place.id()));
+        names.keySet().removeIf(id -> !requests.assigned(id).equals(Optional.of(DirectoryId.UNASSIGNED)));
         Map<DirectoryId, DirectoryChoice.Candidate> candidates = new LinkedHashMap<>();
         hosts.usable().forEach(host -> candidates.put(host.id(), measure(host)));
-        if (candidates.isEmpty() || places.isEmpty()) {
+        if (candidates.isEmpty() || names.isEmpty()) {
             return;
         }
-        planned.get().forEach(place -> plan(place, candidates));
-        places.replaceAll((name, former) -> candidates.containsKey(former.directory())
-                ? former
-                : plan(
-                        new Place(
-                                former.id(),
-                                DirectoryChoice.of(List.copyOf(candidates.values()))
-                                        .orElseThrow()),
-                        candidates));
-        places.forEach((name, place) -> lives.accept(name, new LifeEvent.Chosen(place)));
-        submit(places.values())
-                .whenComplete((nothing, seenInTheMetadata) -> loop.schedule(
-                        RETRY_MS,
-                        () -> places.forEach((name, place) -> lives.accept(name, new LifeEvent.ChoiceExpired(place)))));
+        planned.get().stream().filter(place -> !names.containsKey(place.id())).forEach(place -> plan(place, candidates));
+        List<DirectoryAssignment> assignments = new ArrayList<>();
+        names.forEach((id, name) -> {
+            Place place = new Place(id, requests.pending(id).filter(candidates::containsKey).or(() -> DirectoryChoice.of(List.copyOf(candidates.values()))).orElseThrow());
+            plan(place, candidates);
+            lives.accept(name, new LifeEvent.Chosen(place));
+            assignments.add(new DirectoryAssignment(id, place.directory()));
+        });
+        for (List<DirectoryAssignment> part : CommandParts.of(assignments, requests::command)) {
+            Runnable expiry = () -> part.forEach(each -> lives.accept(names.get(each.partition()), new LifeEvent.ChoiceExpired()));
+            requests.submit(part, seenInTheMetadata -> loop.schedule(RETRY_MS, expiry));
+        }
     }
 
-    private boolean isUnassigned(PartitionId id) {
-        return controller
-                .image()
-                .partition(id)
-                .flatMap(
-                        partition -> partition.replica(controller.registration().id()))
-                .filter(replica -> !replica.directory().isAssigned())
-                .isPresent();
-    }
-
-    private static Place plan(Place place, Map<DirectoryId, DirectoryChoice.Candidate> candidates) {
+    private static void plan(Place place, Map<DirectoryId, DirectoryChoice.Candidate> candidates) {
         candidates.computeIfPresent(place.directory(), (same, candidate) -> candidate.withPlanned(1));
-        return place;
+        
     }
 
     /** A replica in the in-sync set has got its records; the others are still filling. */
@@ -119,15 +113,4 @@ final class DirectoryChooser {
                 !host.room().isShort());
     }
 
-    private CompletableFuture<Void> submit(Collection<Place> places) {
-        Function<List<DirectoryAssignment>, MetadataCommand> command =
-                part -> new MetadataCommand.AssignDirectories(controller.registration(), part);
-        List<DirectoryAssignment> assignments = places.stream()
-                .map(place -> new DirectoryAssignment(place.id(), place.directory()))
-                .toList();
-        return CompletableFuture.allOf(CommandParts.of(assignments, command).stream()
-                .map(command)
-                .map(controller::submit)
-                .toArray(CompletableFuture[]::new));
-    }
 }

@@ -52,7 +52,8 @@ public final class HostedReplicas implements ReplicaKeeper {
     private final EventLoop loop;
     private final DirectoryHosts hosts;
     private final Function<TopicPartition, Interceptor<LifeEvent, LifeEffect>> interceptors;
-    private final DirectoryChooser chooser;
+    private final DirectoryRequests requests;
+private final DirectoryChooser chooser;
     private final Map<TopicPartition, Hosted> lives = new LinkedHashMap<>();
     /** Publishes {@link ReplicaLife#isTroubled} to other threads. */
     private final Set<TopicPartition> troubled = ConcurrentHashMap.newKeySet();
@@ -68,8 +69,8 @@ public final class HostedReplicas implements ReplicaKeeper {
         this.loop = loop;
         this.hosts = hosts;
         this.interceptors = interceptors;
-        this.chooser = new DirectoryChooser(
-                controller,
+        this.requests = new DirectoryRequests(controller, loop);
+this.chooser = new DirectoryChooser(controller, requests,
                 loop,
                 hosts,
                 () -> placesIn(State.CHOOSING, State.OPENING, State.WAITING_FOR_ROOM),
@@ -180,7 +181,7 @@ public final class HostedReplicas implements ReplicaKeeper {
                         .ifPresentOrElse(
                                 host -> executeIn(host.replicas(), name, work),
                                 () -> answerForAbsentDirectory(name, work));
-            case LifeEffect.Choose choose -> chooser.choose(name, choose.former());
+            case LifeEffect.Choose choose -> chooser.choose(name, choose.id());
             case LifeEffect.RetryLater retry -> loop.schedule(RETRY_MS, () -> on(name, new LifeEvent.RetryDue()));
             case LifeEffect.RegisterAgain again -> controller.registerAgain(name + " is damaged here");
             case LifeEffect.Report report -> {
@@ -274,7 +275,11 @@ public final class HostedReplicas implements ReplicaKeeper {
                 .toList();
     }
 
-    Optional<ReplicaLife> life(TopicPartition name) {
+    DirectoryRequests requests() {
+return requests;
+}
+
+Optional<ReplicaLife> life(TopicPartition name) {
         return Optional.ofNullable(lives.get(name)).map(Hosted::life);
     }
 

@@ -1,5 +1,6 @@
 package io.lograft.broker.host;
 
+import java.util.Optional;
 import io.lograft.broker.cluster.ControllerLink;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.host.life.LifeEvent;
@@ -91,7 +92,11 @@ final class ReplicaMove {
             ended.accept(notRunning());
             return;
         }
-        runtime.holdFiles(true);
+        if (means.replicas().requests().pending(move.id()).isPresent()) {
+ended.accept(CommandReply.refused(ErrorCode.BUSY, "the controller has not answered an earlier request for the directory of " + move.name() + "; try again in some minutes"));
+return;
+}
+runtime.holdFiles(true);
         FileWork.then(runtime.state(), means.loop(), this::copy, failed -> cancel(refusal(failed)));
     }
 
@@ -151,11 +156,7 @@ final class ReplicaMove {
 
     /** Step 3, until its outcome is known. If the broker stops before, both copies stay for the next start. */
     private void assign(DirectoryHosts.Host host, Consumer<CommandReply> known) {
-        MetadataCommand command = new MetadataCommand.AssignDirectories(
-                means.controller().registration(), List.of(new DirectoryAssignment(move.id(), host.id())));
-        means.controller()
-                .submit(command)
-                .thenAccept(reply -> means.loop().execute(() -> {
+        means.replicas().requests().submit(List.of(new DirectoryAssignment(move.id(), host.id())), reply -> {
                     if (reply.isOk() && reply.result() instanceof CommandReply.Parts parts) {
                         known.accept(parts.replies().getFirst());
                     } else if (!means.isStopped()) {
@@ -164,21 +165,12 @@ final class ReplicaMove {
                                 move.name(),
                                 host.storage(),
                                 reply.message());
-                        means.loop().schedule(RETRY_MS, () -> assign(host, known));
-                    }
-                }));
+                        means.loop().schedule(RETRY_MS, () -> assign(host, known)); } });
     }
 
     private void assigned(CommandReply reply) {
         // An earlier attempt may have been carried out although the last one is refused.
-        boolean hasMoved = means.controller()
-                .image()
-                .partition(move.id())
-                .flatMap(partition ->
-                        partition.replica(means.controller().registration().id()))
-                .filter(replica -> replica.directory().equals(move.to().id()))
-                .isPresent();
-        if (hasMoved) {
+        if (means.replicas().requests().assigned(move.id()).equals(Optional.of(move.to().id()))) {
             LOG.info(
                     "{} has moved from {} to {}",
                     move.name(),

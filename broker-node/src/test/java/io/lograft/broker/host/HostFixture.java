@@ -1,5 +1,7 @@
 package io.lograft.broker.host;
 
+import io.lograft.metadata.control.MetadataControl;
+import io.lograft.model.ErrorCode;
 import io.lograft.broker.cluster.ControllerLink;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.config.LogConfig;
@@ -55,7 +57,11 @@ final class HostFixture implements ControllerLink, ClusterProposals {
     final List<String> requests = new ArrayList<>();
 
     final List<Throwable> fatal = new ArrayList<>();
-    PartitionRegistry registry;
+    /** The controller never answers them. */
+    final List<MetadataCommand> submitted = new ArrayList<>();
+
+ClusterImage image = ClusterImage.empty();
+PartitionRegistry registry;
     DirectoryHosts hosts;
     HostedReplicas replicas;
     private SimWorld world;
@@ -151,6 +157,11 @@ final class HostFixture implements ControllerLink, ClusterProposals {
         world.runUntil(world.nowMs() + ms);
     }
 
+    void carryOut(MetadataCommand command) {
+        long index = image.index() + 1;
+        image = image.apply(index, MetadataControl.decide(image, index, command).records());
+    }
+
     void releaseThreads() {
         held.clear();
         pass(100);
@@ -186,7 +197,7 @@ final class HostFixture implements ControllerLink, ClusterProposals {
 
     @Override
     public ClusterImage image() {
-        return ClusterImage.empty();
+        return image;
     }
 
     @Override
@@ -196,7 +207,8 @@ final class HostFixture implements ControllerLink, ClusterProposals {
 
     @Override
     public CompletableFuture<CommandReply> submit(MetadataCommand command) {
-        throw new AssertionError(command);
+        submitted.add(command);
+return CompletableFuture.completedFuture(CommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "no answer"));
     }
 
     @Override

@@ -1,5 +1,12 @@
 package io.lograft.broker.host;
 
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.command.MetadataCommand;
+import java.util.UUID;
+import java.util.TreeMap;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.BrokerAddress;
+import io.lograft.metadata.command.BrokerRef;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -189,6 +196,28 @@ final class HostedReplicasTest {
         broker.releaseThreads();
         assertThat(files.exists("orders-0")).isFalse();
         assertThat(broker.second.files.exists("orders-0")).isNotEqualTo(isDroppedMeanwhile);
+    }
+
+    @Test
+    void noOtherDirectoryIsAskedForWhileAnEarlierRequestMayStillBeCarriedOut() {
+        broker.carryOut(new MetadataCommand.FormCluster("cluster", 1));
+        broker.carryOut(new MetadataCommand.RegisterBroker(HostFixture.SELF, new UUID(1, 1), "cluster", new BrokerAddress("host", 1, ""), List.of(broker.first.id, broker.second.id), true));
+        broker.carryOut(new MetadataCommand.UnfenceBroker(new BrokerRef(HostFixture.SELF, 2), List.of()));
+        broker.carryOut(new MetadataCommand.CreateTopic(OTHER.id().topic(), "other", 1, 1, new TreeMap<>(), new TopicDefaults(1, 1, 1, FlushMode.COMMIT), 0, false, false));
+        broker.replicas.configure(OTHER, DirectoryId.UNASSIGNED);
+        broker.pass(0);
+        broker.remove(OTHER);
+        // From now on the first directory would be chosen.
+        broker.remove(OLD);
+        broker.replicas.configure(OTHER, DirectoryId.UNASSIGNED);
+        broker.pass(0);
+        assertThat(broker.submitted).hasSize(2).containsOnly(broker.submitted.getFirst());
+
+        broker.remove(OTHER);
+        broker.pass(DirectoryRequests.UNANSWERED_MS);
+        broker.replicas.configure(OTHER, DirectoryId.UNASSIGNED);
+        broker.pass(0);
+        assertThat(broker.submitted.getLast()).isNotEqualTo(broker.submitted.getFirst());
     }
 
     // ---- deletion

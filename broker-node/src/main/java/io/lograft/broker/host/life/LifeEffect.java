@@ -1,5 +1,6 @@
 package io.lograft.broker.host.life;
 
+import io.lograft.model.PartitionId;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
 
 /** An output of {@link ReplicaLife}. */
@@ -30,8 +31,8 @@ public sealed interface LifeEffect {
     /** Wait until the disk has room. */
     record AwaitRoom(Place place) implements InDirectory {}
 
-    /** Have the metadata name a directory: that of the place while it can be used, else the emptiest. */
-    record Choose(Place former) implements LifeEffect {}
+    /** Have the metadata name a directory for the replica. */
+    record Choose(PartitionId id) implements LifeEffect {}
 
     /** Wait some seconds, in which an operator may mend the files. */
     record RetryLater() implements LifeEffect {}

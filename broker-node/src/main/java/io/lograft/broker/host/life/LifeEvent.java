@@ -28,7 +28,7 @@ public sealed interface LifeEvent {
     record Chosen(Place place) implements LifeEvent {}
 
     /** The request for the chosen directory is over, and the metadata have had time to show it. */
-    record ChoiceExpired(Place place) implements LifeEvent {}
+    record ChoiceExpired() implements LifeEvent {}
 
     /** {@link LifeEffect.Open} succeeded. */
     record Opened() implements LifeEvent {}

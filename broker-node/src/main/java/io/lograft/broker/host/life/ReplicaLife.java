@@ -72,7 +72,7 @@ public final class ReplicaLife {
             case LifeEvent.Wanted newer -> wanted(newer, effects);
             case LifeEvent.Unwanted unwanted -> unwanted(unwanted.id());
             case LifeEvent.Chosen chosen -> chosen(chosen.place());
-            case LifeEvent.ChoiceExpired expired -> chooseAgain(expired.place(), effects);
+            case LifeEvent.ChoiceExpired expired -> chooseAgain(effects);
             case LifeEvent.Opened opened -> opened(effects);
             case LifeEvent.OpenFailed failed -> openFailed(failed, effects);
             case LifeEvent.RoomFound room -> reopenFrom(State.WAITING_FOR_ROOM, effects);
@@ -159,7 +159,7 @@ public final class ReplicaLife {
         if (!wanted.directory().isAssigned()) {
             state = State.CHOOSING;
             place = wanted.place();
-            effects.add(new LifeEffect.Choose(place));
+            effects.add(new LifeEffect.Choose(place.id()));
             return;
         }
         switch (conditionIn(wanted.directory()).orElse(Condition.RECOVERED)) {
@@ -175,10 +175,10 @@ public final class ReplicaLife {
         }
     }
 
-    /** The choice stays: an earlier request that is carried out late must not name another directory. */
-    private void chooseAgain(Place expired, List<LifeEffect> effects) {
-        if (state == State.CHOOSING && place.equals(expired)) {
-            effects.add(new LifeEffect.Choose(place));
+    
+    private void chooseAgain(List<LifeEffect> effects) {
+        if (state == State.CHOOSING) {
+            effects.add(new LifeEffect.Choose(place.id()));
         }
     }
 
