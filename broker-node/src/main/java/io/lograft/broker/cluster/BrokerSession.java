@@ -302,7 +302,7 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
                 sendUnlessFull(request.build());
             }
             case SessionEffect.Cancel cancel -> {
-                LOG.info("broker {} lost its controller: {}", config.broker(), cancel.reason());
+                LOG.info("the session of broker {} with its controller has ended: {}", config.broker(), cancel.reason());
                 stream.cancel(cancel.reason());
                 stream = null;
                 controller = null;

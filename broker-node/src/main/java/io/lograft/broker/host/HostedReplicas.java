@@ -59,6 +59,8 @@ private final DirectoryChooser chooser;
     private final Set<TopicPartition> troubled = ConcurrentHashMap.newKeySet();
 
     private final CompletableFuture<Map<DirectoryId, FoundLogs>> recovered = new CompletableFuture<>();
+    /** Later changes of the metadata are left to the next start. */
+    private volatile boolean isStopping;
 
     public HostedReplicas(
             ControllerLink controller,
@@ -119,12 +121,16 @@ this.chooser = new DirectoryChooser(controller, requests,
 
     @Override
     public void configure(ReplicaSpec spec, DirectoryId directory) {
-        on(spec.name(), new LifeEvent.Wanted(spec, directory));
+        if (!isStopping) {
+on(spec.name(), new LifeEvent.Wanted(spec, directory));
+}
     }
 
     @Override
     public void remove(PartitionId partition, TopicPartition name) {
-        on(name, new LifeEvent.Unwanted(partition));
+        if (!isStopping) {
+on(name, new LifeEvent.Unwanted(partition));
+}
     }
 
     /** Takes the failures that the replicas of a directory meet. Any thread. */
@@ -222,7 +228,7 @@ this.chooser = new DirectoryChooser(controller, requests,
                         loop,
                         nothing -> on(name, new LifeEvent.Deleted(place.directory())),
                         failed -> deleteFailed(name, place, failed));
-            case LifeEffect.DropCopy drop -> host.dropCopies(place.id()::equals);
+            case LifeEffect.DropCopy drop -> host.dropCopy(place.id(), name);
             case LifeEffect.AwaitRoom await ->
                 host.whenRoom(() -> loop.execute(() -> on(name, new LifeEvent.RoomFound())));
         }
@@ -311,6 +317,7 @@ Optional<ReplicaLife> life(TopicPartition name) {
      * Closes all logs, and marks the directories that need no recovery; fails where a log cannot be closed. Any thread.
      */
     public CompletableFuture<Void> stopCleanly() {
+isStopping = true;
         return recovered.thenCompose(found -> hosts.forEachUsable(
                 host -> host.replicas().closeLogs().thenComposeAsync(closed -> markIfSound(host), loop)));
     }

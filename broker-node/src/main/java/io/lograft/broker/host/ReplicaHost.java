@@ -1,5 +1,6 @@
 package io.lograft.broker.host;
 
+import java.util.stream.Stream;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
@@ -103,6 +104,10 @@ public final class ReplicaHost {
     // Owned by the storage thread.
     private final Map<TopicPartition, PartitionLog> recovered = new HashMap<>();
     private final List<Runnable> awaitingRoom = new ArrayList<>();
+    /** Replicas that have stopped for a move, until their logs are closed. */
+    private final List<PartitionRuntime> releasing = new ArrayList<>();
+
+    private boolean hasUnflushedLog;
     private boolean isClosed;
 
     /** Opens nothing yet. */
@@ -112,7 +117,7 @@ public final class ReplicaHost {
         this.registry = registry;
         this.ports = ports;
         clock = setup.loops().loopFor(0).clock();
-        storage = setup.threads().workers("storage", 1);
+        storage = setup.threads().workers("storage " + directory, 1);
         recoveryThreads = setup.threads().workers("recovery", setup.settings().recoveryThreads());
         purger = new Purger(directory.store(), setup.threads().workers("purge", 1));
         newLogs = new NewLogs(storage, setup.threads().helpers("new-log", NewLogs.AT_ONCE));
@@ -263,19 +268,23 @@ public final class ReplicaHost {
 
     /** Stops a replica, and closes and checkpoints its log, so that a copy of it can be completed. */
     CompletableFuture<LogDirectory.Checkpoint> release(PartitionRuntime runtime) {
-        return FileWork.supply(storage, () -> takeOut(runtime))
+        return FileWork.supply(storage, () -> {
+releasing.add(runtime);
+return takeOut(runtime);
+})
                 .thenCompose(Function.identity())
                 .thenCompose(stopped -> FileWork.supply(storage, () -> closeAndRecord(runtime)));
     }
 
     private LogDirectory.Checkpoint closeAndRecord(PartitionRuntime stopped) throws IOException {
         requireOpen();
-        try {
-            LogDirectory.Checkpoint point = stopped.closeLog();
+releasing.remove(stopped);
+try { LogDirectory.Checkpoint point = stopped.closeLog();
             directory.checkpoint(Map.of(stopped.topicPartition(), point));
             return point;
         } catch (IOException failed) {
-            stopped.log().abandon();
+            hasUnflushedLog = true;
+stopped.log().abandon();
             ports.failures().report(stopped.id(), stopped.topicPartition(), failed);
             throw failed;
         }
@@ -292,7 +301,7 @@ public final class ReplicaHost {
             try {
                 copies.list().forEach((id, name) -> {
                     if (isUnwanted.test(id)) {
-                        dropCopy(id, name);
+                        dropCopyNow(id, name);
                     }
                 });
             } catch (IOException failed) {
@@ -301,7 +310,12 @@ public final class ReplicaHost {
         });
     }
 
-    private void dropCopy(PartitionId id, TopicPartition name) {
+    /** Executes {@link LifeEffect.DropCopy}. */
+void dropCopy(PartitionId id, TopicPartition name) {
+unlessClosed(() -> dropCopyNow(id, name));
+}
+
+private void dropCopyNow(PartitionId id, TopicPartition name) {
         try {
             copies.giveAway(name, id.topic());
             purger.begin();
@@ -369,11 +383,15 @@ public final class ReplicaHost {
                 directory.markFailed();
             }
             close().forEach(PartitionLog::abandon);
-            List.copyOf(running.values()).forEach(this::discard);
+            withOpenLogs().forEach(this::discard);
         });
     }
 
-    /** Returns the open logs on which no replica runs. */
+    private List<PartitionRuntime> withOpenLogs() {
+return Stream.concat(running.values().stream(), releasing.stream()).toList();
+}
+
+/** Returns the open logs on which no replica runs. */
     private List<PartitionLog> close() {
         isClosed = true;
         purger.end();
@@ -396,7 +414,7 @@ public final class ReplicaHost {
         close().forEach(log -> closings.add(() -> points.put(log.name(), closeIdle(log))));
         // No file may be deleted once the directory is unlocked.
         List<CompletableFuture<Void>> stops = new ArrayList<>(List.of(purger.end()));
-        for (PartitionRuntime runtime : List.copyOf(running.values())) {
+        for (PartitionRuntime runtime : withOpenLogs()) {
             stops.add(takeOut(runtime));
             closings.add(() -> points.put(runtime.topicPartition(), runtime.closeLog()));
         }
@@ -411,8 +429,12 @@ public final class ReplicaHost {
         return new LogDirectory.Checkpoint(log.recoveryPoint(), highWatermark, log.logStartOffset());
     }
 
-    /** After {@link #closeLogs}: the next start trusts the logs without checking them. Unlocks the directory. */
+    /** After {@link #closeLogs}: the next start trusts the logs without checking them. */
     public CompletableFuture<Void> markClean() {
-        return FileWork.execute(storage, directory::closeCleanly);
+        return FileWork.execute(storage, () -> {
+if (!hasUnflushedLog) {
+directory.closeCleanly();
+}
+});
     }
 }

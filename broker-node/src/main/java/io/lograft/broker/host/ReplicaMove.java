@@ -102,6 +102,10 @@ runtime.holdFiles(true);
 
     /** Step 1. */
     private void copy(LogDirectory.Checkpoint before) {
+if (before == null) {
+ended.accept(notRunning());
+return;
+}
         FileWork.then(
                 FileWork.supply(means.thread(), this::copyRounds),
                 means.loop(),
@@ -185,7 +189,7 @@ runtime.holdFiles(true);
 
     /** The replica starts again where it was. Naming that directory gives a leader the new epoch that it needs. */
     private void goBack(CommandReply reason) {
-        move.to().replicas().dropCopies(move.id()::equals);
+        move.to().replicas().dropCopy(move.id(), move.name());
         assign(move.from(), reply -> {
             means.replicas().on(move.name(), new LifeEvent.MoveEnded());
             cancel(reason);

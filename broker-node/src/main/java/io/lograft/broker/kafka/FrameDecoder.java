@@ -31,7 +31,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
     private final FrameMemory memory;
     private final IntSupplier frameBytesMax;
-    /** Bytes that came behind a size while there was no memory for its frame. */
+    /** Bytes that came behind a size while there was no memory for its frame, or while muted. */
     private ByteBuf held;
 
     private int size;
@@ -40,6 +40,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     private int filled;
     private boolean isClosed;
     private boolean isHeldBack;
+private boolean isMuted;
     private boolean wasOwed;
     private ChannelHandlerContext context;
     private Future<?> progressCheck;
@@ -72,6 +73,14 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     /** The memory of the frame that is being read. */
     int unfinishedBytes() {
         return frame == null ? 0 : size;
+    }
+
+    /** A muted connection finishes its frame and begins no other, so it holds no memory that others need. */
+    void mute(boolean muted) {
+        isMuted = muted;
+        if (!muted && held != null && sizeBytesRead == 0) {
+            consumeHeld();
+        }
     }
 
     private void readOrNot() {
@@ -107,6 +116,11 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
     private void consume(ByteBuf input) {
         while (input.isReadable() && !isClosed) {
+if (isMuted && sizeBytesRead == 0) {
+held = input;
+readOrNot();
+return;
+}
             if (frame == null && !begin(input)) {
                 if (held != null) {
                     return;
@@ -159,9 +173,13 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
             memory.release(size);
             return;
         }
-        ByteBuf input = held;
-        held = null;
         open();
+consumeHeld();
+}
+
+private void consumeHeld() {
+ByteBuf input = held;
+held = null;
         readOrNot();
         consume(input);
     }

@@ -139,7 +139,6 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
 
     private void holdBackOrRead() {
         decoder.holdBack(isPaused
-                || isMuted
                 || calls.size() >= (signIn.isAwaited() ? 1 : CALLS_MAX)
                 || callBytes >= CALL_BYTES_MAX);
     }
@@ -178,7 +177,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
                 holdBackOrRead();
             };
             context.executor().schedule(resumption, waitMs, TimeUnit.MILLISECONDS);
-        } else if (waitMs > 0 && !isMuted && decoder.unfinishedBytes() == 0) {
+        } else if (waitMs > 0 && !isMuted) {
             muteUntilPaid(call.caller(), RequestCosts.kind(call.api()));
         }
         return isPaused;
@@ -188,10 +187,9 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
     private void muteUntilPaid(Caller caller, Quota.Kind kind) {
         long waitMs = Math.min(caller.delayMs(kind), Gatekeeper.LOOK_MS);
         isMuted = waitMs > 0 && context.channel().isActive();
-        holdBackOrRead();
         if (isMuted) {
-            context.executor().schedule(() -> muteUntilPaid(caller, kind), waitMs, TimeUnit.MILLISECONDS);
-        }
+            context.executor().schedule(() -> muteUntilPaid(caller, kind), waitMs, TimeUnit.MILLISECONDS); }
+decoder.mute(isMuted);
     }
 
     /** Null where the next one, if there is any, has to wait. */

@@ -100,6 +100,16 @@ final class HostedReplicasTest {
     }
 
     @Test
+    void damageThatAMoveFindsCountsWhenTheReplicaStays() {
+        broker.replicas.on(OLD.name(), new LifeEvent.MoveBegan());
+        broker.hosts.find(broker.first.id).orElseThrow().replicas().release(broker.running(OLD));
+        damage(true);
+        broker.replicas.on(OLD.name(), new LifeEvent.MoveEnded());
+        broker.pass(0);
+        assertThat(broker.requests).containsExactly("orders-0 is damaged here");
+    }
+
+    @Test
     void aDamagedReplicaThatCannotBeSparedGoesOn() {
         damage(false);
         assertThat(broker.running(OLD).hasFailed()).isFalse();
@@ -315,6 +325,18 @@ final class HostedReplicasTest {
         broker.remove(OLD);
         assertThat(broker.stop()).isCompleted();
         assertThat(broker.first.isMarkedClean()).isFalse();
+    }
+
+    @Test
+    void aStopIsCleanOnlyOnceTheLogThatAMoveReleasesIsClosed() {
+        broker.held.add("partition-0");
+        broker.replicas.on(OLD.name(), new LifeEvent.MoveBegan());
+        broker.hosts.find(broker.first.id).orElseThrow().replicas().release(broker.running(OLD));
+        assertThat(broker.stop()).isNotDone();
+        broker.remove(OLD);
+        broker.releaseThreads();
+        assertThat(files.openFiles()).isEmpty();
+        assertThat(broker.first.isMarkedClean()).isTrue();
     }
 
     @Test

@@ -58,6 +58,9 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
     private final Queue<Runnable> deferred = new ArrayDeque<>();
 
     private volatile boolean isOnCredit;
+    /** The service has done all its work, though the end of the call may be deferred. */
+    private volatile boolean isFinished;
+
     private volatile Judging<R> judging;
     /** The gate has ended the call. */
     private volatile boolean isEnded;
@@ -137,7 +140,7 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
     private void passOn() {
         while (isServed() && !waiting.isEmpty()) {
             if (mustWait(waiting.element())) {
-                if (takeRoom(waiting.element())) {
+                if (isDeadlineNear() || takeRoom(waiting.element())) {
                     hold();
                     return;
                 }
@@ -267,8 +270,7 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
      */
     void judgeAgain() {
         events.execute(() -> {
-            if (isServed()) {
-                Optional<String> lapse = isWayOpen.getAsBoolean()
+            if (isServed() && !isFinished) { Optional<String> lapse = isWayOpen.getAsBoolean()
                         ? judging.lapse().map(Refusal::message)
                         : Optional.of("plaintext is served no longer");
                 lapse.ifPresent(why -> end(new Refusal(ErrorCode.UNAVAILABLE, "the call was ended: " + why)));
@@ -324,7 +326,8 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
 
     @Override
     public void close(Status status, Metadata trailers) {
-        whenPaid(() -> closeNow(status, trailers));
+        isFinished = true;
+whenPaid(() -> closeNow(status, trailers));
     }
 
     private synchronized void closeNow(Status status, Metadata trailers) {

@@ -59,6 +59,9 @@ public final class ReplicaLife {
     /** The metadata have dropped the replica at {@link #place}; it does not go on even if they bring it back. */
     private boolean isDropped;
 
+    /** Found while MOVING, and judged once the replica runs again; null for none. */
+    private LifeEvent.Damaged deferredDamage;
+
     private long givenUpInEpoch;
     private boolean isRetrySet;
     private String lastComplaint = "";
@@ -203,7 +206,11 @@ public final class ReplicaLife {
         }
         idleFiles.remove(place.directory());
         lastComplaint = "";
-        configure(effects);
+if (deferredDamage != null) {
+damaged(deferredDamage, effects);
+deferredDamage = null;
+}
+configure(effects);
     }
 
     private void openFailed(LifeEvent.OpenFailed failed, List<LifeEffect> effects) {
@@ -227,7 +234,10 @@ public final class ReplicaLife {
 
     /** A damaged replica is better than none. A process that dies before it reports the loss finds the damage again. */
     private void damaged(LifeEvent.Damaged damage, List<LifeEffect> effects) {
-        if ((state != State.RUNNING && state != State.UNUSABLE) || !place.id().equals(damage.id())) {
+        if (state == State.MOVING) {
+deferredDamage = damage;
+}
+if ((state != State.RUNNING && state != State.UNUSABLE) || !place.id().equals(damage.id())) {
             return;
         }
         if (damage.canBeSpared()) {
@@ -280,6 +290,7 @@ public final class ReplicaLife {
         state = State.IDLE;
         place = null;
         isDropped = false;
+deferredDamage = null;
     }
 
     private void delete(Place files, List<LifeEffect> effects) {
@@ -354,8 +365,8 @@ public final class ReplicaLife {
     /** False where the next start has to check the files in this directory, as they are damaged or not flushed. */
     public boolean allowsCleanStopOf(DirectoryId directory) {
         boolean isUnsound = switch (state) {
-            case MOVING, HALTING, GIVEN_UP, LEAVING -> place.directory().equals(directory);
-            case IDLE, CHOOSING, OPENING, WAITING_FOR_ROOM, UNUSABLE, OFFLINE, RUNNING -> false;
+            case HALTING, GIVEN_UP, LEAVING -> place.directory().equals(directory);
+            case IDLE, CHOOSING, OPENING, WAITING_FOR_ROOM, UNUSABLE, OFFLINE, RUNNING, MOVING -> false;
         };
         IdleFiles files = idleFiles.get(directory);
         return !isUnsound && (files == null || !files.needRecovery());

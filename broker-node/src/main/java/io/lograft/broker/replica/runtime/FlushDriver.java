@@ -21,8 +21,8 @@ final class FlushDriver {
     private final Ports ports;
     private final BackgroundWork rounds = new BackgroundWork();
     private boolean isWanted;
-    /** After a failed fsync a later one proves nothing. */
-    private boolean hasFailed;
+    /** Null until a round fails; a later fsync would prove nothing. */
+    private IOException failure;
 
     private boolean isWaitingForRoom;
 
@@ -39,7 +39,7 @@ final class FlushDriver {
 
     /** Begins a round unless one runs. */
     void startIfNeeded() {
-        if (!isWanted || hasFailed || !rounds.mayBegin() || isWaitingForRoom || !log.needsFlush()) {
+        if (!isWanted || failure != null || !rounds.mayBegin() || isWaitingForRoom || !log.needsFlush()) {
             return;
         }
         isWanted = false;
@@ -93,13 +93,15 @@ final class FlushDriver {
     }
 
     private void fail(IOException failed) {
-        hasFailed = true;
+        failure = failed;
         partition.storageFailed(failed);
     }
 
-    boolean hasFailed() {
-        return hasFailed;
-    }
+    void rethrowFailure() throws IOException {
+if (failure != null) {
+throw failure;
+}
+}
 
     /** Begins no further round, and runs the task once none is under way. */
     void stop(Runnable whenIdle) {

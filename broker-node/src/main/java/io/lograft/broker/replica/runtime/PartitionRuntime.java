@@ -428,9 +428,7 @@ public final class PartitionRuntime {
 
     /** Flushes and closes the log of a replica that has stopped; the last checkpoint. Blocks for a few fsyncs. */
     public LogDirectory.Checkpoint closeLog() throws IOException {
-        if (flushes.hasFailed()) {
-            throw new IOException(name + " cannot be closed cleanly, as a flush has failed");
-        }
+        flushes.rethrowFailure();
         log.closeCleanly();
         return checkpointNow();
     }

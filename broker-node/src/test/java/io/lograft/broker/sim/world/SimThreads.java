@@ -43,7 +43,8 @@ public final class SimThreads implements ThreadSource {
 
     @Override
     public Executor workers(String name, int count) {
-        return count == 1 ? new Worker(name) : task -> soon(name, task);
+        // A storage thread has its directory behind its name.
+return count == 1 ? new Worker(name.split(" ", 2)[0]) : task -> soon(name, task);
     }
 
     @Override
