@@ -25,8 +25,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Sequences rise from record to record, starting at 1 or later; gaps are allowed. A record that is sent again needs
  * the same topic, partition and key, and the order of the first time; so a topic should get more partitions, which
- * moves keys, only while nothing is to be sent again. One batch per partition is under way at a time, and a gap ends a
- * batch: where speed matters, count records and not bytes.
+ * moves keys, only while nothing is to be sent again. One batch per partition is under way at a time. Before metadata
+ * version 2 a gap ends a batch: where speed matters in such a cluster, count records and not bytes.
  *
  * <p>Where a record fails, everything behind it in its partition fails, too, or in its topic if that was not found:
  * close the producer, and send again with another, all from the lowest sequence that failed. Only a failure of the
