@@ -3,14 +3,15 @@ package io.lograft.client;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
 import io.lograft.client.core.group.CommitPoint;
+import io.lograft.client.core.group.GroupOffsets;
+import io.lograft.client.core.group.GroupStep;
+import io.lograft.client.core.group.MemberSettings;
 import io.lograft.client.core.group.PendingAssignments;
 import io.lograft.client.core.group.TopicSelection;
 import io.lograft.client.transport.Calls;
 import io.lograft.client.transport.ClientObserver.RebalanceKind;
 import io.lograft.client.transport.Session;
 import io.lograft.client.transport.group.GroupRuntime;
-import io.lograft.client.transport.group.GroupStep;
-import io.lograft.client.transport.group.MemberSettings;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
@@ -61,7 +62,13 @@ final class GroupParticipant {
     private Failure failure;
     private long autoCommitDueNs;
 
-    GroupParticipant(Session session, AssignedPartitions reading, Runnable onStep, String groupId, ConsumerOptions options, long requestTimeoutMs) {
+    GroupParticipant(
+            Session session,
+            AssignedPartitions reading,
+            Runnable onStep,
+            String groupId,
+            ConsumerOptions options,
+            long requestTimeoutMs) {
         this.session = session;
         this.reading = reading;
         this.groupId = groupId;
@@ -385,9 +392,8 @@ final class GroupParticipant {
         return found;
     }
 
-    GroupRuntime.Progress progress() {
-        Calls.Reply<GroupRuntime.Progress> reply =
-                runtime.committed(requestTimeoutMs).join();
+    GroupOffsets progress() {
+        Calls.Reply<GroupOffsets> reply = runtime.committed(requestTimeoutMs).join();
         if (reply.failure() != null) {
             throw new LograftException(reply.failure().code(), reply.failure().message());
         }

@@ -3,9 +3,9 @@ package io.lograft.client;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.fetch.LogEdge;
 import io.lograft.client.core.group.CommitPoint;
+import io.lograft.client.core.group.GroupOffsets;
 import io.lograft.client.core.group.StartPositions;
 import io.lograft.client.transport.Session;
-import io.lograft.client.transport.group.GroupRuntime;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -24,6 +24,7 @@ final class ManualAssignment {
     private final AssignedPartitions assigned;
     /** Null without a group. */
     private final GroupParticipant group;
+
     private final StartPositions startPositions = new StartPositions();
 
     /** Topics of which all partitions are read, without a group that assigns them. */
@@ -46,8 +47,7 @@ final class ManualAssignment {
         }
         Set<TopicPartition> added = new LinkedHashSet<>(partitions);
         added.removeAll(assigned.byName().keySet());
-        GroupRuntime.Progress progress =
-                group == null || added.isEmpty() ? GroupRuntime.Progress.NONE : group.progress();
+        GroupOffsets progress = group == null || added.isEmpty() ? GroupOffsets.NONE : group.progress();
         added.forEach(partition -> begin(partition, progress));
     }
 
@@ -72,7 +72,7 @@ final class ManualAssignment {
                     : topic.partitions().size();
             for (int i = count - 1; i >= 0 && !assigned.contains(new TopicPartition(name, i)); i--) {
                 TopicPartition partition = new TopicPartition(name, i);
-                begin(partition, GroupRuntime.Progress.NONE);
+                begin(partition, GroupOffsets.NONE);
                 if (assigned.of(partition).isUnpositioned()) {
                     assigned.of(partition).seek(LogEdge.EARLIEST);
                 }
@@ -80,7 +80,7 @@ final class ManualAssignment {
         });
     }
 
-    private void begin(TopicPartition partition, GroupRuntime.Progress progress) {
+    private void begin(TopicPartition partition, GroupOffsets progress) {
         ClusterView.Topic topic = questions.awaitTopic(partition.topic());
         startPositions.began(topic);
         PartitionId id = new PartitionId(topic.id(), partition.partition());

@@ -8,6 +8,7 @@ import io.lograft.client.core.Failure;
 import io.lograft.client.core.group.ClassicCall;
 import io.lograft.client.core.group.MemberEffect;
 import io.lograft.client.core.group.MemberEvent;
+import io.lograft.client.core.group.MemberSettings;
 import io.lograft.client.transport.WireFailures;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
@@ -32,45 +33,23 @@ import java.util.function.Function;
 
 /** Calls of the classic protocol, from and to the core's types. */
 final class ClassicWire {
-    private static final int SESSION_MS_DEFAULT = 10_000;
-    private static final int REBALANCE_MS_DEFAULT = 60_000;
-    private static final long HEARTBEAT_MS_MAX = 1_000;
-    private static final long CALL_MS = 3_000;
-
     private ClassicWire() {}
-
-    /** A rebalance waits for the heartbeats of all members, so these come more often than the session needs. */
-    static long heartbeatMs(MemberSettings settings) {
-        return Math.max(1, Math.min(HEARTBEAT_MS_MAX, sessionMs(settings) / 3));
-    }
-
-    private static int sessionMs(MemberSettings settings) {
-        return settings.sessionTimeoutMs() == 0 ? SESSION_MS_DEFAULT : settings.sessionTimeoutMs();
-    }
-
-    private static int rebalanceMs(MemberSettings settings) {
-        return settings.rebalanceTimeoutMs() == 0 ? REBALANCE_MS_DEFAULT : settings.rebalanceTimeoutMs();
-    }
 
     /** Makes a call; {@code done} gets the event that it ends with. */
     static void call(
-            Coordinator coordinator, MemberSettings settings, MemberEffect.Call effect, Consumer<MemberEvent> done) {
+            Coordinator coordinator,
+            MemberSettings settings,
+            MemberEffect.Call effect,
+            long timeoutMs,
+            Consumer<MemberEvent> done) {
         long number = effect.number();
-        Caller caller = new Caller(coordinator, number, done);
-        // The coordinator answers late on purpose: once all members have joined, or the leader has assigned.
-        long patientMs = rebalanceMs(settings) + CALL_MS;
+        Caller caller = new Caller(coordinator, number, timeoutMs, done);
         if (effect.call() instanceof ClassicCall.Join join) {
             caller.call(
-                    GroupServiceGrpc.getJoinGroupMethod(),
-                    request(settings, join),
-                    patientMs,
-                    answer -> joined(number, answer));
+                    GroupServiceGrpc.getJoinGroupMethod(), request(settings, join), answer -> joined(number, answer));
         } else if (effect.call() instanceof ClassicCall.Sync sync) {
             caller.call(
-                    GroupServiceGrpc.getSyncGroupMethod(),
-                    request(settings, sync),
-                    patientMs,
-                    answer -> synced(number, answer));
+                    GroupServiceGrpc.getSyncGroupMethod(), request(settings, sync), answer -> synced(number, answer));
         } else if (effect.call() instanceof ClassicCall.Heartbeat heartbeat) {
             HeartbeatRequest request = HeartbeatRequest.newBuilder()
                     .setGroupId(settings.groupId())
@@ -78,30 +57,26 @@ final class ClassicWire {
                     .setMemberId(heartbeat.memberId())
                     .setGroupInstanceId(settings.instanceId())
                     .build();
-            caller.call(
-                    GroupServiceGrpc.getHeartbeatMethod(), request, CALL_MS, answer -> new MemberEvent.Accepted(number));
+            caller.call(GroupServiceGrpc.getHeartbeatMethod(), request, answer -> new MemberEvent.Accepted(number));
         } else if (effect.call() instanceof ClassicCall.Describe) {
             DescribeGroupsRequest request = DescribeGroupsRequest.newBuilder()
                     .addGroupIds(settings.groupId())
                     .build();
-            caller.call(
-                    GroupServiceGrpc.getDescribeGroupsMethod(), request, CALL_MS, answer -> described(number, answer));
+            caller.call(GroupServiceGrpc.getDescribeGroupsMethod(), request, answer -> described(number, answer));
         } else if (effect.call() instanceof ClassicCall.Leave leave) {
             LeaveGroupRequest request = LeaveGroupRequest.newBuilder()
                     .setGroupId(settings.groupId())
                     .setMemberId(leave.memberId())
                     .setGroupInstanceId(settings.instanceId())
                     .build();
-            caller.call(
-                    GroupServiceGrpc.getLeaveGroupMethod(), request, CALL_MS, answer -> new MemberEvent.Accepted(number));
+            caller.call(GroupServiceGrpc.getLeaveGroupMethod(), request, answer -> new MemberEvent.Accepted(number));
         }
     }
 
     /** Calls that end with an event of one number. */
-    private record Caller(Coordinator coordinator, long number, Consumer<MemberEvent> done) {
+    private record Caller(Coordinator coordinator, long number, long timeoutMs, Consumer<MemberEvent> done) {
 
-        private <Q, R> void call(
-                MethodDescriptor<Q, R> method, Q request, long timeoutMs, Function<R, MemberEvent> answered) {
+        private <Q, R> void call(MethodDescriptor<Q, R> method, Q request, Function<R, MemberEvent> answered) {
             coordinator.call(method, request, timeoutMs, reply -> {
                 if (reply.failure() != null) {
                     done.accept(new MemberEvent.Refused(number, reply.failure()));
@@ -123,8 +98,8 @@ final class ClassicWire {
     private static JoinGroupRequest request(MemberSettings settings, ClassicCall.Join join) {
         JoinGroupRequest.Builder request = JoinGroupRequest.newBuilder()
                 .setGroupId(settings.groupId())
-                .setSessionTimeoutMs(sessionMs(settings))
-                .setRebalanceTimeoutMs(rebalanceMs(settings))
+                .setSessionTimeoutMs(settings.classicSessionMs())
+                .setRebalanceTimeoutMs(settings.classicRebalanceMs())
                 .setMemberId(join.memberId())
                 .setGroupInstanceId(settings.instanceId())
                 .setProtocolType("consumer")
@@ -176,9 +151,7 @@ final class ClassicWire {
     private static MemberEvent described(long number, DescribeGroupsResponse answer) {
         GroupDescription group = answer.getGroups(0);
         if (group.hasFailure()) {
-            return new MemberEvent.Refused(
-                    number,
-                    WireFailures.read(group.getFailure()));
+            return new MemberEvent.Refused(number, WireFailures.read(group.getFailure()));
         }
         List<TopicPartition> partitions = new ArrayList<>();
         group.getMembersList()

@@ -2,8 +2,11 @@ package io.lograft.client.transport.group;
 
 import io.lograft.client.core.Failure;
 import io.lograft.client.core.group.CommitPoint;
+import io.lograft.client.core.group.GroupOffsets;
 import io.lograft.client.core.group.MemberEffect;
 import io.lograft.client.core.group.MemberEvent;
+import io.lograft.client.core.group.MemberPort;
+import io.lograft.client.core.group.MemberSettings;
 import io.lograft.client.transport.WireFailures;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -63,46 +66,40 @@ final class GroupWire {
         return new MemberEvent.Answered(number, answer.getMemberEpoch(), assignment, answer.getHeartbeatIntervalMs());
     }
 
-    static CommitOffsetsRequest.Builder commit(String groupId, Map<PartitionId, CommitPoint> points) {
-        CommitOffsetsRequest.Builder request = CommitOffsetsRequest.newBuilder().setGroupId(groupId);
+    static CommitOffsetsRequest commit(
+            String groupId, MemberPort.Committer committer, Map<PartitionId, CommitPoint> points) {
+        CommitOffsetsRequest.Builder request = CommitOffsetsRequest.newBuilder()
+                .setGroupId(groupId)
+                .setGenerationId(committer.epoch())
+                .setMemberId(committer.memberId())
+                .setGroupInstanceId(committer.instanceId());
         points.forEach((partition, point) -> request.addOffsets(CommittedOffset.newBuilder()
                 .setTopicId(WireBytes.topicId(partition.topic()))
                 .setPartition(partition.partition())
                 .setOffset(point.offset())
                 .setLeaderEpoch(point.leaderEpoch())
                 .setMetadata(point.metadata())));
-        return request;
+        return request.build();
     }
 
     static Map<PartitionId, Failure> refusals(CommitOffsetsResponse answer) {
         Map<PartitionId, Failure> refusals = new HashMap<>();
         for (CommittedOffset result : answer.getResultsList()) {
             if (result.hasFailure()) {
-                refusals.put(
-                        id(result),
-                        WireFailures.read(result.getFailure()));
+                refusals.put(id(result), WireFailures.read(result.getFailure()));
             }
         }
         return refusals;
     }
 
-    static Map<PartitionId, CommitPoint> committed(FetchOffsetsResponse answer) {
+    static GroupOffsets offsets(FetchOffsetsResponse answer) {
         Map<PartitionId, CommitPoint> points = new HashMap<>();
+        Map<PartitionId, Long> committedAtMs = new HashMap<>();
         for (CommittedOffset offset : answer.getOffsetsList()) {
             points.put(id(offset), new CommitPoint(offset.getOffset(), offset.getLeaderEpoch(), offset.getMetadata()));
+            committedAtMs.put(id(offset), offset.getCommittedAtMs());
         }
-        return points;
-    }
-
-    /** For each topic when the oldest of its offsets was committed. */
-    static Map<TopicId, Long> oldestCommitsMs(FetchOffsetsResponse answer) {
-        Map<TopicId, Long> oldest = new HashMap<>();
-        for (CommittedOffset offset : answer.getOffsetsList()) {
-            if (offset.getCommittedAtMs() > 0) {
-                oldest.merge(id(offset).topic(), offset.getCommittedAtMs(), Math::min);
-            }
-        }
-        return oldest;
+        return GroupOffsets.of(points, committedAtMs);
     }
 
     private static PartitionId id(CommittedOffset offset) {

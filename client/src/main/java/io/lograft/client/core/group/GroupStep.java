@@ -1,7 +1,6 @@
-package io.lograft.client.transport.group;
+package io.lograft.client.core.group;
 
 import io.lograft.client.core.Failure;
-import io.lograft.client.core.group.PendingAssignments;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.util.Map;
@@ -13,7 +12,7 @@ public sealed interface GroupStep {
     /** Read these, too. */
     record Assigned(Map<TopicPartition, PendingAssignments.Start> partitions) implements GroupStep {}
 
-    /** Read these no more, commit, and say so by {@link GroupRuntime#gaveUp}. */
+    /** Read these no more, commit, and say so by {@link MemberCore#gaveUp}. */
     record Revoked(long stay, Set<PartitionId> partitions) implements GroupStep {}
 
     /** Read these no more; others may do so already. */

@@ -1,9 +1,6 @@
-package io.lograft.client.transport.group;
+package io.lograft.client.core.group;
 
 import io.lograft.client.core.Failure;
-import io.lograft.client.core.group.CommitPoint;
-import io.lograft.client.core.group.StartCommits;
-import io.lograft.client.transport.ClientLoop;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,23 +8,23 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** Carries out the effects of {@link StartCommits}. Owned by: client loop. */
 final class GroupStarts {
     private static final long COMMIT_MS = 15_000;
 
-    private final ClientLoop loop;
+    private final MemberPort port;
     private final GroupCommits commits;
     private final StartCommits core = new StartCommits();
     private final Map<Long, Runnable> waiting = new HashMap<>();
+    private final DeadlineTimer timer;
     private long lastNumber;
-    private long armedMs = Long.MAX_VALUE;
     private boolean isClosed;
 
-    GroupStarts(ClientLoop loop, GroupCommits commits) {
-        this.loop = loop;
+    GroupStarts(MemberPort port, GroupCommits commits) {
+        this.port = port;
+        this.timer = new DeadlineTimer(port, () -> step(effects -> core.tick(port.nowMs(), effects)));
         this.commits = commits;
     }
 
@@ -43,11 +40,10 @@ final class GroupStarts {
         step(effects -> core.forget(partitions, effects));
     }
 
-    /** The application commits these itself; {@code done} tells the outcome. */
-    void replacedBy(Map<PartitionId, CommitPoint> points, CompletableFuture<Failure> done) {
+    /** The application commits these itself; the result has to be told the outcome. */
+    Consumer<Failure> replacedBy(Map<PartitionId, CommitPoint> points) {
         core.applicationCommits(points);
-        var unused = done.thenAccept(
-                failure -> step(effects -> core.applicationCommitted(points.keySet(), failure == null, effects)));
+        return failure -> step(effects -> core.applicationCommitted(points.keySet(), failure == null, effects));
     }
 
     Set<PartitionId> open() {
@@ -58,7 +54,7 @@ final class GroupStarts {
     void whenCommitted(Collection<PartitionId> partitions, Runnable then) {
         long number = ++lastNumber;
         waiting.put(number, then);
-        step(effects -> core.hold(number, partitions, ClientLoop.nowMs(), effects));
+        step(effects -> core.hold(number, partitions, port.nowMs(), effects));
     }
 
     /** Stops; waiting actions are never run. */
@@ -74,29 +70,14 @@ final class GroupStarts {
         event.accept(effects);
         for (StartCommits.Effect effect : effects) {
             if (effect instanceof StartCommits.Effect.Commit commit) {
-                CompletableFuture<Failure> done = new CompletableFuture<>();
-                var unused = done.thenAccept(
-                        failure -> step(later -> core.committed(commit.points(), failure, ClientLoop.nowMs(), later)));
-                commits.add(commit.points(), ClientLoop.nowMs() + COMMIT_MS, done);
+                commits.add(
+                        commit.points(),
+                        port.nowMs() + COMMIT_MS,
+                        failure -> step(later -> core.committed(commit.points(), failure, port.nowMs(), later)));
             } else if (effect instanceof StartCommits.Effect.Proceed proceed) {
                 waiting.remove(proceed.number()).run();
             }
         }
-        arm();
-    }
-
-    private void arm() {
-        long dueMs = core.dueMs();
-        if (dueMs < armedMs) {
-            armedMs = dueMs;
-            loop.schedule(() -> tick(dueMs), Math.max(1, dueMs - ClientLoop.nowMs()));
-        }
-    }
-
-    private void tick(long dueMs) {
-        if (armedMs == dueMs) {
-            armedMs = Long.MAX_VALUE;
-        }
-        step(effects -> core.tick(ClientLoop.nowMs(), effects));
+        timer.arm(core.dueMs());
     }
 }

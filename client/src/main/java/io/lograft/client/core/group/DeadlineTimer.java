@@ -1,0 +1,28 @@
+package io.lograft.client.core.group;
+
+/** Ticks at the earliest deadline that it was given, without a timer for each event. Owned by: client loop. */
+final class DeadlineTimer {
+    private final MemberPort port;
+    private final Runnable tick;
+    private long armedMs = Long.MAX_VALUE;
+
+    DeadlineTimer(MemberPort port, Runnable tick) {
+        this.port = port;
+        this.tick = tick;
+    }
+
+    /** Long.MAX_VALUE stands for never. A later deadline than the armed one has to be given again after the tick. */
+    void arm(long dueMs) {
+        if (dueMs < armedMs) {
+            armedMs = dueMs;
+            port.schedule(() -> fire(dueMs), Math.max(1, dueMs - port.nowMs()));
+        }
+    }
+
+    private void fire(long dueMs) {
+        if (armedMs == dueMs) {
+            armedMs = Long.MAX_VALUE;
+        }
+        tick.run();
+    }
+}

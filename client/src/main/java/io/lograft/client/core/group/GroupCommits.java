@@ -1,0 +1,84 @@
+package io.lograft.client.core.group;
+
+import io.lograft.client.core.Failure;
+import io.lograft.model.PartitionId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Carries the commits of one consumer, one request after the other. Owned by: client loop. */
+final class GroupCommits {
+    private static final long ATTEMPT_MS_MAX = 5_000;
+
+    private final MemberPort port;
+    private final Supplier<MemberPort.Committer> committer;
+    private final CommitQueue queue;
+    private final Map<Long, Consumer<Failure>> open = new HashMap<>();
+    private long lastId;
+    private boolean isClosed;
+
+    /** {@code committer} is asked for each request, at the time when it is sent. */
+    GroupCommits(MemberPort port, MemberSettings settings, Supplier<MemberPort.Committer> committer) {
+        this.port = port;
+        this.queue = new CommitQueue(!settings.isClassic());
+        this.committer = committer;
+    }
+
+    /** {@code done} gets null once the points are durable. */
+    void add(Map<PartitionId, CommitPoint> points, long deadlineMs, Consumer<Failure> done) {
+        List<CommitQueue.Effect> effects = new ArrayList<>();
+        open.put(++lastId, done);
+        queue.add(lastId, points, port.nowMs(), deadlineMs, effects);
+        execute(effects);
+    }
+
+    /** Fails the pending commits. */
+    void failAll(Failure failure) {
+        List<CommitQueue.Effect> effects = new ArrayList<>();
+        queue.failAll(failure, effects);
+        execute(effects);
+    }
+
+    void close(Failure why) {
+        isClosed = true;
+        failAll(why);
+    }
+
+    private void execute(List<CommitQueue.Effect> effects) {
+        for (CommitQueue.Effect effect : effects) {
+            if (effect instanceof CommitQueue.Effect.Done done) {
+                open.remove(done.id()).accept(done.failure());
+            } else if (effect instanceof CommitQueue.Effect.Send send) {
+                send(send.points());
+            }
+        }
+        long dueMs = queue.dueMs();
+        if (dueMs != Long.MAX_VALUE && !isClosed) {
+            port.schedule(this::tick, Math.max(1, dueMs - port.nowMs()));
+        }
+    }
+
+    private void tick() {
+        List<CommitQueue.Effect> effects = new ArrayList<>();
+        long dueMs = queue.dueMs();
+        queue.tick(port.nowMs(), effects);
+        if (!effects.isEmpty() || dueMs > port.nowMs()) {
+            execute(effects);
+        }
+    }
+
+    private void send(Map<PartitionId, CommitPoint> points) {
+        port.commit(committer.get(), points, ATTEMPT_MS_MAX, (refusals, failure) -> {
+            List<CommitQueue.Effect> effects = new ArrayList<>();
+            if (failure != null) {
+                queue.refused(failure, port.nowMs(), effects);
+            } else {
+                queue.answered(refusals, port.nowMs(), effects);
+            }
+            execute(effects);
+        });
+    }
+}

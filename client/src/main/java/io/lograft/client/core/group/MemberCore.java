@@ -1,0 +1,288 @@
+package io.lograft.client.core.group;
+
+import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.Failure;
+import io.lograft.client.core.RetryPolicy;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicPartition;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * Keeps one consumer in its group: connects its {@link Membership} with its commits and with the steps of its
+ * application. A partition reaches the application once its name and the group's offset in it are known, and goes back
+ * to the group once its start is committed. The SDK and the simulation both run this class, each with its own port.
+ *
+ * <p>Owned by: client loop.
+ */
+public final class MemberCore {
+    private static final long CALL_MS = 3_000;
+    private static final Failure CLOSED = new Failure(ErrorCode.UNAVAILABLE, "the consumer is closed");
+
+    private final MemberSettings settings;
+    private final Membership membership;
+    private final MemberPort port;
+    private final GroupCommits commits;
+    private final GroupStarts starts;
+    private final DeadlineTimer timer;
+    private final StartPositions startPositions = new StartPositions();
+    private final PendingAssignments pendingAssignments = new PendingAssignments();
+    /** The callers that wait for the offsets of the group. */
+    private final Map<Long, BiConsumer<GroupOffsets, Failure>> asking = new HashMap<>();
+
+    private long lastAsked;
+    private int fetchFailures;
+    private Runnable onLeft = () -> {};
+    private boolean isClosed;
+
+    /** Joins nothing yet; {@code membership} comes from {@link MemberSettings#newMembership}. */
+    public MemberCore(MemberSettings settings, Membership membership, MemberPort port) {
+        this.settings = settings;
+        this.membership = membership;
+        this.port = port;
+        this.commits = new GroupCommits(port, settings, this::committer);
+        this.starts = new GroupStarts(port, commits);
+        this.timer = new DeadlineTimer(port, () -> step(new MemberEvent.Tick(port.idleSinceMs())));
+    }
+
+    /** Joins the group, or reads something else from now on. */
+    public void subscribe(TopicSelection subscription) {
+        startPositions.subscribed(subscription, port.view());
+        step(new MemberEvent.Subscribed(subscription));
+    }
+
+    /** Leaves the group; {@code left} runs when the coordinator knows, or cannot be told. */
+    public void unsubscribe(Runnable left) {
+        if (isClosed) {
+            left.run();
+            return;
+        }
+        pendingAssignments.clear();
+        onLeft = left;
+        startPositions.unsubscribed();
+        if (starts.open().isEmpty()) {
+            step(MemberEvent.Unsubscribed.INSTANCE);
+        } else {
+            starts.whenCommitted(starts.open(), () -> post(MemberEvent.Unsubscribed.INSTANCE));
+        }
+    }
+
+    /** The client has other metadata. */
+    public void viewChanged(ClusterView view) {
+        startPositions.see(view);
+        if (settings.isClassic()) {
+            step(new MemberEvent.ViewChanged(view));
+        }
+        deliver(view);
+    }
+
+    /** The application polls again, after the member left because it did not. */
+    public void pollsAgain() {
+        step(MemberEvent.PollsAgain.INSTANCE);
+    }
+
+    /** The application reads these no more. */
+    public void gaveUp(GroupStep.Revoked step) {
+        starts.whenCommitted(step.partitions(), () -> post(new MemberEvent.GaveUp(step.stay(), step.partitions())));
+    }
+
+    /** The application reads these no more, and commits nothing of them. */
+    public void acknowledgeLoss(GroupStep.Lost step) {
+        pendingAssignments.acknowledgeLoss(step.partitions());
+    }
+
+    /** The group, which has committed nothing in the partition, begins at an offset that is being looked up. */
+    public void awaitStart(PartitionId partition) {
+        if (!pendingAssignments.isAnyLost(Set.of(partition))) {
+            starts.await(partition);
+        }
+    }
+
+    /** The group begins here: commits that. Below 0: it begins where the application says. */
+    public void foundStart(PartitionId partition, long offset) {
+        if (offset < 0) {
+            starts.forget(List.of(partition));
+        } else {
+            starts.found(partition, offset);
+        }
+    }
+
+    /** Commits as the member that it is; {@code done} gets null once the points are durable. */
+    public void commit(Map<PartitionId, CommitPoint> points, long timeoutMs, Consumer<Failure> done) {
+        boolean isOut =
+                membership.memberEpoch() == Membership.NO_EPOCH || pendingAssignments.isAnyLost(points.keySet());
+        if (isOut && !isClosed) {
+            done.accept(notAMember());
+        } else {
+            commitUnchecked(points, timeoutMs, done);
+        }
+    }
+
+    /** As {@link #commit}, whether it is a member or not: a group without members takes commits from outside. */
+    public void commitUnchecked(Map<PartitionId, CommitPoint> points, long timeoutMs, Consumer<Failure> done) {
+        if (isClosed) {
+            done.accept(CLOSED);
+        } else {
+            commits.add(
+                    points, port.nowMs() + timeoutMs, starts.replacedBy(points).andThen(done));
+        }
+    }
+
+    private Failure notAMember() {
+        return new Failure(
+                ErrorCode.UNKNOWN_MEMBER,
+                "this consumer is no member of group '" + settings.groupId()
+                        + "' now, so others may read its partitions");
+    }
+
+    private MemberPort.Committer committer() {
+        int epoch = membership.memberEpoch();
+        return epoch == Membership.NO_EPOCH
+                ? MemberPort.Committer.OUTSIDER
+                : new MemberPort.Committer(membership.memberId(), settings.instanceId(), epoch);
+    }
+
+    /** Fetches all that the group has committed; {@code done} gets the offsets or a failure. */
+    public void committed(long timeoutMs, BiConsumer<GroupOffsets, Failure> done) {
+        if (isClosed) {
+            done.accept(null, CLOSED);
+            return;
+        }
+        asking.put(++lastAsked, done);
+        fetchCommitted(lastAsked, port.nowMs() + timeoutMs, 0);
+    }
+
+    private void fetchCommitted(long number, long deadlineMs, int failures) {
+        port.fetchOffsets(List.of(), CALL_MS, (offsets, failure) -> {
+            if (isClosed) {
+                return;
+            }
+            long delayMs = RetryPolicy.REQUESTS.delayMs(failures + 1);
+            if (failure != null && failure.code().isRetriable() && port.nowMs() + delayMs < deadlineMs) {
+                port.schedule(() -> fetchCommitted(number, deadlineMs, failures + 1), delayMs);
+            } else {
+                asking.remove(number).accept(offsets, failure);
+            }
+        });
+    }
+
+    /** Stops, and fails the pending calls. Leaving comes before. */
+    public void close() {
+        isClosed = true;
+        pendingAssignments.clear();
+        starts.close();
+        commits.close(CLOSED);
+        asking.values().forEach(done -> done.accept(null, CLOSED));
+        asking.clear();
+        reportLeft();
+    }
+
+    private void reportLeft() {
+        Runnable left = onLeft;
+        onLeft = () -> {};
+        left.run();
+    }
+
+    /** An event that follows from an effect waits until the other effects are carried out. */
+    private void post(MemberEvent event) {
+        port.execute(() -> step(event));
+    }
+
+    private void step(MemberEvent event) {
+        if (isClosed) {
+            return;
+        }
+        List<MemberEffect> effects = new ArrayList<>();
+        int epochBefore = membership.memberEpoch();
+        membership.on(event, port.nowMs(), effects);
+        if (settings.isClassic() && epochBefore != membership.memberEpoch()) {
+            // Under the next generation the coordinator would not notice that a partition is another's by now.
+            commits.failAll(new Failure(ErrorCode.ILLEGAL_GENERATION, "generation " + epochBefore + " ended"));
+        }
+        port.publishStale(membership.isStale());
+        effects.forEach(this::execute);
+        timer.arm(membership.dueMs(port.nowMs()));
+    }
+
+    private void execute(MemberEffect effect) {
+        if (effect instanceof MemberEffect.Send send) {
+            port.heartbeat(membership.memberId(), send, send.maxWaitMs() + CALL_MS, this::step);
+        } else if (effect instanceof MemberEffect.Call call) {
+            port.call(call, timeoutMs(call.call()), this::step);
+        } else if (effect instanceof MemberEffect.Assign assign) {
+            pendingAssignments.add(assign.partitions());
+            fetchStarts();
+        } else if (effect instanceof MemberEffect.Revoke revoke) {
+            revoke(revoke);
+        } else if (effect instanceof MemberEffect.Lose lose) {
+            Set<PartitionId> known = pendingAssignments.lose(lose.partitions());
+            starts.forget(starts.open());
+            commits.failAll(notAMember());
+            if (!known.isEmpty()) {
+                port.addStep(new GroupStep.Lost(known));
+            }
+        } else if (effect instanceof MemberEffect.Fail fail) {
+            port.addStep(new GroupStep.Failed(fail.failure()));
+        } else if (effect instanceof MemberEffect.Left) {
+            reportLeft();
+        }
+    }
+
+    /** The coordinator answers late on purpose: once all members have joined, or the leader has assigned. */
+    private long timeoutMs(ClassicCall call) {
+        boolean isHeld = call instanceof ClassicCall.Join || call instanceof ClassicCall.Sync;
+        return isHeld ? settings.classicRebalanceMs() + CALL_MS : CALL_MS;
+    }
+
+    private void revoke(MemberEffect.Revoke revoke) {
+        Set<PartitionId> unseen = pendingAssignments.takeBack(revoke.partitions());
+        if (!unseen.isEmpty()) {
+            post(new MemberEvent.GaveUp(revoke.stay(), unseen));
+        }
+        Set<PartitionId> known = new TreeSet<>(revoke.partitions());
+        known.removeAll(unseen);
+        if (!known.isEmpty()) {
+            port.addStep(new GroupStep.Revoked(revoke.stay(), known));
+        }
+    }
+
+    /** Asks how far the group got in the partitions that arrive. */
+    private void fetchStarts() {
+        if (isClosed || !pendingAssignments.beginFetch()) {
+            return;
+        }
+        port.fetchOffsets(pendingAssignments.askedTopics(), CALL_MS, (offsets, failure) -> {
+            if (failure != null) {
+                pendingAssignments.notFetched();
+                if (!isClosed) {
+                    if (!failure.code().isRetriable() && !port.hasSteps()) {
+                        port.addStep(new GroupStep.Failed(failure));
+                    }
+                    port.schedule(this::fetchStarts, RetryPolicy.REQUESTS.delayMs(++fetchFailures));
+                }
+                return;
+            }
+            fetchFailures = 0;
+            pendingAssignments.fetched(offsets.points(), offsets.oldestMs());
+            if (!isClosed) {
+                deliver(port.view());
+                fetchStarts();
+            }
+        });
+    }
+
+    /** Hands partitions to the application whose name and start are known. */
+    private void deliver(ClusterView view) {
+        Map<TopicPartition, PendingAssignments.Start> ready = pendingAssignments.deliver(view, startPositions);
+        if (!ready.isEmpty()) {
+            port.addStep(new GroupStep.Assigned(ready));
+        }
+    }
+}

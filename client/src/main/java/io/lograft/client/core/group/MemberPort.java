@@ -1,0 +1,60 @@
+package io.lograft.client.core.group;
+
+import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.Failure;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * The surroundings of a {@link MemberCore}: its loop, its coordinator and its application, real or simulated. Each
+ * call to the coordinator ends exactly once, in a later task of the loop; of its answer and its failure one is null.
+ */
+public interface MemberPort {
+    /** The identity under which offsets are committed. */
+    record Committer(String memberId, String instanceId, int epoch) {
+        static final Committer OUTSIDER = new Committer("", "", -1);
+    }
+
+    /** Monotonic time. */
+    long nowMs();
+
+    /** Runs a task after the present one. */
+    void execute(Runnable task);
+
+    void schedule(Runnable task, long delayMs);
+
+    /** The newest metadata of the client. */
+    ClusterView view();
+
+    /** Sends a heartbeat of the protocol in which the coordinator assigns. */
+    void heartbeat(String memberId, MemberEffect.Send send, long timeoutMs, Consumer<MemberEvent> done);
+
+    /** Makes a call of the classic protocol. */
+    void call(MemberEffect.Call call, long timeoutMs, Consumer<MemberEvent> done);
+
+    /** Fetches the group's offsets; {@code needed} are the topics that the member is about to read. */
+    void fetchOffsets(List<TopicId> needed, long timeoutMs, BiConsumer<GroupOffsets, Failure> done);
+
+    /** Sends a commit; the answer has the partitions that the coordinator refused. */
+    void commit(
+            Committer committer,
+            Map<PartitionId, CommitPoint> points,
+            long timeoutMs,
+            BiConsumer<Map<PartitionId, Failure>, Failure> done);
+
+    /** Queues a step for the application. */
+    void addStep(GroupStep step);
+
+    /** True while the application has not taken all steps. */
+    boolean hasSteps();
+
+    /** Since when the application does not poll; {@link MemberEvent.Tick#POLLING} if it does. */
+    long idleSinceMs();
+
+    /** Publishes {@link Membership#isStale}, before the steps that follow from it. */
+    void publishStale(boolean isStale);
+}
