@@ -19,7 +19,7 @@ class ConsumerGroupSimulationTest {
         for (long seed = only == null ? 0 : only; seed < (only == null ? SEEDS : only + 1); seed++) {
             try {
                 faults += new SimGroup(seed, UnaryOperator.identity()).run();
-            } catch (AssertionError failure) {
+            } catch (RuntimeException failure) {
                 throw new AssertionError(
                         "replay with -Dtest=ConsumerGroupSimulationTest -Dgroup.seed=" + seed + ": "
                                 + failure.getMessage(),

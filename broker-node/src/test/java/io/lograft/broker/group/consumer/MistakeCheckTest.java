@@ -2,6 +2,7 @@ package io.lograft.broker.group.consumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.sim.world.SimulationFailure;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,7 +28,7 @@ class MistakeCheckTest {
         try {
             new SimGroup(seed, mistake::around).run();
             return Optional.empty();
-        } catch (AssertionError failure) {
+        } catch (SimulationFailure failure) {
             return Optional.of(failure.getMessage());
         }
     }

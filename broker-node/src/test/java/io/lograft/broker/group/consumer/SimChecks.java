@@ -2,6 +2,8 @@ package io.lograft.broker.group.consumer;
 
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupRecord.HeldPartition;
+import io.lograft.broker.sim.world.SimWorld;
+import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,7 +39,7 @@ final class SimChecks {
     }
 
     void fail(String what) {
-        throw new AssertionError("at " + world.nowMs() + " ms: " + what);
+        throw new SimulationFailure("at " + world.nowMs() + " ms: " + what);
     }
 
     /** No partition is read by two members at a time. */
@@ -48,13 +50,11 @@ final class SimChecks {
         }
     }
 
-    void committed(List<GroupRecord> records) {
-        for (GroupRecord record : records) {
-            switch (record) {
-                case GroupRecord.Offset offset -> offset(offset);
-                case GroupRecord.ConsumerMember member -> member(member);
-                default -> {}
-            }
+    void committed(GroupRecord record) {
+        switch (record) {
+            case GroupRecord.Offset offset -> offset(offset);
+            case GroupRecord.ConsumerMember member -> member(member);
+            default -> {}
         }
     }
 

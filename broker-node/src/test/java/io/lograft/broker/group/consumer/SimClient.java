@@ -11,6 +11,7 @@ import io.lograft.broker.group.GroupRequest.OffsetCommit;
 import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.Subscription;
 import io.lograft.broker.group.Timeouts;
+import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ final class SimClient {
     boolean isAlive = true;
     boolean isSlow;
     private final SimWorld world;
-    private final SimCoordinator coordinator;
+    private final SimRemoteCoordinator coordinator;
     private final SimChecks checks;
     private final Timeouts timeouts;
     private int epoch;
@@ -53,13 +54,13 @@ final class SimClient {
         boolean isToEnd;
     }
 
-    SimClient(SimWorld world, SimCoordinator coordinator, SimChecks checks, String id, String instanceId) {
+    SimClient(SimWorld world, SimRemoteCoordinator coordinator, SimChecks checks, String id, String instanceId) {
         this.world = world;
         this.coordinator = coordinator;
         this.checks = checks;
         this.id = id;
         this.instanceId = instanceId;
-        timeouts = new Timeouts((int) world.between(3_000, SESSION_MS_MAX), (int) world.between(4_000, 6_000));
+        timeouts = new Timeouts(world.between(3_000, SESSION_MS_MAX), world.between(4_000, 6_000));
     }
 
     void start() {
@@ -73,14 +74,14 @@ final class SimClient {
         }
         lastRequest++;
         long number = lastRequest;
-        long maxWaitMs = world.oneIn(3) ? 0 : world.between(100, 5_000);
+        long maxWaitMs = world.chance(1.0 / 3) ? 0 : world.between(100, 5_000);
         send(epoch, Set.copyOf(reads.keySet()), maxWaitMs, reply -> {
             if (isAlive && number == lastRequest) {
                 lastRequest++;
                 take(reply);
             }
         });
-        world.in(maxWaitMs + world.between(100, 4_000), () -> {
+        world.after(maxWaitMs + world.between(100, 4_000), () -> {
             if (isAlive && number == lastRequest) {
                 heartbeat();
             }
@@ -114,7 +115,7 @@ final class SimClient {
         reads.forEach((partition, reading) -> {
             if (!assigned.assignment().contains(partition) && !reading.isToEnd) {
                 reading.isToEnd = true;
-                world.in(isSlow ? world.between(0, 9_000) : world.between(0, 300), () -> giveUp(partition, reading));
+                world.after(isSlow ? world.between(0, 9_000) : world.between(0, 300), () -> giveUp(partition, reading));
             }
         });
         for (PartitionId partition : new TreeSet<>(assigned.assignment())) {
@@ -126,7 +127,7 @@ final class SimClient {
             }
         }
         boolean isEnding = reads.values().stream().anyMatch(reading -> reading.isToEnd);
-        world.in(isEnding ? 200 : world.between(0, assigned.heartbeatIntervalMs()), () -> nextHeartbeat(epoch));
+        world.after(isEnding ? 200 : world.between(0, assigned.heartbeatIntervalMs()), () -> nextHeartbeat(epoch));
     }
 
     /** Another may be under way already. */
@@ -143,7 +144,7 @@ final class SimClient {
                 reading.position = committed == null ? 0 : committed.offset();
             }
         });
-        world.in(5_000, () -> {
+        world.after(5_000, () -> {
             if (reads.get(partition) == reading && reading.position < 0) {
                 position(partition, reading);
             }
@@ -157,7 +158,7 @@ final class SimClient {
         if (reading.position < 0) {
             end(partition, reading);
         } else if (isCommitting) {
-            world.in(20, () -> giveUp(partition, reading));
+            world.after(20, () -> giveUp(partition, reading));
         } else {
             commit(List.of(partition), () -> end(partition, reading));
         }
@@ -185,12 +186,12 @@ final class SimClient {
                 partition -> offsets.add(new OffsetCommit(partition, reads.get(partition).position, -1, "")));
         coordinator.request(
                 new CommitOffsets(SimGroup.GROUP, new MemberRef(id, instanceId, epoch), offsets), reply -> once.run());
-        world.in(COMMIT_TIMEOUT_MS, once);
+        world.after(COMMIT_TIMEOUT_MS, once);
     }
 
     private void refused(Refused refused) {
         if (refused.code() == ErrorCode.NOT_COORDINATOR || refused.code() == ErrorCode.BUSY) {
-            world.in(50, this::heartbeat);
+            world.after(50, this::heartbeat);
             return;
         }
         if (refused.code() == ErrorCode.FENCED_INSTANCE_ID && epoch != 0) {
@@ -203,7 +204,7 @@ final class SimClient {
                         || refused.code() == ErrorCode.FENCED_INSTANCE_ID,
                 () -> id + " was refused: " + refused);
         loseAll();
-        world.in(world.between(1, 500), this::heartbeat);
+        world.after(world.between(1, 500), this::heartbeat);
     }
 
     private void loseAll() {
@@ -223,10 +224,10 @@ final class SimClient {
                 positioned.add(partition);
             }
         });
-        if (!isCommitting && !positioned.isEmpty() && world.oneIn(4)) {
+        if (!isCommitting && !positioned.isEmpty() && world.chance(0.25)) {
             commit(positioned, () -> {});
         }
-        world.in(world.between(50, 200), this::work);
+        world.after(world.between(50, 200), this::work);
     }
 
     void subscribe(Subscription next) {

@@ -1,14 +1,11 @@
 package io.lograft.broker.group.consumer;
 
 import io.lograft.broker.group.Group;
-import io.lograft.broker.group.GroupEffect;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord.HeldPartition;
-import io.lograft.broker.group.GroupReply;
-import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
-import io.lograft.broker.group.GroupShard;
 import io.lograft.broker.group.Subscription;
+import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,19 +22,19 @@ final class SimGroup {
 
     private final SimWorld world;
     private final SimChecks checks;
-    private final SimCoordinator coordinator;
+    private final SimRemoteCoordinator coordinator;
     private final boolean isAlike;
-    private final long pauseMsMax;
+    private final int pauseMsMax;
     private int clientCount;
     private int faults;
 
     SimGroup(long seed, UnaryOperator<Group> mistake) {
-        world = new SimWorld(seed);
+        world = new SimWorld(seed, false);
         checks = new SimChecks(world);
-        isAlike = world.random.nextBoolean();
-        pauseMsMax = world.oneIn(2) ? 4_000 : 400;
-        Topics topics = Topics.NONE.with("t1", (int) world.between(1, 6)).with("t2", (int) world.between(1, 6));
-        coordinator = new SimCoordinator(world, checks, mistake, topics);
+        isAlike = world.chance(0.5);
+        pauseMsMax = world.chance(0.5) ? 4_000 : 400;
+        Topics topics = Topics.NONE.with("t1", world.between(1, 6)).with("t2", world.between(1, 6));
+        coordinator = new SimRemoteCoordinator(world, checks, mistake, topics);
     }
 
     /** Returns how many faults there were. */
@@ -46,13 +43,13 @@ final class SimGroup {
             begin("");
         }
         fault();
-        world.run(FAULTS_MS, coordinator);
-        world.calmDown();
+        world.runUntil(FAULTS_MS);
+        coordinator.calmDown();
         checks.clients().forEach(client -> client.isSlow = false);
         if (alive().isEmpty()) {
             begin("");
         }
-        world.run(FAULTS_MS + CALM_MS, coordinator);
+        world.runUntil(FAULTS_MS + CALM_MS);
         checkSettled();
         checkLittleMoves();
         checks.that(checks.commits() > 0, () -> "nothing was ever committed");
@@ -63,7 +60,7 @@ final class SimGroup {
         clientCount++;
         SimClient client = new SimClient(world, coordinator, checks, "m" + clientCount, instanceId);
         client.subscribe(anySubscription());
-        client.isSlow = !world.isCalm() && world.oneIn(4);
+        client.isSlow = !coordinator.isCalm() && world.chance(0.25);
         checks.add(client);
         client.start();
         return client;
@@ -73,7 +70,7 @@ final class SimGroup {
         if (isAlike) {
             return new Subscription("", List.of(), "t[0-9]");
         }
-        return switch ((int) world.between(0, 3)) {
+        return switch (world.between(0, 3)) {
             case 0 -> new Subscription("", List.of("t1", "t2"), "");
             case 1 -> new Subscription("range", List.of("t1", "t3"), "");
             case 2 -> new Subscription("", List.of("t2"), "t[34]");
@@ -91,11 +88,11 @@ final class SimGroup {
         }
         faults++;
         List<SimClient> alive = alive();
-        SimClient any = alive.isEmpty() ? null : alive.get(world.random.nextInt(alive.size()));
-        switch ((int) world.between(0, 9)) {
+        SimClient any = alive.isEmpty() ? null : alive.get(world.between(0, alive.size() - 1));
+        switch (world.between(0, 9)) {
             case 0, 1, 2 -> {
                 if (alive.size() < CLIENTS_MAX) {
-                    begin(world.oneIn(3) ? "i" + clientCount : "");
+                    begin(world.chance(1.0 / 3) ? "i" + clientCount : "");
                 }
             }
             case 3 -> coordinator.change();
@@ -106,17 +103,17 @@ final class SimGroup {
                 }
             }
         }
-        world.in(world.between(50, pauseMsMax), this::fault);
+        world.after(world.between(50, pauseMsMax), this::fault);
     }
 
     private void fault(SimClient client) {
-        switch ((int) world.between(0, 4)) {
+        switch (world.between(0, 4)) {
             case 0 -> client.stop();
             case 1 -> client.leave(ConsumerHeartbeat.LEAVING);
             case 2 -> {
                 if (!client.instanceId.isEmpty()) {
                     client.leave(ConsumerHeartbeat.LEAVING_FOR_A_WHILE);
-                    world.in(world.between(0, 4_000), () -> begin(client.instanceId));
+                    world.after(world.between(0, 4_000), () -> begin(client.instanceId));
                 }
             }
             case 3 -> client.isSlow = !client.isSlow;
@@ -125,18 +122,18 @@ final class SimGroup {
     }
 
     private void grow() {
-        String name = NAMES.get(world.random.nextInt(NAMES.size()));
+        String name = NAMES.get(world.between(0, NAMES.size() - 1));
         int count = coordinator
                 .topics()
                 .find(name)
                 .map(topic -> topic.partitionCount())
                 .orElse(0);
-        coordinator.topics(coordinator.topics().with(name, count + (int) world.between(1, 3)));
+        coordinator.topics(coordinator.topics().with(name, count + world.between(1, 3)));
     }
 
     /** Nobody hangs: all that is subscribed is read, each partition by the one who shall. */
     private void checkSettled() {
-        GroupOverview described = describe();
+        GroupOverview described = coordinator.describe(GROUP);
         checks.that(described.state().equals("Stable"), () -> "still not stable: " + described);
         checks.that(described.members().size() == alive().size(), () -> "members are " + described.members());
         TreeSet<PartitionId> read = new TreeSet<>();
@@ -171,15 +168,6 @@ final class SimGroup {
         return partitions;
     }
 
-    private GroupOverview describe() {
-        List<GroupEffect> effects = new ArrayList<>();
-        coordinator
-                .shard()
-                .handle(Long.MAX_VALUE, new GroupRequest.Describe(GROUP), new GroupShard.Clocks(0, 0, true), effects);
-        GroupReply reply = ((GroupEffect.Reply) effects.getFirst()).reply();
-        return ((GroupReply.Described) reply).description();
-    }
-
     /** With equal subscriptions a new member gets just its share, and nothing else moves; nor when it goes again. */
     private void checkLittleMoves() {
         if (!isAlike) {
@@ -187,12 +175,12 @@ final class SimGroup {
         }
         int before = checks.revoked();
         SimClient late = begin("");
-        world.run(world.nowMs() + 20_000, coordinator);
+        world.runUntil(world.nowMs() + 20_000);
         int moved = checks.revoked() - before;
         checks.that(moved == late.reads.size(), () -> moved + " moved, and " + late.reads.keySet() + " should have");
         checkSettled();
         late.leave(ConsumerHeartbeat.LEAVING);
-        world.run(world.nowMs() + 20_000, coordinator);
+        world.runUntil(world.nowMs() + 20_000);
         int movedBack = checks.revoked() - before - moved;
         checks.that(movedBack == 0, () -> movedBack + " moved from others when one left");
         checkSettled();

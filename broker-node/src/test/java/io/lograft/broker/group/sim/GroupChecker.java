@@ -5,6 +5,7 @@ import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.sim.world.SimulationFailure;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * What must hold at any time: no partition is owned by two members of one generation, neither as the coordinator has it
@@ -22,6 +23,13 @@ final class GroupChecker {
         }
     }
 
+    /** For checks that run after every event, where building the message would take most of the time. */
+    static void that(boolean holds, Supplier<String> message) {
+        if (!holds) {
+            that(false, message.get());
+        }
+    }
+
     private static String key(String groupId, int partition) {
         return groupId + "/" + partition;
     }
@@ -32,7 +40,7 @@ final class GroupChecker {
     void took(String groupId, int generation, int partition, String owner) {
         String key = key(groupId, partition) + "@" + generation;
         String other = ownerInGeneration.putIfAbsent(key, owner);
-        that(other == null || other.equals(owner), key + " is owned by " + other + " and by " + owner);
+        that(other == null || other.equals(owner), () -> key + " is owned by " + other + " and by " + owner);
     }
 
     /** What the coordinator has in mind. */
@@ -44,7 +52,7 @@ final class GroupChecker {
                 String other = owners.put(partition, memberId);
                 that(
                         other == null,
-                        "the coordinator gives " + key(group.groupId(), partition) + " in generation "
+                        () -> "the coordinator gives " + key(group.groupId(), partition) + " in generation "
                                 + group.generation() + " to " + other + " and to " + memberId);
             }
         }
@@ -54,13 +62,13 @@ final class GroupChecker {
 
     void appended(GroupRecord record) {
         if (record instanceof GroupRecord.Offset offset) {
-            that(offset.committed().isPresent(), "an offset is forgotten, long before its time: " + offset);
+            that(offset.committed().isPresent(), () -> "an offset is forgotten, long before its time: " + offset);
         }
         if (record instanceof GroupRecord.Offset offset && offset.committed().isPresent()) {
             String key = key(offset.groupId(), offset.partition().partition());
             long next = offset.committed().get().offset();
             long before = inLog.getOrDefault(key, 0L);
-            that(next >= before, "the committed offset of " + key + " goes back from " + before + " to " + next);
+            that(next >= before, () -> "the committed offset of " + key + " goes back from " + before + " to " + next);
             inLog.put(key, next);
         }
     }

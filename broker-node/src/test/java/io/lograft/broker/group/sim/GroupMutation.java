@@ -2,13 +2,15 @@ package io.lograft.broker.group.sim;
 
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupRecord;
+import io.lograft.broker.group.runtime.SimGroupPartition;
+import io.lograft.client.core.group.CommitPoint;
 import java.util.List;
 
 /**
  * A deliberate mistake, to prove that the simulation finds such; made in test code at the edge of the real code. Each has
  * to be found within so many seeds, counted from 1.
  */
-enum GroupMutation {
+enum GroupMutation implements SimGroupPartition.Defects {
     NONE(0),
 
     // ---- the shell
@@ -49,6 +51,12 @@ enum GroupMutation {
 
     /** Where a group begins in a partition is known to its reader alone. */
     STARTS_NOT_COMMITTED(40, Members.SDK),
+    /** A partition goes back to the group without waiting for the commit of its start. */
+    HANDOVER_NOT_HELD(100, Members.SDK),
+    /** A partition reaches the application without the group's offset in it. */
+    OFFSETS_NOT_FETCHED(20, Members.SDK),
+    /** The application is not told of lost partitions. */
+    LOSS_NOT_TOLD(20, Members.SDK),
     /** Partitions that are added are taken for some that were there. */
     NEW_PARTITIONS_FROM_THEIR_END(20, Members.SDK);
 
@@ -83,17 +91,24 @@ enum GroupMutation {
         return seedsMax;
     }
 
-    /** What of this gets into the log. */
-    List<GroupRecord> appended(List<GroupRecord> records) {
-        return this != GENERATIONS_NOT_WRITTEN
-                ? records
-                : records.stream()
-                        .filter(record -> record instanceof GroupRecord.Offset)
-                        .toList();
+    @Override
+    public boolean isWritten(GroupRecord record) {
+        return this != GENERATIONS_NOT_WRITTEN || record instanceof GroupRecord.Offset;
     }
 
-    boolean isReplayed(GroupRecord record) {
+    @Override
+    public boolean isReplayed(GroupRecord record) {
         return this != OFFSETS_NOT_REPLAYED || !(record instanceof GroupRecord.Offset);
+    }
+
+    @Override
+    public boolean acknowledgesAtOnce() {
+        return this == ANSWERS_NOT_HELD;
+    }
+
+    /** Only a start has no leader epoch, since no record was read before it. */
+    boolean isSent(CommitPoint point) {
+        return this != STARTS_NOT_COMMITTED || point.leaderEpoch() >= 0;
     }
 
     /** The group as it is with the mistake. */
@@ -105,6 +120,9 @@ enum GroupMutation {
                     OFFSETS_NOT_REPLAYED,
                     OWN_CLOCK_BELIEVED,
                     STARTS_NOT_COMMITTED,
+                    HANDOVER_NOT_HELD,
+                    OFFSETS_NOT_FETCHED,
+                    LOSS_NOT_TOLD,
                     NEW_PARTITIONS_FROM_THEIR_END -> group;
             case COMMITS_NOT_CHECKED,
                     GENERATION_NOT_CHECKED,

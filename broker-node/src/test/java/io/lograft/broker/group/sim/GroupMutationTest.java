@@ -1,5 +1,6 @@
 package io.lograft.broker.group.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.lograft.broker.sim.world.SimulationFailure;
@@ -29,6 +30,10 @@ class GroupMutationTest {
             return "";
         } catch (SimulationFailure failure) {
             return String.valueOf(failure.getMessage());
+        } catch (IllegalStateException failure) {
+            // The shard has this check itself.
+            assertThat(failure).hasMessageEndingWith("was answered twice");
+            return "broken: " + failure.getMessage();
         }
     }
 }

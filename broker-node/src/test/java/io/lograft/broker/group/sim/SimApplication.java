@@ -4,6 +4,7 @@ import io.lograft.client.core.Failure;
 import io.lograft.client.core.fetch.LogEdge;
 import io.lograft.client.core.fetch.LogPlace;
 import io.lograft.client.core.group.CommitPoint;
+import io.lograft.client.core.group.MemberCore;
 import io.lograft.client.core.group.PendingAssignments;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The thread of an application that polls a consumer with offset reset "latest", and what the consumer does there: takes
@@ -36,7 +38,10 @@ final class SimApplication {
 
     private final SimProcess process;
     private final String groupId;
-    private final SimSdkMember member;
+    private final MemberCore member;
+    /** True for a partition that was added since this member reads the topic. */
+    private final Predicate<PartitionId> isAdded;
+
     private final Map<PartitionId, Reading> readings = new TreeMap<>();
     private final Map<PartitionId, Long> committed = new HashMap<>();
     /** It commits every position, as a consumer does by itself; else only where it got a record. */
@@ -48,10 +53,11 @@ final class SimApplication {
 
     private long commitDueMs;
 
-    SimApplication(SimProcess process, String groupId, SimSdkMember member) {
+    SimApplication(SimProcess process, String groupId, MemberCore member, Predicate<PartitionId> isAdded) {
         this.process = process;
         this.groupId = groupId;
         this.member = member;
+        this.isAdded = isAdded;
         this.commitsAll = process.world().chance(0.5);
     }
 
@@ -107,7 +113,7 @@ final class SimApplication {
             steps.add(() -> {
                 if (readings.get(start.id()) == reading) {
                     reading.beginAt(offset);
-                    if (member.isAdded(start.id())) {
+                    if (isAdded.test(start.id())) {
                         process.reading().beginsInNew(process.name(), start.id().partition(), offset);
                     }
                 }
@@ -119,32 +125,34 @@ final class SimApplication {
 
     // ---- partitions that go
 
-    /** Stops reading these after a commit; {@code then} tells the group, and gets whether that commit is durable. */
-    void revoke(Set<PartitionId> partitions, Consumer<Boolean> then) {
+    /** Stops reading these after a commit; {@code then} gets those that it read, or none if the commit failed. */
+    void revoke(Set<PartitionId> partitions, Consumer<Set<PartitionId>> then) {
         steps.add(() -> giveUp(partitions, then));
     }
 
     /** The application closes the consumer. */
-    void revokeAll(Consumer<Boolean> then) {
+    void revokeAll(Consumer<Set<PartitionId>> then) {
         steps.add(() -> giveUp(new TreeSet<>(readings.keySet()), then));
     }
 
-    private void giveUp(Set<PartitionId> partitions, Consumer<Boolean> then) {
+    private void giveUp(Set<PartitionId> partitions, Consumer<Set<PartitionId>> then) {
         isWaiting = true;
         commit(partitions, failure -> {
             isWaiting = false;
+            Set<PartitionId> read = new TreeSet<>(partitions);
+            read.retainAll(readings.keySet());
             readings.keySet().removeAll(partitions);
             committed.keySet().removeAll(partitions);
-            then.accept(failure == null);
+            then.accept(failure == null ? read : Set.of());
         });
     }
 
     /** Others may read these already. */
-    void lose(Set<PartitionId> partitions) {
+    void lose(Set<PartitionId> partitions, Runnable then) {
         steps.add(() -> {
             readings.keySet().removeAll(partitions);
             committed.keySet().removeAll(partitions);
-            member.acknowledgeLoss(partitions);
+            then.run();
         });
     }
 
@@ -179,6 +187,10 @@ final class SimApplication {
     long startOf(PartitionId partition, long committedOffset) {
         Reading reading = readings.get(partition);
         return reading == null || reading.start == UNKNOWN ? committedOffset : Math.min(reading.start, committedOffset);
+    }
+
+    boolean hasSteps() {
+        return !steps.isEmpty();
     }
 
     boolean isReady() {

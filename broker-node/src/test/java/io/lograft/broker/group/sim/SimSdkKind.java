@@ -9,10 +9,7 @@ import io.lograft.client.assign.ConsumerProtocol;
 import io.lograft.client.assign.CooperativeStickyAssignor;
 import io.lograft.client.assign.RangeAssignor;
 import io.lograft.client.assign.RoundRobinAssignor;
-import io.lograft.client.core.group.ClassicMembership;
-import io.lograft.client.core.group.GroupMembership;
-import io.lograft.client.core.group.Membership;
-import io.lograft.client.core.group.MembershipConfig;
+import io.lograft.client.core.group.MemberSettings;
 import io.lograft.model.TopicPartition;
 import java.util.List;
 import java.util.Set;
@@ -53,12 +50,16 @@ final class SimSdkKind implements SimKind {
 
     @Override
     public SimMember member(SimProcess process, SimPlace place) {
-        MembershipConfig config = new MembershipConfig(process.name(), place.instanceId(), POLL_INTERVAL_MS);
-        long heartbeatMs = Math.min(1_000, place.timeouts().sessionMs() / 3);
-        Membership membership = isClassic()
-                ? new ClassicMembership(config, assignors(place.preference()), heartbeatMs)
-                : new GroupMembership(config);
-        return new SimSdkMember(process, place, membership, isClassic());
+        MemberSettings settings = new MemberSettings(
+                place.groupId(),
+                place.instanceId(),
+                place.name(),
+                place.preference() % 2 == 0 ? "uniform" : "range",
+                isClassic() ? assignors(place.preference()) : List.of(),
+                place.timeouts().sessionMs(),
+                place.timeouts().rebalanceMs(),
+                POLL_INTERVAL_MS);
+        return new SimSdkMember(process, place, settings);
     }
 
     private List<Assignor> assignors(int preference) {

@@ -1,5 +1,5 @@
 /**
- * Groups simulated in one thread: virtual time, one seed, the real {@link io.lograft.broker.group.GroupShard} and real
+ * Groups simulated in one thread: virtual time, one seed, the real {@code CoordinatorShard} and real
  * groups of both kinds over a simulated network and a simulated partition, with members that crash, stall, leave and come
  * back, and coordinators that change at any moment. Entry class: {@link
  * io.lograft.broker.group.sim.GroupSimulationTest}; {@link io.lograft.broker.group.sim.SimKind} says what a kind of group

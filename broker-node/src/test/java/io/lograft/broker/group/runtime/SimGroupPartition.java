@@ -1,0 +1,235 @@
+package io.lograft.broker.group.runtime;
+
+import com.google.protobuf.ByteString;
+import io.lograft.broker.group.GroupRecord;
+import io.lograft.broker.log.LogRead;
+import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.replica.runtime.ProduceWork;
+import io.lograft.broker.replica.runtime.ReadView;
+import io.lograft.broker.sim.world.SimWorld;
+import io.lograft.broker.sim.world.SimulationFailure;
+import io.lograft.record.BatchBuilder;
+import io.lograft.record.BatchOptions;
+import io.lograft.record.Compression;
+import io.lograft.record.DecodedRecord;
+import io.lograft.record.RecordBatch;
+import io.lograft.record.RecordCursor;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.IntSupplier;
+
+/**
+ * A partition of {@code __consumer_offsets} as its successive leaders see it, without replicas and disks. A batch is
+ * committed after a delay; a change of leader may lose records that are not committed, and may find the log compacted.
+ */
+public final class SimGroupPartition implements GroupPartition {
+    /** Small, so that loading takes several reads. */
+    private static final int READ_BYTES = 16 << 10;
+
+    /** The checks that watch the log. */
+    public interface Observer {
+        default void appended(GroupRecord record) {}
+
+        default void committed(GroupRecord record) {}
+
+        /** A new leader begins with this log. */
+        default void elected(List<GroupRecord> log) {}
+    }
+
+    /** Planted mistakes between the shard and its log. */
+    public interface Defects {
+        Defects NO_DEFECTS = new Defects() {};
+
+        default boolean isWritten(GroupRecord record) {
+            return true;
+        }
+
+        default boolean isReplayed(GroupRecord record) {
+            return true;
+        }
+
+        default boolean acknowledgesAtOnce() {
+            return false;
+        }
+    }
+
+    private record Stored(DecodedRecord bytes, ByteString key, GroupRecord record) {}
+
+    private final SimWorld world;
+    private final IntSupplier commitDelayMs;
+    private final Observer observer;
+    private final Defects defects;
+    private final NavigableMap<Long, Stored> log = new TreeMap<>();
+    private Runnable viewChanged = () -> {};
+    private boolean hasLeader;
+    private int leaderEpoch;
+    private long logEndOffset;
+    private long highWatermark;
+    private int pendingCommits;
+
+    public SimGroupPartition(SimWorld world, IntSupplier commitDelayMs, Observer observer, Defects defects) {
+        this.world = world;
+        this.commitDelayMs = commitDelayMs;
+        this.observer = observer;
+        this.defects = defects;
+    }
+
+    // ---- leaders
+
+    /** Elects the first leader; {@code watcher} is told when a leader goes, comes, or has committed its log. */
+    void start(Runnable watcher) {
+        viewChanged = watcher;
+        elect();
+    }
+
+    /**
+     * The leader is gone, and the next one is elected after a while. The log may be cut within a batch: large groups
+     * fill batches, so that a batch can end behind any record of a decision.
+     */
+    void changeLeader() {
+        int uncommitted = (int) (logEndOffset - highWatermark);
+        int kept = switch (world.between(0, 2)) {
+            case 0 -> 0;
+            case 1 -> uncommitted;
+            default -> world.between(0, uncommitted);
+        };
+        world.trace(() -> "the next coordinator keeps " + kept + " of " + uncommitted + " uncommitted records");
+        logEndOffset = highWatermark + kept;
+        log.tailMap(logEndOffset).clear();
+        hasLeader = false;
+        leaderEpoch++;
+        pendingCommits = 0;
+        viewChanged.run();
+        inThisEpochAfter(world.between(0, 3_000), this::elect);
+    }
+
+    private void elect() {
+        if (world.chance(0.3)) {
+            compact();
+        }
+        hasLeader = true;
+        observer.elected(log.values().stream().map(Stored::record).toList());
+        if (highWatermark < logEndOffset) {
+            commitLater(viewChanged);
+        }
+        viewChanged.run();
+    }
+
+    /** Of each key the last committed record stays. */
+    private void compact() {
+        Set<ByteString> newerKeys = new HashSet<>();
+        log.headMap(highWatermark, false).descendingMap().values().removeIf(stored -> !newerKeys.add(stored.key()));
+    }
+
+    private void inThisEpochAfter(long delayMs, Runnable action) {
+        int epoch = leaderEpoch;
+        world.after(delayMs, () -> {
+            if (epoch == leaderEpoch) {
+                action.run();
+            }
+        });
+    }
+
+    // ---- writing
+
+    @Override
+    public boolean produce(ProduceWork work) {
+        if (!hasLeader || work.clientLeaderEpoch() != leaderEpoch) {
+            throw new SimulationFailure(
+                    "broken: the shard writes in epoch " + work.clientLeaderEpoch() + ", and was told of " + view());
+        }
+        ProduceOutcome outcome = new ProduceOutcome.Acknowledged(logEndOffset, leaderEpoch, 0, 1, 1, false);
+        RecordCursor records = RecordBatch.at(work.batch(), 0).records();
+        while (records.advance()) {
+            append(decode(records.record()));
+        }
+        if (defects.acknowledgesAtOnce()) {
+            commitLater(() -> {});
+            work.reply().complete(outcome, -1);
+        } else {
+            commitLater(() -> work.reply().complete(outcome, -1));
+        }
+        return true;
+    }
+
+    private static Stored decode(DecodedRecord bytes) {
+        ByteString key = ByteString.copyFrom(bytes.keyBuffer());
+        Optional<ByteString> value = Optional.ofNullable(bytes.valueBuffer()).map(ByteString::copyFrom);
+        try {
+            return new Stored(bytes, key, GroupRecordCodec.decode(key, value).orElseThrow());
+        } catch (IOException malformed) {
+            throw new UncheckedIOException(malformed);
+        }
+    }
+
+    private void append(Stored stored) {
+        if (defects.isWritten(stored.record())) {
+            world.trace(() -> "   append " + stored.record());
+            log.put(logEndOffset++, stored);
+            observer.appended(stored.record());
+        }
+    }
+
+    private void commitLater(Runnable then) {
+        long endOffset = logEndOffset;
+        pendingCommits++;
+        inThisEpochAfter(commitDelayMs.getAsInt(), () -> {
+            pendingCommits--;
+            while (highWatermark < endOffset) {
+                observer.committed(log.get(highWatermark++).record());
+            }
+            then.run();
+        });
+    }
+
+    /** True while no batch waits for its commit. */
+    boolean isIdle() {
+        return pendingCommits == 0;
+    }
+
+    // ---- reading
+
+    @Override
+    public LogRead read(long offset, int maxBytes, long endOffset) {
+        BatchBuilder builder = new BatchBuilder(Math.min(maxBytes, READ_BYTES));
+        for (Map.Entry<Long, Stored> entry : log.subMap(offset, endOffset).entrySet()) {
+            DecodedRecord bytes = entry.getValue().bytes();
+            // The shard skips a record without a key.
+            byte[] key = defects.isReplayed(entry.getValue().record()) ? bytes.key() : null;
+            if (!builder.appendAt(
+                    (int) (entry.getKey() - offset), bytes.timestampMs(), key, bytes.value(), List.of())) {
+                break;
+            }
+        }
+        RecordBatch batch = RecordBatch.of(builder.build(BatchOptions.plain(Compression.NONE)));
+        batch.assign(offset, leaderEpoch);
+        return new LogRead.Batches(List.of(batch.bytes()), batch.nextOffset(), batch.sizeBytes());
+    }
+
+    @Override
+    public void readFailed(IOException failed) {
+        throw new UncheckedIOException("the shard cannot read what it wrote", failed);
+    }
+
+    @Override
+    public String name() {
+        return "__consumer_offsets-0";
+    }
+
+    @Override
+    public ReadView view() {
+        return new ReadView(hasLeader, leaderEpoch, highWatermark, 0);
+    }
+
+    @Override
+    public long logEndOffset() {
+        return logEndOffset;
+    }
+}
