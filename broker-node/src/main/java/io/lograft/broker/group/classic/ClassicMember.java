@@ -32,6 +32,7 @@ final class ClassicMember {
     private boolean owesSync;
     private boolean hasJoined;
     private boolean hasMadeContact;
+    private boolean hasMissedJoin;
 
     private enum Wait {
         NONE,
@@ -200,6 +201,19 @@ final class ClassicMember {
     /** True once it was told its member id. */
     boolean hasJoined() {
         return hasJoined;
+    }
+
+    /** True for a static member that was away when the present generation formed, and has not joined it since. */
+    boolean hasMissedJoin() {
+        return hasMissedJoin;
+    }
+
+    void missedJoin() {
+        hasMissedJoin = true;
+    }
+
+    void joinedGeneration() {
+        hasMissedJoin = false;
     }
 
     void hasSynced() {

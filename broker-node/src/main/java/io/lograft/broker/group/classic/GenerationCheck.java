@@ -27,7 +27,7 @@ final class GenerationCheck {
         Optional<Refused> refusal = member.generation() > rebalance.generationId()
                 ? members.refusalOfNewer(member.memberId(), member.instanceId())
                 : members.refusal(member.memberId(), member.instanceId());
-        return refusal.or(() -> otherGeneration(member));
+        return refusal.or(() -> otherGeneration(member)).or(() -> otherAttempt(member));
     }
 
     private Optional<Refused> otherGeneration(MemberRef member) {
@@ -37,6 +37,16 @@ final class GenerationCheck {
                         ErrorCode.ILLEGAL_GENERATION,
                         "group '" + groupId + "' is in generation " + rebalance.generationId() + ", member '"
                                 + member.memberId() + "' spoke of generation " + member.generation()));
+    }
+
+    /** A member that has not joined this generation knows its number from an attempt of an earlier coordinator. */
+    private Optional<Refused> otherAttempt(MemberRef member) {
+        return members.find(member.memberId())
+                .filter(ClassicMember::hasMissedJoin)
+                .map(absent -> new Refused(
+                        ErrorCode.ILLEGAL_GENERATION,
+                        "generation " + rebalance.generationId() + " of group '" + groupId
+                                + "' was formed without member '" + absent.id() + "'"));
     }
 
     /** The members have to join again. */

@@ -91,6 +91,7 @@ final class JoinHandler {
             return;
         }
         member.giveUpWaiting(context);
+        member.joinedGeneration();
         member.recordContact(context.nowMs());
         if (rebalance.state() == ClassicState.COMPLETING) {
             member.expectSync();

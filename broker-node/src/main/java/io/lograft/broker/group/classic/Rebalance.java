@@ -160,7 +160,10 @@ final class Rebalance {
         for (ClassicMember member : members.all()) {
             if (member.waitsForJoin()) {
                 member.expectSync();
+                member.joinedGeneration();
                 member.answer(joined(member), context);
+            } else {
+                member.missedJoin();
             }
         }
     }

@@ -156,4 +156,25 @@ class SyncHandlerTest {
         group.changeCoordinator();
         assertThat(group.synced(b.sync())).isEqualTo("02");
     }
+
+    @Test
+    void aGenerationOfTheSameNumberAtAnotherCoordinatorHasToBeJoined() {
+        ClassicClient s = group.staticClient("s", "i1");
+        s.timeouts = new Timeouts(60_000, 2_000);
+        a.timeouts = s.timeouts;
+        group.becomeStable(a, s);
+        a.join();
+        s.join();
+        group.changeCoordinator();
+        a.join();
+        group.pass(2_000);
+        a.sync("a-1=02", "s-2=01");
+        assertThat(s.generation).isEqualTo(a.generation);
+
+        group.assertRefused(s.sync(), ErrorCode.ILLEGAL_GENERATION);
+        group.assertRefused(s.commit(1), ErrorCode.ILLEGAL_GENERATION);
+
+        s.join();
+        assertThat(group.synced(s.sync())).isEqualTo("01");
+    }
 }
