@@ -75,7 +75,8 @@ final class LogAppender {
             int size = BatchFrames.sizeBytes(run);
             contents.active().write(batches.slice(at, size), nowMs);
             run.forEach(header -> contents.note(header, nowMs));
-            contents.tail().append(Tail.Entry.of(run, batches.slice(at, size), nowMs));
+            // A follower has no readers, and the collector would copy its batches from generation to generation.
+contents.tail().clear();
             contents.publish();
             at += size;
             left = left.subList(run.size(), left.size());

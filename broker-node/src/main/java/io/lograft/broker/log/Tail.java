@@ -18,11 +18,7 @@ import java.util.List;
 final class Tail {
 
     /** One append: one or more whole batches. Readers duplicate the buffer before they move its position. */
-    record Entry(long baseOffset, long nextOffset, ByteBuffer bytes, long appendedMs) {
-        static Entry of(List<BatchHeader> batches, ByteBuffer bytes, long appendedMs) {
-            return new Entry(batches.getFirst().baseOffset(), batches.getLast().nextOffset(), bytes, appendedMs);
-        }
-    }
+    record Entry(long baseOffset, long nextOffset, ByteBuffer bytes, long appendedMs) {}
 
     private static final int FIRST_SLOTS = 16;
     private static final Entry[] NO_SLOTS = new Entry[0];

@@ -20,6 +20,8 @@ import java.util.List;
 final class FollowerProgress {
     static final long UNKNOWN = -1;
     private static final long NO_STREAM = -1;
+    /** A new high watermark waits so long after the last message for a batch to travel with. */
+    static final long MARKS_PAUSE_MS = 20;
 
     private final BrokerId id;
     private final SendWindow window = new SendWindow();
@@ -43,6 +45,7 @@ final class FollowerProgress {
     private long sendingLogStart = UNKNOWN;
     private long sentHighWatermark = UNKNOWN;
     private long sentLogStart = UNKNOWN;
+private long lastSentMs;
 
     // Lag: a follower that reaches an earlier log end of the leader was caught up as of that time.
     private boolean caughtUp;
@@ -253,11 +256,18 @@ final class FollowerProgress {
         return settings.windowBytes() - window.bytesInFlight();
     }
 
-    boolean hasStaleMarks(long highWatermark, long logStart) {
-        return sentHighWatermark != highWatermark || sentLogStart != logStart;
+
+    boolean needsMarks(long highWatermark, long logStart, long nowMs) {
+        return sentLogStart != logStart || nowMs >= highWatermarkDueMs(highWatermark);
     }
 
-    void sending(long highWatermark, long logStart) {
+    /** The time at which the high watermark needs a message of its own; Long.MAX_VALUE where the follower has it. */
+    long highWatermarkDueMs(long highWatermark) {
+        return sentHighWatermark == highWatermark ? Long.MAX_VALUE : lastSentMs + MARKS_PAUSE_MS;
+    }
+
+    void sending(long highWatermark, long logStart, long nowMs) {
+        lastSentMs = nowMs;
         sendPending = true;
         sendingHighWatermark = highWatermark;
         sendingLogStart = logStart;

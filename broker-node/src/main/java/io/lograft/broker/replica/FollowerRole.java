@@ -357,7 +357,8 @@ final class FollowerRole {
         long flushedOffset = log.flushedOffset();
         boolean osMode = log.flushMode() == FlushMode.OS && configuration.flushMode() == FlushMode.OS;
         long recordedLogStart = log.recordedLogStartOffset();
-        boolean isNews = endOffset != ackedEndOffset
+        // Unless the page cache counts, an append is worth a message only once it is flushed.
+boolean isNews = (osMode && endOffset != ackedEndOffset)
                 || flushedOffset != ackedFlushedOffset
                 || osMode != ackedOsMode
                 || recordedLogStart != ackedLogStart;

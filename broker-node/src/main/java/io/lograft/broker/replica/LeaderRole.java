@@ -241,11 +241,11 @@ final class LeaderRole {
         }
         long room = follower.windowRoom(settings);
         boolean hasRecords = follower.sentOffset() < log.logEndOffset() && room > 0;
-        boolean hasMarks = follower.hasStaleMarks(highWatermark.offset(), log.logStartOffset());
+        boolean hasMarks = follower.needsMarks(highWatermark.offset(), log.logStartOffset(), nowMs);
         if (!hasRecords && !hasMarks) {
             return;
         }
-        follower.sending(highWatermark.offset(), log.logStartOffset());
+        follower.sending(highWatermark.offset(), log.logStartOffset(), nowMs);
         effects.add(new ReplicaEffect.AppendTo(
                 follower.id(),
                 follower.streamId(),
@@ -260,7 +260,12 @@ final class LeaderRole {
     long nextDeadlineMs() {
         long deadline = Math.min(
                 Math.min(writes.earliestDeadlineMs(), logStart.earliestDeadlineMs()), handOver.dueMs(configuration));
-        return Math.min(deadline, isr.nextDeadlineMs());
+        for (FollowerProgress follower : followers.all()) {
+if (follower != null && follower.isReadyToSend()) {
+deadline = Math.min(deadline, follower.highWatermarkDueMs(highWatermark.offset()));
+}
+}
+return Math.min(deadline, isr.nextDeadlineMs());
     }
 
     private static void refuseFollow(

@@ -182,14 +182,12 @@ class FollowerRoleTest {
     }
 
     @Test
-    void appendsAreAcknowledgedAgainWhenFlushed() {
+    void appendsAreAcknowledgedWhenFlushed() {
         ReplicaFixture f = new ReplicaFixture().following();
         f.turn(append(1, 1, 0, 3, 0));
-        assertThat(f.only(ReplicaEffect.SendAck.class))
-                .isEqualTo(new ReplicaEffect.SendAck(broker(2), STREAM, 1, 1, 3, 0, false, 0));
-        f.effects.clear();
-        f.flush();
-        assertThat(f.only(ReplicaEffect.SendAck.class).flushedOffset()).isEqualTo(3);
+        assertThat(f.seen(ReplicaEffect.SendAck.class)).isEmpty();
+f.flush();
+assertThat(f.only(ReplicaEffect.SendAck.class)).isEqualTo(new ReplicaEffect.SendAck(broker(2), STREAM, 1, 1, 3, 3, false, 0));
     }
 
     @Test
@@ -207,7 +205,7 @@ class FollowerRoleTest {
         ReplicaFixture f = new ReplicaFixture().following();
         f.on(append(1, 1, 0, 3, 0));
         f.on(append(1, 1, 3, 3, 0));
-        f.on(ReplicaEvent.TurnEnded.INSTANCE);
+f.flush();
         assertThat(f.only(ReplicaEffect.SendAck.class).logEndOffset()).isEqualTo(6);
     }
 
