@@ -205,11 +205,9 @@ final class SimQuorum {
     }
 
     private void followMoves(PartitionImage before, MetadataRecord.PartitionRecord now) {
-        for (ReplicaAssignment replica : now.replicas()) {
-            before.replica(replica.broker())
-                    .ifPresent(former -> cluster.machine(replica.broker().value())
-                            .storage()
-                            .moved(now.id(), former.directory(), replica.directory()));
-        }
-    }
+        for (ReplicaAssignment former : before.replicas()) {
+SimStorage storage = cluster.machine(former.broker().value()).storage();
+now.replicas().stream().filter(replica -> replica.broker().equals(former.broker())).findFirst().ifPresentOrElse(replica -> storage.moved(now.id(), former.directory(), replica.directory()), () -> storage.dropped(now.id()));
+}
+}
 }

@@ -24,6 +24,8 @@ final class SimStorage {
     private final Map<PartitionId, SimLog> contents = new TreeMap<>();
     /** The directory of each log that counts; another directory may have a leftover. */
     private final Map<PartitionId, DirectoryId> homes = new TreeMap<>();
+    /** The metadata have taken these replicas away since their logs were last opened, so those may go at any time. */
+    private final Set<PartitionId> dropped = new TreeSet<>();
     /** Which replicas the disk may have lost something of, and by which loss, until the metadata know. */
     private final Map<PartitionId, Integer> losses = new TreeMap<>();
 
@@ -83,7 +85,11 @@ final class SimStorage {
         return contents.get(partition);
     }
 
-    void deleted(PartitionId partition, DirectoryId directory) {
+    void dropped(PartitionId partition) {
+dropped.add(partition);
+}
+
+void deleted(PartitionId partition, DirectoryId directory) {
         if (homes.remove(partition, directory)) {
             forget(partition);
         }
@@ -109,7 +115,7 @@ final class SimStorage {
         if (damaged != null) {
             throw new SimulationFailure("P3 broken: damage of " + damaged + " went unnoticed");
         }
-        if (before == null || lostByDisk.contains(partition)) {
+        if (dropped.remove(partition) || before == null || lostByDisk.contains(partition)) {
             return;
         }
         long end = before.logEndOffset();
