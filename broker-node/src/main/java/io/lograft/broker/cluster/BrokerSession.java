@@ -302,7 +302,8 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
                 sendUnlessFull(request.build());
             }
             case SessionEffect.Cancel cancel -> {
-                LOG.info("the session of broker {} with its controller has ended: {}", config.broker(), cancel.reason());
+                LOG.info(
+                        "the session of broker {} with its controller has ended: {}", config.broker(), cancel.reason());
                 stream.cancel(cancel.reason());
                 stream = null;
                 controller = null;

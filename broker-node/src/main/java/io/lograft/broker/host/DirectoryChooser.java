@@ -1,7 +1,5 @@
 package io.lograft.broker.host;
 
-import java.util.ArrayList;
-import java.util.Optional;
 import io.lograft.broker.cluster.ControllerLink;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.host.life.LifeEvent;
@@ -9,17 +7,15 @@ import io.lograft.broker.host.life.Place;
 import io.lograft.metadata.codec.CommandParts;
 import io.lograft.metadata.command.DirectoryAssignment;
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -32,7 +28,7 @@ final class DirectoryChooser {
 
     private final ControllerLink controller;
     private final EventLoop loop;
-private final DirectoryRequests requests;
+    private final DirectoryRequests requests;
     private final DirectoryHosts hosts;
     private final Supplier<List<Place>> planned;
     private final BiConsumer<TopicPartition, LifeEvent> lives;
@@ -41,13 +37,14 @@ private final DirectoryRequests requests;
     /** {@code planned} gives the replicas that are about to be made. */
     DirectoryChooser(
             ControllerLink controller,
-            DirectoryRequests requests, EventLoop loop,
+            DirectoryRequests requests,
+            EventLoop loop,
             DirectoryHosts hosts,
             Supplier<List<Place>> planned,
             BiConsumer<TopicPartition, LifeEvent> lives) {
         this.controller = controller;
         this.loop = loop;
-this.requests = requests;
+        this.requests = requests;
         this.hosts = hosts;
         this.planned = planned;
         this.lives = lives;
@@ -61,8 +58,6 @@ this.requests = requests;
         waiting.put(id, name);
     }
 
-
-
     private void chooseAll() {
         Map<PartitionId, TopicPartition> names = waiting;
         waiting = new LinkedHashMap<>();
@@ -73,23 +68,30 @@ this.requests = requests;
         if (candidates.isEmpty() || names.isEmpty()) {
             return;
         }
-        planned.get().stream().filter(place -> !names.containsKey(place.id())).forEach(place -> plan(place, candidates));
+        planned.get().stream()
+                .filter(place -> !names.containsKey(place.id()))
+                .forEach(place -> plan(place, candidates));
         List<DirectoryAssignment> assignments = new ArrayList<>();
         names.forEach((id, name) -> {
-            Place place = new Place(id, requests.pending(id).filter(candidates::containsKey).or(() -> DirectoryChoice.of(List.copyOf(candidates.values()))).orElseThrow());
+            Place place = new Place(
+                    id,
+                    requests.pending(id)
+                            .filter(candidates::containsKey)
+                            .or(() -> DirectoryChoice.of(List.copyOf(candidates.values())))
+                            .orElseThrow());
             plan(place, candidates);
             lives.accept(name, new LifeEvent.Chosen(place));
             assignments.add(new DirectoryAssignment(id, place.directory()));
         });
         for (List<DirectoryAssignment> part : CommandParts.of(assignments, requests::command)) {
-            Runnable expiry = () -> part.forEach(each -> lives.accept(names.get(each.partition()), new LifeEvent.ChoiceExpired()));
+            Runnable expiry = () ->
+                    part.forEach(each -> lives.accept(names.get(each.partition()), new LifeEvent.ChoiceExpired()));
             requests.submit(part, seenInTheMetadata -> loop.schedule(RETRY_MS, expiry));
         }
     }
 
     private static void plan(Place place, Map<DirectoryId, DirectoryChoice.Candidate> candidates) {
         candidates.computeIfPresent(place.directory(), (same, candidate) -> candidate.withPlanned(1));
-        
     }
 
     /** A replica in the in-sync set has got its records; the others are still filling. */
@@ -112,5 +114,4 @@ this.requests = requests;
                 0,
                 !host.room().isShort());
     }
-
 }

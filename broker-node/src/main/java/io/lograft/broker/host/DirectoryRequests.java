@@ -1,20 +1,20 @@
 package io.lograft.broker.host;
 
-import java.util.ArrayList;
-import java.util.Optional;
-import java.util.HashMap;
+import io.lograft.broker.cluster.ControllerLink;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.DirectoryAssignment;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
-import io.lograft.metadata.command.ReplicaAssignment;
-import io.lograft.metadata.command.MetadataCommand;
-import java.util.function.Consumer;
-import java.util.Map;
-import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.command.CommandReply;
-import io.lograft.broker.cluster.ControllerLink;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.metadata.command.DirectoryAssignment;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Asks the controller to name replicas' directories, and remembers the requests that may still be carried out. While there
@@ -41,7 +41,12 @@ final class DirectoryRequests {
 
     /** The directory that the metadata name; empty where this broker has no such replica. */
     Optional<DirectoryId> assigned(PartitionId id) {
-        return controller.image().partition(id).flatMap(partition -> partition.replica(controller.registration().id())).map(ReplicaAssignment::directory);
+        return controller
+                .image()
+                .partition(id)
+                .flatMap(
+                        partition -> partition.replica(controller.registration().id()))
+                .map(ReplicaAssignment::directory);
     }
 
     MetadataCommand command(List<DirectoryAssignment> assignments) {
@@ -50,15 +55,18 @@ final class DirectoryRequests {
 
     /** The assignments have to fit one command. The reply comes on the loop. */
     void submit(List<DirectoryAssignment> assignments, Consumer<CommandReply> replied) {
-        assignments.forEach(each -> open.computeIfAbsent(each.partition(), first -> new ArrayList<>()).add(each.directory()));
-        controller.submit(command(assignments)).thenAccept(reply -> loop.execute(() -> {
-            if (reply.error() == ErrorCode.OUTCOME_UNKNOWN) {
-                loop.schedule(UNANSWERED_MS, () -> assignments.forEach(this::close));
-            } else {
-                assignments.forEach(this::close);
-            }
-            replied.accept(reply);
-        }));
+        assignments.forEach(each -> open.computeIfAbsent(each.partition(), first -> new ArrayList<>())
+                .add(each.directory()));
+        controller
+                .submit(command(assignments))
+                .thenAccept(reply -> loop.execute(() -> {
+                    if (reply.error() == ErrorCode.OUTCOME_UNKNOWN) {
+                        loop.schedule(UNANSWERED_MS, () -> assignments.forEach(this::close));
+                    } else {
+                        assignments.forEach(this::close);
+                    }
+                    replied.accept(reply);
+                }));
     }
 
     private void close(DirectoryAssignment assignment) {

@@ -53,7 +53,7 @@ public final class HostedReplicas implements ReplicaKeeper {
     private final DirectoryHosts hosts;
     private final Function<TopicPartition, Interceptor<LifeEvent, LifeEffect>> interceptors;
     private final DirectoryRequests requests;
-private final DirectoryChooser chooser;
+    private final DirectoryChooser chooser;
     private final Map<TopicPartition, Hosted> lives = new LinkedHashMap<>();
     /** Publishes {@link ReplicaLife#isTroubled} to other threads. */
     private final Set<TopicPartition> troubled = ConcurrentHashMap.newKeySet();
@@ -72,7 +72,9 @@ private final DirectoryChooser chooser;
         this.hosts = hosts;
         this.interceptors = interceptors;
         this.requests = new DirectoryRequests(controller, loop);
-this.chooser = new DirectoryChooser(controller, requests,
+        this.chooser = new DirectoryChooser(
+                controller,
+                requests,
                 loop,
                 hosts,
                 () -> placesIn(State.CHOOSING, State.OPENING, State.WAITING_FOR_ROOM),
@@ -122,15 +124,15 @@ this.chooser = new DirectoryChooser(controller, requests,
     @Override
     public void configure(ReplicaSpec spec, DirectoryId directory) {
         if (!isStopping) {
-on(spec.name(), new LifeEvent.Wanted(spec, directory));
-}
+            on(spec.name(), new LifeEvent.Wanted(spec, directory));
+        }
     }
 
     @Override
     public void remove(PartitionId partition, TopicPartition name) {
         if (!isStopping) {
-on(name, new LifeEvent.Unwanted(partition));
-}
+            on(name, new LifeEvent.Unwanted(partition));
+        }
     }
 
     /** Takes the failures that the replicas of a directory meet. Any thread. */
@@ -282,10 +284,10 @@ on(name, new LifeEvent.Unwanted(partition));
     }
 
     DirectoryRequests requests() {
-return requests;
-}
+        return requests;
+    }
 
-Optional<ReplicaLife> life(TopicPartition name) {
+    Optional<ReplicaLife> life(TopicPartition name) {
         return Optional.ofNullable(lives.get(name)).map(Hosted::life);
     }
 
@@ -317,7 +319,7 @@ Optional<ReplicaLife> life(TopicPartition name) {
      * Closes all logs, and marks the directories that need no recovery; fails where a log cannot be closed. Any thread.
      */
     public CompletableFuture<Void> stopCleanly() {
-isStopping = true;
+        isStopping = true;
         return recovered.thenCompose(found -> hosts.forEachUsable(
                 host -> host.replicas().closeLogs().thenComposeAsync(closed -> markIfSound(host), loop)));
     }

@@ -1,6 +1,5 @@
 package io.lograft.broker.host;
 
-import java.util.stream.Stream;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
@@ -37,6 +36,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -269,22 +269,23 @@ public final class ReplicaHost {
     /** Stops a replica, and closes and checkpoints its log, so that a copy of it can be completed. */
     CompletableFuture<LogDirectory.Checkpoint> release(PartitionRuntime runtime) {
         return FileWork.supply(storage, () -> {
-releasing.add(runtime);
-return takeOut(runtime);
-})
+                    releasing.add(runtime);
+                    return takeOut(runtime);
+                })
                 .thenCompose(Function.identity())
                 .thenCompose(stopped -> FileWork.supply(storage, () -> closeAndRecord(runtime)));
     }
 
     private LogDirectory.Checkpoint closeAndRecord(PartitionRuntime stopped) throws IOException {
         requireOpen();
-releasing.remove(stopped);
-try { LogDirectory.Checkpoint point = stopped.closeLog();
+        releasing.remove(stopped);
+        try {
+            LogDirectory.Checkpoint point = stopped.closeLog();
             directory.checkpoint(Map.of(stopped.topicPartition(), point));
             return point;
         } catch (IOException failed) {
             hasUnflushedLog = true;
-stopped.log().abandon();
+            stopped.log().abandon();
             ports.failures().report(stopped.id(), stopped.topicPartition(), failed);
             throw failed;
         }
@@ -311,11 +312,11 @@ stopped.log().abandon();
     }
 
     /** Executes {@link LifeEffect.DropCopy}. */
-void dropCopy(PartitionId id, TopicPartition name) {
-unlessClosed(() -> dropCopyNow(id, name));
-}
+    void dropCopy(PartitionId id, TopicPartition name) {
+        unlessClosed(() -> dropCopyNow(id, name));
+    }
 
-private void dropCopyNow(PartitionId id, TopicPartition name) {
+    private void dropCopyNow(PartitionId id, TopicPartition name) {
         try {
             copies.giveAway(name, id.topic());
             purger.begin();
@@ -388,10 +389,10 @@ private void dropCopyNow(PartitionId id, TopicPartition name) {
     }
 
     private List<PartitionRuntime> withOpenLogs() {
-return Stream.concat(running.values().stream(), releasing.stream()).toList();
-}
+        return Stream.concat(running.values().stream(), releasing.stream()).toList();
+    }
 
-/** Returns the open logs on which no replica runs. */
+    /** Returns the open logs on which no replica runs. */
     private List<PartitionLog> close() {
         isClosed = true;
         purger.end();
@@ -432,9 +433,9 @@ return Stream.concat(running.values().stream(), releasing.stream()).toList();
     /** After {@link #closeLogs}: the next start trusts the logs without checking them. */
     public CompletableFuture<Void> markClean() {
         return FileWork.execute(storage, () -> {
-if (!hasUnflushedLog) {
-directory.closeCleanly();
-}
-});
+            if (!hasUnflushedLog) {
+                directory.closeCleanly();
+            }
+        });
     }
 }

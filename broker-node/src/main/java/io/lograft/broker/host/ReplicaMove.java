@@ -1,6 +1,5 @@
 package io.lograft.broker.host;
 
-import java.util.Optional;
 import io.lograft.broker.cluster.ControllerLink;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.host.life.LifeEvent;
@@ -12,7 +11,6 @@ import io.lograft.broker.log.move.ReplicaCopy;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.DirectoryAssignment;
-import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
@@ -20,6 +18,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -93,19 +92,22 @@ final class ReplicaMove {
             return;
         }
         if (means.replicas().requests().pending(move.id()).isPresent()) {
-ended.accept(CommandReply.refused(ErrorCode.BUSY, "the controller has not answered an earlier request for the directory of " + move.name() + "; try again in some minutes"));
-return;
-}
-runtime.holdFiles(true);
+            ended.accept(CommandReply.refused(
+                    ErrorCode.BUSY,
+                    "the controller has not answered an earlier request for the directory of " + move.name()
+                            + "; try again in some minutes"));
+            return;
+        }
+        runtime.holdFiles(true);
         FileWork.then(runtime.state(), means.loop(), this::copy, failed -> cancel(refusal(failed)));
     }
 
     /** Step 1. */
     private void copy(LogDirectory.Checkpoint before) {
-if (before == null) {
-ended.accept(notRunning());
-return;
-}
+        if (before == null) {
+            ended.accept(notRunning());
+            return;
+        }
         FileWork.then(
                 FileWork.supply(means.thread(), this::copyRounds),
                 means.loop(),
@@ -161,20 +163,25 @@ return;
     /** Step 3, until its outcome is known. If the broker stops before, both copies stay for the next start. */
     private void assign(DirectoryHosts.Host host, Consumer<CommandReply> known) {
         means.replicas().requests().submit(List.of(new DirectoryAssignment(move.id(), host.id())), reply -> {
-                    if (reply.isOk() && reply.result() instanceof CommandReply.Parts parts) {
-                        known.accept(parts.replies().getFirst());
-                    } else if (!means.isStopped()) {
-                        LOG.info(
-                                "{}: it is not known yet whether it is in {}: {}",
-                                move.name(),
-                                host.storage(),
-                                reply.message());
-                        means.loop().schedule(RETRY_MS, () -> assign(host, known)); } });
+            if (reply.isOk() && reply.result() instanceof CommandReply.Parts parts) {
+                known.accept(parts.replies().getFirst());
+            } else if (!means.isStopped()) {
+                LOG.info(
+                        "{}: it is not known yet whether it is in {}: {}",
+                        move.name(),
+                        host.storage(),
+                        reply.message());
+                means.loop().schedule(RETRY_MS, () -> assign(host, known));
+            }
+        });
     }
 
     private void assigned(CommandReply reply) {
         // An earlier attempt may have been carried out although the last one is refused.
-        if (means.replicas().requests().assigned(move.id()).equals(Optional.of(move.to().id()))) {
+        if (means.replicas()
+                .requests()
+                .assigned(move.id())
+                .equals(Optional.of(move.to().id()))) {
             LOG.info(
                     "{} has moved from {} to {}",
                     move.name(),

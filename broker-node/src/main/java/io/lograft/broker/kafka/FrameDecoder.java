@@ -40,7 +40,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     private int filled;
     private boolean isClosed;
     private boolean isHeldBack;
-private boolean isMuted;
+    private boolean isMuted;
     private boolean wasOwed;
     private ChannelHandlerContext context;
     private Future<?> progressCheck;
@@ -116,11 +116,11 @@ private boolean isMuted;
 
     private void consume(ByteBuf input) {
         while (input.isReadable() && !isClosed) {
-if (isMuted && sizeBytesRead == 0) {
-held = input;
-readOrNot();
-return;
-}
+            if (isMuted && sizeBytesRead == 0) {
+                held = input;
+                readOrNot();
+                return;
+            }
             if (frame == null && !begin(input)) {
                 if (held != null) {
                     return;
@@ -174,12 +174,12 @@ return;
             return;
         }
         open();
-consumeHeld();
-}
+        consumeHeld();
+    }
 
-private void consumeHeld() {
-ByteBuf input = held;
-held = null;
+    private void consumeHeld() {
+        ByteBuf input = held;
+        held = null;
         readOrNot();
         consume(input);
     }

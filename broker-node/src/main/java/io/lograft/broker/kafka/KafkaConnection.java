@@ -138,9 +138,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
     }
 
     private void holdBackOrRead() {
-        decoder.holdBack(isPaused
-                || calls.size() >= (signIn.isAwaited() ? 1 : CALLS_MAX)
-                || callBytes >= CALL_BYTES_MAX);
+        decoder.holdBack(
+                isPaused || calls.size() >= (signIn.isAwaited() ? 1 : CALLS_MAX) || callBytes >= CALL_BYTES_MAX);
     }
 
     private void begin() {
@@ -188,8 +187,9 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
         long waitMs = Math.min(caller.delayMs(kind), Gatekeeper.LOOK_MS);
         isMuted = waitMs > 0 && context.channel().isActive();
         if (isMuted) {
-            context.executor().schedule(() -> muteUntilPaid(caller, kind), waitMs, TimeUnit.MILLISECONDS); }
-decoder.mute(isMuted);
+            context.executor().schedule(() -> muteUntilPaid(caller, kind), waitMs, TimeUnit.MILLISECONDS);
+        }
+        decoder.mute(isMuted);
     }
 
     /** Null where the next one, if there is any, has to wait. */

@@ -76,7 +76,7 @@ final class LogAppender {
             contents.active().write(batches.slice(at, size), nowMs);
             run.forEach(header -> contents.note(header, nowMs));
             // A follower has no readers, and the collector would copy its batches from generation to generation.
-contents.tail().clear();
+            contents.tail().clear();
             contents.publish();
             at += size;
             left = left.subList(run.size(), left.size());

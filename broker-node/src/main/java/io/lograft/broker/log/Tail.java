@@ -2,10 +2,8 @@ package io.lograft.broker.log;
 
 import io.lograft.broker.log.config.TailConfig;
 import io.lograft.broker.log.config.TailRoom;
-import io.lograft.record.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.List;
 
 /**
  * The batches appended last, kept in memory so that followers and consumers that are up to date never read the file.

@@ -45,7 +45,7 @@ final class FollowerProgress {
     private long sendingLogStart = UNKNOWN;
     private long sentHighWatermark = UNKNOWN;
     private long sentLogStart = UNKNOWN;
-private long lastSentMs;
+    private long lastSentMs;
 
     // Lag: a follower that reaches an earlier log end of the leader was caught up as of that time.
     private boolean caughtUp;
@@ -255,7 +255,6 @@ private long lastSentMs;
     long windowRoom(ReplicaSettings settings) {
         return settings.windowBytes() - window.bytesInFlight();
     }
-
 
     boolean needsMarks(long highWatermark, long logStart, long nowMs) {
         return sentLogStart != logStart || nowMs >= highWatermarkDueMs(highWatermark);

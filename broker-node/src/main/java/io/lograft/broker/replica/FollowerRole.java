@@ -358,7 +358,7 @@ final class FollowerRole {
         boolean osMode = log.flushMode() == FlushMode.OS && configuration.flushMode() == FlushMode.OS;
         long recordedLogStart = log.recordedLogStartOffset();
         // Unless the page cache counts, an append is worth a message only once it is flushed.
-boolean isNews = (osMode && endOffset != ackedEndOffset)
+        boolean isNews = (osMode && endOffset != ackedEndOffset)
                 || flushedOffset != ackedFlushedOffset
                 || osMode != ackedOsMode
                 || recordedLogStart != ackedLogStart;

@@ -261,11 +261,11 @@ final class LeaderRole {
         long deadline = Math.min(
                 Math.min(writes.earliestDeadlineMs(), logStart.earliestDeadlineMs()), handOver.dueMs(configuration));
         for (FollowerProgress follower : followers.all()) {
-if (follower != null && follower.isReadyToSend()) {
-deadline = Math.min(deadline, follower.highWatermarkDueMs(highWatermark.offset()));
-}
-}
-return Math.min(deadline, isr.nextDeadlineMs());
+            if (follower != null && follower.isReadyToSend()) {
+                deadline = Math.min(deadline, follower.highWatermarkDueMs(highWatermark.offset()));
+            }
+        }
+        return Math.min(deadline, isr.nextDeadlineMs());
     }
 
     private static void refuseFollow(

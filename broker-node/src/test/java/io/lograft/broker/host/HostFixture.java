@@ -1,7 +1,5 @@
 package io.lograft.broker.host;
 
-import io.lograft.metadata.control.MetadataControl;
-import io.lograft.model.ErrorCode;
 import io.lograft.broker.cluster.ControllerLink;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.config.LogConfig;
@@ -28,8 +26,10 @@ import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.control.MetadataControl;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.ReplicateRequest;
 import java.io.IOException;
@@ -60,8 +60,8 @@ final class HostFixture implements ControllerLink, ClusterProposals {
     /** The controller never answers them. */
     final List<MetadataCommand> submitted = new ArrayList<>();
 
-ClusterImage image = ClusterImage.empty();
-PartitionRegistry registry;
+    ClusterImage image = ClusterImage.empty();
+    PartitionRegistry registry;
     DirectoryHosts hosts;
     HostedReplicas replicas;
     private SimWorld world;
@@ -208,7 +208,7 @@ PartitionRegistry registry;
     @Override
     public CompletableFuture<CommandReply> submit(MetadataCommand command) {
         submitted.add(command);
-return CompletableFuture.completedFuture(CommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "no answer"));
+        return CompletableFuture.completedFuture(CommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "no answer"));
     }
 
     @Override

@@ -1,12 +1,5 @@
 package io.lograft.broker.host;
 
-import io.lograft.metadata.command.TopicDefaults;
-import io.lograft.metadata.command.MetadataCommand;
-import java.util.UUID;
-import java.util.TreeMap;
-import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.command.BrokerAddress;
-import io.lograft.metadata.command.BrokerRef;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,6 +16,11 @@ import io.lograft.broker.produce.ProduceRules;
 import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.metadata.command.BrokerAddress;
+import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -36,6 +34,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -211,9 +211,24 @@ final class HostedReplicasTest {
     @Test
     void noOtherDirectoryIsAskedForWhileAnEarlierRequestMayStillBeCarriedOut() {
         broker.carryOut(new MetadataCommand.FormCluster("cluster", 1));
-        broker.carryOut(new MetadataCommand.RegisterBroker(HostFixture.SELF, new UUID(1, 1), "cluster", new BrokerAddress("host", 1, ""), List.of(broker.first.id, broker.second.id), true));
+        broker.carryOut(new MetadataCommand.RegisterBroker(
+                HostFixture.SELF,
+                new UUID(1, 1),
+                "cluster",
+                new BrokerAddress("host", 1, ""),
+                List.of(broker.first.id, broker.second.id),
+                true));
         broker.carryOut(new MetadataCommand.UnfenceBroker(new BrokerRef(HostFixture.SELF, 2), List.of()));
-        broker.carryOut(new MetadataCommand.CreateTopic(OTHER.id().topic(), "other", 1, 1, new TreeMap<>(), new TopicDefaults(1, 1, 1, FlushMode.COMMIT), 0, false, false));
+        broker.carryOut(new MetadataCommand.CreateTopic(
+                OTHER.id().topic(),
+                "other",
+                1,
+                1,
+                new TreeMap<>(),
+                new TopicDefaults(1, 1, 1, FlushMode.COMMIT),
+                0,
+                false,
+                false));
         broker.replicas.configure(OTHER, DirectoryId.UNASSIGNED);
         broker.pass(0);
         broker.remove(OTHER);

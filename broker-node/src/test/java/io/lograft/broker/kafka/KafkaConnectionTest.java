@@ -270,17 +270,17 @@ final class KafkaConnectionTest {
         TestAccess access = new TestAccess(SecurityMode.OPEN);
         access.gatekeeper.heldBytes().drainPermits();
         EmbeddedChannel channel = connectInDebt(access);
-channel.writeInbound(Unpooled.wrappedBuffer(produce(1), produce(2)));
-assertThat(begun).hasSize(1);
+        channel.writeInbound(Unpooled.wrappedBuffer(produce(1), produce(2)));
+        assertThat(begun).hasSize(1);
         begun.getFirst().answer(new ProduceResponseData());
         assertThat(answered(channel)).containsExactly(1);
         assertThat(channel.config().isAutoRead()).isFalse();
 
         access.pass(60_000);
         channel.advanceTimeBy(1, TimeUnit.SECONDS);
-channel.runPendingTasks();
-assertThat(begun).hasSize(2);
-assertThat(channel.config().isAutoRead()).isTrue();
+        channel.runPendingTasks();
+        assertThat(begun).hasSize(2);
+        assertThat(channel.config().isAutoRead()).isTrue();
     }
 
     private EmbeddedChannel connectInDebt(TestAccess access) {

@@ -186,8 +186,9 @@ class FollowerRoleTest {
         ReplicaFixture f = new ReplicaFixture().following();
         f.turn(append(1, 1, 0, 3, 0));
         assertThat(f.seen(ReplicaEffect.SendAck.class)).isEmpty();
-f.flush();
-assertThat(f.only(ReplicaEffect.SendAck.class)).isEqualTo(new ReplicaEffect.SendAck(broker(2), STREAM, 1, 1, 3, 3, false, 0));
+        f.flush();
+        assertThat(f.only(ReplicaEffect.SendAck.class))
+                .isEqualTo(new ReplicaEffect.SendAck(broker(2), STREAM, 1, 1, 3, 3, false, 0));
     }
 
     @Test
@@ -205,7 +206,7 @@ assertThat(f.only(ReplicaEffect.SendAck.class)).isEqualTo(new ReplicaEffect.Send
         ReplicaFixture f = new ReplicaFixture().following();
         f.on(append(1, 1, 0, 3, 0));
         f.on(append(1, 1, 3, 3, 0));
-f.flush();
+        f.flush();
         assertThat(f.only(ReplicaEffect.SendAck.class).logEndOffset()).isEqualTo(6);
     }
 

@@ -142,10 +142,13 @@ class LeaderRoleTest {
         f.ack(2, 1, 1, 1);
         f.effects.clear();
         f.ack(3, 1, 1, 1);
-        assertThat(f.seen(ReplicaEffect.AppendTo.class)).as("a batch may take it along").isEmpty();
-assertThat(f.replica.nextDeadlineMs()).isEqualTo(f.nowMs + FollowerProgress.MARKS_PAUSE_MS);
-f.tickAt(f.replica.nextDeadlineMs());
-assertThat(f.seen(ReplicaEffect.AppendTo.class)) .allMatch(push -> push.maxBytes() == 0 && push.highWatermark() == 1)
+        assertThat(f.seen(ReplicaEffect.AppendTo.class))
+                .as("a batch may take it along")
+                .isEmpty();
+        assertThat(f.replica.nextDeadlineMs()).isEqualTo(f.nowMs + FollowerProgress.MARKS_PAUSE_MS);
+        f.tickAt(f.replica.nextDeadlineMs());
+        assertThat(f.seen(ReplicaEffect.AppendTo.class))
+                .allMatch(push -> push.maxBytes() == 0 && push.highWatermark() == 1)
                 .hasSize(2);
     }
 

@@ -206,8 +206,13 @@ final class SimQuorum {
 
     private void followMoves(PartitionImage before, MetadataRecord.PartitionRecord now) {
         for (ReplicaAssignment former : before.replicas()) {
-SimStorage storage = cluster.machine(former.broker().value()).storage();
-now.replicas().stream().filter(replica -> replica.broker().equals(former.broker())).findFirst().ifPresentOrElse(replica -> storage.moved(now.id(), former.directory(), replica.directory()), () -> storage.dropped(now.id()));
-}
-}
+            SimStorage storage = cluster.machine(former.broker().value()).storage();
+            now.replicas().stream()
+                    .filter(replica -> replica.broker().equals(former.broker()))
+                    .findFirst()
+                    .ifPresentOrElse(
+                            replica -> storage.moved(now.id(), former.directory(), replica.directory()),
+                            () -> storage.dropped(now.id()));
+        }
+    }
 }

@@ -86,10 +86,10 @@ final class SimStorage {
     }
 
     void dropped(PartitionId partition) {
-dropped.add(partition);
-}
+        dropped.add(partition);
+    }
 
-void deleted(PartitionId partition, DirectoryId directory) {
+    void deleted(PartitionId partition, DirectoryId directory) {
         if (homes.remove(partition, directory)) {
             forget(partition);
         }

@@ -270,7 +270,8 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
      */
     void judgeAgain() {
         events.execute(() -> {
-            if (isServed() && !isFinished) { Optional<String> lapse = isWayOpen.getAsBoolean()
+            if (isServed() && !isFinished) {
+                Optional<String> lapse = isWayOpen.getAsBoolean()
                         ? judging.lapse().map(Refusal::message)
                         : Optional.of("plaintext is served no longer");
                 lapse.ifPresent(why -> end(new Refusal(ErrorCode.UNAVAILABLE, "the call was ended: " + why)));
@@ -327,7 +328,7 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
     @Override
     public void close(Status status, Metadata trailers) {
         isFinished = true;
-whenPaid(() -> closeNow(status, trailers));
+        whenPaid(() -> closeNow(status, trailers));
     }
 
     private synchronized void closeNow(Status status, Metadata trailers) {

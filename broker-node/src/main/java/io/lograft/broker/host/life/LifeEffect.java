@@ -1,7 +1,7 @@
 package io.lograft.broker.host.life;
 
-import io.lograft.model.PartitionId;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.model.PartitionId;
 
 /** An output of {@link ReplicaLife}. */
 public sealed interface LifeEffect {

@@ -178,7 +178,6 @@ public final class ReplicaLife {
         }
     }
 
-    
     private void chooseAgain(List<LifeEffect> effects) {
         if (state == State.CHOOSING) {
             effects.add(new LifeEffect.Choose(place.id()));
@@ -206,11 +205,11 @@ public final class ReplicaLife {
         }
         idleFiles.remove(place.directory());
         lastComplaint = "";
-if (deferredDamage != null) {
-damaged(deferredDamage, effects);
-deferredDamage = null;
-}
-configure(effects);
+        if (deferredDamage != null) {
+            damaged(deferredDamage, effects);
+            deferredDamage = null;
+        }
+        configure(effects);
     }
 
     private void openFailed(LifeEvent.OpenFailed failed, List<LifeEffect> effects) {
@@ -235,9 +234,9 @@ configure(effects);
     /** A damaged replica is better than none. A process that dies before it reports the loss finds the damage again. */
     private void damaged(LifeEvent.Damaged damage, List<LifeEffect> effects) {
         if (state == State.MOVING) {
-deferredDamage = damage;
-}
-if ((state != State.RUNNING && state != State.UNUSABLE) || !place.id().equals(damage.id())) {
+            deferredDamage = damage;
+        }
+        if ((state != State.RUNNING && state != State.UNUSABLE) || !place.id().equals(damage.id())) {
             return;
         }
         if (damage.canBeSpared()) {
@@ -290,7 +289,7 @@ if ((state != State.RUNNING && state != State.UNUSABLE) || !place.id().equals(da
         state = State.IDLE;
         place = null;
         isDropped = false;
-deferredDamage = null;
+        deferredDamage = null;
     }
 
     private void delete(Place files, List<LifeEffect> effects) {

@@ -98,10 +98,10 @@ final class FlushDriver {
     }
 
     void rethrowFailure() throws IOException {
-if (failure != null) {
-throw failure;
-}
-}
+        if (failure != null) {
+            throw failure;
+        }
+    }
 
     /** Begins no further round, and runs the task once none is under way. */
     void stop(Runnable whenIdle) {

@@ -44,7 +44,7 @@ public final class SimThreads implements ThreadSource {
     @Override
     public Executor workers(String name, int count) {
         // A storage thread has its directory behind its name.
-return count == 1 ? new Worker(name.split(" ", 2)[0]) : task -> soon(name, task);
+        return count == 1 ? new Worker(name.split(" ", 2)[0]) : task -> soon(name, task);
     }
 
     @Override
