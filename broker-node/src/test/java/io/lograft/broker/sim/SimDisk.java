@@ -82,6 +82,10 @@ final class SimDisk implements Disk {
         return text(files, IDENTITY).contains("=" + id + "\n");
     }
 
+    boolean hasCopyOfMove() throws IOException {
+        return files.list("").stream().anyMatch(file -> file.endsWith("-future"));
+    }
+
     boolean isMarkedClean() {
         return files.exists(CLEAN);
     }

@@ -223,6 +223,16 @@ final class SimStorage {
         }
     }
 
+    /** True while a log may lie on two disks; this account could not tell then whether the loss of one loses it. */
+    boolean isMoving() throws IOException {
+        for (SimDisk disk : disks) {
+            if (disk.hasCopyOfMove()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     boolean hasFlippedBits() {
         return !damagedFiles.isEmpty();
     }

@@ -86,7 +86,7 @@ public final class SessionCore {
             case SessionEvent.ControllerFound found -> register(found, nowMs, effects);
             case SessionEvent.Received received -> lastReceivedMs = nowMs;
             case SessionEvent.Registered registered -> registered(registered, effects);
-            case SessionEvent.ImageChanged changed -> image = changed.image();
+            case SessionEvent.ImageChanged changed -> imageChanged(changed.image(), effects);
             case SessionEvent.StreamFailed failed -> streamFailed(failed, effects);
             case SessionEvent.HeartbeatDue due -> heartbeat(nowMs, effects);
             case SessionEvent.UnfenceWanted wanted -> unfenceWanted(wanted, effects);
@@ -134,6 +134,14 @@ public final class SessionCore {
         isRequestSent = false;
         if (aim != Aim.REPORT_PART_OF_LOSSES) {
             effects.add(new SessionEffect.Connected(brokerEpoch, answer.isResumed()));
+        }
+    }
+
+    /** The late registration of a dead process opens no session, so the controller does not end this one by itself. */
+    private void imageChanged(ClusterImage newer, List<SessionEffect> effects) {
+        image = newer;
+        if (state == State.ACTIVE && image.broker(self).filter(own -> own.epoch() > brokerEpoch).isPresent()) {
+            dropStream("another process has registered under this id", effects);
         }
     }
 

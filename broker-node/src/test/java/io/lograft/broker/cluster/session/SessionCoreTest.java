@@ -79,21 +79,29 @@ final class SessionCoreTest {
     }
 
     @Test
+    void aBrokerWhoseRegistrationIsReplacedDoesNotWaitForEver() {
+        assertThat(register()).contains(new SessionEffect.Disconnected());
+    }
+
+    @Test
     void aRefusedBrokerLooksForNoOtherController() {
         assertThat(on(new SessionEvent.StreamFailed(ErrorCode.STALE_BROKER_EPOCH, "replaced")))
                 .contains(new SessionEffect.Refused(ErrorCode.STALE_BROKER_EPOCH, "replaced"));
         assertThat(on(CONTROLLER)).isEmpty();
     }
 
-    private List<SessionEffect> acceptRegistration() {
-        carryOut(new MetadataCommand.RegisterBroker(
+    private List<SessionEffect> register() { return carryOut(new MetadataCommand.RegisterBroker(
                 SELF,
                 new UUID(1, epoch),
                 "cluster",
                 new BrokerAddress("host", 1, ""),
                 List.of(new DirectoryId(new UUID(1, 1))),
                 true));
-        epoch = image.index();
+        }
+
+private List<SessionEffect> acceptRegistration() {
+register();
+epoch = image.index();
         return on(new SessionEvent.Registered(epoch, false));
     }
 
