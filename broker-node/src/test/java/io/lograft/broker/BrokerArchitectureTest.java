@@ -137,6 +137,7 @@ final class BrokerArchitectureTest {
             ROOT + "log.config",
             ROOT + "log.io",
             ROOT + "log.move",
+            ROOT + "log.state",
             ROOT + "machine",
             ROOT + "replica",
             ROOT + "replica.runtime",

@@ -2,7 +2,6 @@ package io.lograft.broker.host;
 
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.service.DirectoryOperations;
-import io.lograft.cli.reassign.Move;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;

@@ -2,7 +2,6 @@ package io.lograft.broker.host;
 
 import io.lograft.broker.log.io.DiskFault;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 
 /** The last log directory of this broker has failed, so the process ends. Says what to do before the next start. */
 public final class LastDirectoryException extends IOException {
@@ -13,7 +12,7 @@ public final class LastDirectoryException extends IOException {
     }
 
     private static String wayOut(Throwable cause) {
-        return cause instanceof AccessDeniedException
+        return DiskFault.isDenial(cause)
                 ? "give it to the user that runs the broker, and start the broker again"
                 : "check the disk and how it is mounted; the directory is used again after the next start of the"
                         + " machine, or once its file failed-boot-id is removed";

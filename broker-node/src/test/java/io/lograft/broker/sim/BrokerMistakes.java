@@ -80,10 +80,13 @@ final class BrokerMistakes {
             }
             case LifeEffect.RegisterAgain again
             when mutation == Mutation.REPLACED_WITHIN_A_REGISTRATION -> {
-                return inNeitherSet(wanted.get(process.member()
-                        .replicas()
-                        .placesIn(ReplicaLife.State.GIVEN_UP)
-                        .getFirst()));
+                // A replica that was in neither set already has left by now.
+                return process.member().replicas().placesIn(ReplicaLife.State.GIVEN_UP).stream()
+                        .map(wanted::get)
+                        .filter(replica -> replica.spec().name().equals(name))
+                        .findFirst()
+                        .map(BrokerMistakes::inNeitherSet)
+                        .orElse(null);
             }
             case LifeEffect.Open open
             when mutation == Mutation.TOPIC_ID_NOT_CHECKED ->

@@ -72,7 +72,7 @@ public enum DiskFault {
     }
 
     /** True for a lacking permission, which casts no doubt on earlier writes. */
-    public static boolean isDenial(IOException failed) {
+    public static boolean isDenial(Throwable failed) {
         return failed instanceof AccessDeniedException;
     }
 }
