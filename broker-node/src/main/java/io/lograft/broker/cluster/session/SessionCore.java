@@ -140,7 +140,8 @@ public final class SessionCore {
     /** The late registration of a dead process opens no session, so the controller does not end this one by itself. */
     private void imageChanged(ClusterImage newer, List<SessionEffect> effects) {
         image = newer;
-        if (state == State.ACTIVE && image.broker(self).filter(own -> own.epoch() > brokerEpoch).isPresent()) {
+        if (state == State.ACTIVE
+                && image.broker(self).filter(own -> own.epoch() > brokerEpoch).isPresent()) {
             dropStream("another process has registered under this id", effects);
         }
     }

@@ -90,18 +90,19 @@ final class SessionCoreTest {
         assertThat(on(CONTROLLER)).isEmpty();
     }
 
-    private List<SessionEffect> register() { return carryOut(new MetadataCommand.RegisterBroker(
+    private List<SessionEffect> register() {
+        return carryOut(new MetadataCommand.RegisterBroker(
                 SELF,
                 new UUID(1, epoch),
                 "cluster",
                 new BrokerAddress("host", 1, ""),
                 List.of(new DirectoryId(new UUID(1, 1))),
                 true));
-        }
+    }
 
-private List<SessionEffect> acceptRegistration() {
-register();
-epoch = image.index();
+    private List<SessionEffect> acceptRegistration() {
+        register();
+        epoch = image.index();
         return on(new SessionEvent.Registered(epoch, false));
     }
 
