@@ -28,8 +28,11 @@ import java.util.TreeSet;
  */
 final class FlushLedger {
 
-    /** A segment's bytes between two snapshots within it. */
-    static final int PARTIAL_BYTES = 4 << 20;
+    /** A segment's bytes between two snapshots within it, while it grows slowly. */
+    private static final int PARTIAL_BYTES = 4 << 20;
+
+    /** A new file is costly, so the distance doubles with each snapshot since the last checkpoint, up to 64 MiB. */
+    private static final int PARTIAL_DOUBLINGS_MAX = 4;
 
     private static final int PARTIAL_SNAPSHOTS_MAX = 256;
     /** Keeps snapshots a small share of all writes, however many producers there are. */
@@ -100,8 +103,8 @@ final class FlushLedger {
             active.seal();
             byte[] content = encode(active, producers, lastEpoch);
             snapshots.add(new Snapshot(active.nextOffset(), ByteBuffer.wrap(content), true));
-            nextPartialBytes =
-                    active.sizeBytes() + Math.max(PARTIAL_BYTES, (long) content.length * BYTES_PER_SNAPSHOT_BYTE);
+            int distance = PARTIAL_BYTES << Math.clamp(count - 1, 0, PARTIAL_DOUBLINGS_MAX);
+            nextPartialBytes = active.sizeBytes() + Math.max(distance, (long) content.length * BYTES_PER_SNAPSHOT_BYTE);
         }
     }
 
