@@ -1,46 +1,67 @@
 package io.lograft.broker.concurrent;
 
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A bounded number of threads for work that may block: flushes, recovery, deletes. The queue in front of them is
+ * Runs a bounded number of tasks that may block at a time: flushes, recovery, deletes. The queue in front of them is
  * bounded by the callers (one flush round per partition, one recovery per replica).
  */
 public final class Workers implements Executor, AutoCloseable {
-    private static final int IDLE_S_MAX = 30;
-
-    private final ExecutorService threads;
+    private final int runningMax;
     private final Consumer<Throwable> fatalHandler;
+    /** A cached pool wakes the thread that worked last. A fixed one would take turns through all, each with cold caches. */
+    private final ExecutorService threads;
+
+    // Guarded by this object's monitor.
+    private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private int runningCount;
 
     /** Starts no thread before it is needed; one that has had nothing to do for long ends. */
     public Workers(String name, int count, Consumer<Throwable> fatalHandler) {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                count,
-                count,
-                IDLE_S_MAX,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                Thread.ofPlatform().name(name + "-", 0).daemon(true).factory());
-        pool.allowCoreThreadTimeOut(true);
-        this.threads = pool;
+        this.runningMax = count;
         this.fatalHandler = fatalHandler;
+        this.threads = Executors.newCachedThreadPool(
+                Thread.ofPlatform().name(name + "-", 0).daemon(true).factory());
     }
 
     /** Runs the task on one of the threads; a task that throws ends the process by the fatal handler. Any thread. */
     @Override
     public void execute(Runnable task) {
-        threads.execute(() -> {
+        synchronized (this) {
+            if (threads.isShutdown()) {
+                throw new RejectedExecutionException("the workers are closed");
+            }
+            if (runningCount == runningMax) {
+                waiting.add(task);
+                return;
+            }
+            runningCount++;
+        }
+        threads.execute(() -> runFrom(task));
+    }
+
+    private void runFrom(Runnable first) {
+        for (Runnable task = first; task != null; task = next()) {
             try {
                 task.run();
             } catch (Throwable broken) {
                 fatalHandler.accept(broken);
             }
-        });
+        }
+    }
+
+    private synchronized Runnable next() {
+        if (waiting.isEmpty()) {
+            runningCount--;
+        }
+        return waiting.poll();
     }
 
     /** Lets the tasks at hand be done, up to five seconds. */
@@ -49,10 +70,15 @@ public final class Workers implements Executor, AutoCloseable {
         threads.shutdown();
         try {
             if (!threads.awaitTermination(5, TimeUnit.SECONDS)) {
+                dropWaiting();
                 threads.shutdownNow();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private synchronized void dropWaiting() {
+        waiting.clear();
     }
 }
