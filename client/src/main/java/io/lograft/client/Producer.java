@@ -223,8 +223,7 @@ public final class Producer implements AutoCloseable {
                 add(lanes.laneOfSequence(namedId, outcome.sequence()), timestampMs, record, outcome, (int) sizeMax);
                 return;
             }
-            if (lanes.sticky()
-                    .appendIfRoom(timestampMs, null, record.value(), record.headers(), outcome, (int) sizeMax)) {
+            if (lanes.sticky().appendIfSticky(timestampMs, record.value(), record.headers(), outcome, (int) sizeMax)) {
                 return;
             }
             add(lanes.nextSticky(runtime.view(), record.topic()), timestampMs, record, outcome, (int) sizeMax);

@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.client.fake.FakeCluster;
+import io.lograft.client.fake.Fault;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import io.lograft.record.Compression;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -106,6 +109,38 @@ class ProduceConsumeTest {
         for (int p = 0; p < 4; p++) {
             assertThat(fake.records(new TopicPartition("spread", p)).size()).isBetween(400, 2_000);
         }
+    }
+
+    @Test
+    void keylessRecordsLeaveAnIdlePartition() {
+        fake.createTopic("spread", 4);
+        Producer producer = cluster.producer();
+        for (int i = 0; i < 40; i++) {
+            producer.send(ProducerRecord.of("spread", "value-" + i)).join();
+        }
+
+        for (int p = 0; p < 4; p++) {
+            assertThat(fake.records(new TopicPartition("spread", p))).hasSize(10);
+        }
+    }
+
+    @Test
+    void keylessRecordsGatherBehindAnUnansweredBatch() throws InterruptedException {
+        fake.createTopic("spread", 4);
+        BlockingQueue<TopicPartition> arrivals = new LinkedBlockingQueue<>();
+        fake.faults(partition -> {
+            arrivals.add(partition);
+            return Fault.SILENCE;
+        });
+        Producer producer = cluster.producer();
+        producer.send(ProducerRecord.of("spread", "first"));
+        TopicPartition busy = arrivals.take();
+        CompletableFuture<RecordMetadata> second = producer.send(ProducerRecord.of("spread", "second"));
+
+        fake.faults(partition -> Fault.NONE);
+        fake.breakStreams(fake.leader(busy));
+
+        assertThat(second.join().partition()).isEqualTo(busy.partition());
     }
 
     @Test

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * The way of one partition's records from the application's threads to the client loop. Threads add records under the
  * lane's lock, which is held for one record at a time; the loop takes batches out under it and runs the sender. Guarded
- * by the lane's lock: accumulator, the failure that closed it, count of appended records. Owned by the client loop: the
+ * by the lane's lock: accumulator, the failure that closed it, counts of records. Owned by the client loop: the
  * rest.
  */
 public final class PartitionLane implements BatchSource {
@@ -27,13 +27,16 @@ public final class PartitionLane implements BatchSource {
     private final PartitionAccumulator accumulator;
     private final AtomicBoolean isWoken = new AtomicBoolean();
     private long appendedCount;
+    private long doneCount;
+    /** Of the keyless records since they came to this partition. */
+    private int stickyBytes;
+
     private Failure closedBy;
     /** The failure that closed the lane names the sequence from which on nothing is written. */
     private boolean isStopped;
 
     final PartitionSender sender;
     ClusterView seenView;
-    long doneCount;
     /** The first failure of a producer with a name behind which nothing may be written; null if there was none. */
     Failure stoppedBy;
 
@@ -106,26 +109,29 @@ public final class PartitionLane implements BatchSource {
         return closedBy;
     }
 
-    /** Adds the record if it fits into the open batch; else answers false and does nothing. */
-    public boolean appendIfRoom(
-            long timestampMs,
-            byte[] key,
-            byte[] value,
-            List<RecordHeader> headers,
-            RecordOutcome outcome,
-            int sizeBytesMax) {
-        synchronized (this) {
-            if (closedBy != null || !accumulator.hasRoom(sizeBytesMax)) {
-                return false;
-            }
-            int missing = accumulator.missingBytes(sizeBytesMax);
-            if (missing > 0 && !runtime.memory().tryReserve(missing)) {
-                return false;
-            }
-            accumulator.grant(missing);
-            add(timestampMs, key, value, headers, outcome);
-            return true;
+    /** Adds a keyless record if such records stay with this partition; else answers false and does nothing. */
+    public synchronized boolean appendIfSticky(
+            long timestampMs, byte[] value, List<RecordHeader> headers, RecordOutcome outcome, int sizeBytesMax) {
+        boolean stays = closedBy == null && (accumulator.hasRoom(sizeBytesMax) || mayOpenSticky(sizeBytesMax));
+        int missing = stays ? accumulator.missingBytes(sizeBytesMax) : 0;
+        if (!stays || (missing > 0 && !runtime.memory().tryReserve(missing))) {
+            stickyBytes = 0;
+            return false;
         }
+        accumulator.grant(missing);
+        stickyBytes += sizeBytesMax;
+        add(timestampMs, null, value, headers, outcome);
+        return true;
+    }
+
+    /**
+     * Records gather behind an unanswered batch. On an idle partition each would leave alone, and cost every replica an
+     * fsync.
+     */
+    private boolean mayOpenSticky(int sizeBytesMax) {
+        return appendedCount > doneCount
+                && accumulator.oldestMs() == NONE
+                && stickyBytes <= runtime.settings().batchBytes() - sizeBytesMax;
     }
 
     private void add(long timestampMs, byte[] key, byte[] value, List<RecordHeader> headers, RecordOutcome outcome) {
@@ -145,6 +151,15 @@ public final class PartitionLane implements BatchSource {
     /** The loop is about to look at the lane; a record added from now on wakes it again. */
     void clearWoken() {
         isWoken.set(false);
+    }
+
+    /** So many more records are acknowledged or have failed. */
+    synchronized void done(int recordCount) {
+        doneCount += recordCount;
+    }
+
+    synchronized long doneCount() {
+        return doneCount;
     }
 
     /** Closes the open batch, so that it is sent at once; answers how many records were ever added. */

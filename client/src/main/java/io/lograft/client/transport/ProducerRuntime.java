@@ -368,14 +368,17 @@ public final class ProducerRuntime {
                     batch.recordCount(),
                     batch.bytes().length,
                     Math.max(0, nowMs - batch.createdMs())));
+            // First, so that a thread which the outcome wakes finds the lane idle.
+            done(lane, batch);
             batch.acknowledge(acknowledge.ack());
-            return done(lane, batch);
+            return true;
         } else if (effect instanceof SenderEffect.Fail fail) {
             if (lane.stoppedBy == null && NamedStops.isCausedBy(fail.failure().code())) {
                 lane.stoppedBy = fail.failure();
             }
+            done(lane, fail.batch());
             fail.batch().fail(fail.failure());
-            return done(lane, fail.batch());
+            return true;
         } else if (effect instanceof SenderEffect.AskIdentity ask) {
             loop.execute(() -> identities.ask(lane, ask.used()));
         } else if (effect instanceof SenderEffect.WakeAt wakeAt) {
@@ -395,15 +398,14 @@ public final class ProducerRuntime {
         return false;
     }
 
-    private boolean done(PartitionLane lane, ProducerBatch batch) {
-        lane.doneCount += batch.recordCount();
+    private void done(PartitionLane lane, ProducerBatch batch) {
+        lane.done(batch.recordCount());
         memory.release(batch.reservedBytes());
-        return true;
     }
 
     private void completeFlushes() {
         flushes.removeIf(flush -> {
-            flush.targets().entrySet().removeIf(target -> target.getKey().doneCount >= target.getValue());
+            flush.targets().entrySet().removeIf(target -> target.getKey().doneCount() >= target.getValue());
             return flush.targets().isEmpty() && flush.done().complete(null);
         });
     }

@@ -9,7 +9,7 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * The lanes of one topic, and which of them a record takes: that of its key's hash, or, for records without a key, one
- * partition until its batch is full or sent, then another. Immutable but for the partition that keyless records stick
+ * partition until it has had a batch's worth or is idle, then another. Immutable but for the partition that keyless records stick
  * to, which threads may change at once without harm.
  */
 public final class TopicLanes {
