@@ -30,18 +30,20 @@ func (r reader) ConsumeClaim(session sarama.ConsumerGroupSession, claim sarama.C
 	return nil
 }
 
-func write(producer sarama.SyncProducer, topic string, count int) {
-	for i := 0; i < count; i += 10 {
+// write gives each partition one record at a time, as this Sarama may cut its batches differently for a retry, and no broker
+// recognises those.
+func write(producer sarama.SyncProducer, topic string, partitions []int32, count int) {
+	for n := 0; n < count; {
 		records := []*sarama.ProducerMessage{}
-		for n := i; n < i+10 && n < count; n++ {
-			key, value := fmt.Sprintf("key %d", n%10), strconv.Itoa(n)
-			records = append(records, &sarama.ProducerMessage{Topic: topic, Key: sarama.StringEncoder(key), Value: sarama.StringEncoder(value)})
+		for ; len(records) < len(partitions) && n < count; n++ {
+			value := sarama.StringEncoder(strconv.Itoa(n))
+			records = append(records, &sarama.ProducerMessage{Topic: topic, Partition: partitions[len(records)], Value: value})
 		}
 		check(producer.SendMessages(records))
 		for _, record := range records {
 			fmt.Println("wrote", record.Value)
 		}
-		time.Sleep(100 * time.Millisecond)
+		time.Sleep(time.Duration(len(records)) * 7 * time.Millisecond)
 	}
 }
 
@@ -63,6 +65,14 @@ func main() {
 	config.Producer.RequiredAcks = sarama.WaitForAll
 	config.Producer.Return.Successes = true
 	config.Producer.Retry.Max = 100
+	config.Producer.Idempotent = true
+	config.Net.MaxOpenRequests = 1
+	config.Producer.Partitioner = sarama.NewManualPartitioner
+	client, err := sarama.NewClient(addresses, config)
+	check(err)
+	partitions, err := client.Partitions(topic)
+	check(err)
+	check(client.Close())
 	producer, err := sarama.NewSyncProducer(addresses, config)
 	check(err)
 	consumer, err := sarama.NewConsumerGroup(addresses, group, config)
@@ -71,7 +81,7 @@ func main() {
 	reading, stop := context.WithCancel(context.Background())
 	read := reader{time.AfterFunc(time.Hour, stop)}
 	go func() {
-		write(producer, topic, count)
+		write(producer, topic, partitions, count)
 		read.quiet.Reset(quiet)
 	}()
 	for reading.Err() == nil { // Consume returns whenever the group shares the partitions out again

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- "mvn process-classes" compiles the examples and puts what they need into target/lib, with Kafka Connect; other versions
-     of the client, which they run with as well, come into target/clients. -->
+     of the client, which they run with as well, come into target/clients, and Kafka's tools into target/tools. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
@@ -42,6 +42,20 @@
             <phase>process-classes</phase>
             <goals><goal>copy-dependencies</goal></goals>
             <configuration><outputDirectory>${project.build.directory}/lib</outputDirectory></configuration>
+          </execution>
+          <execution>
+            <id>tools</id>
+            <phase>process-classes</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/tools</outputDirectory>
+              <artifactItems>
+                <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><version>${kafka.version}</version></artifactItem>
+                <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-tools-api</artifactId><version>${kafka.version}</version></artifactItem>
+                <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-server-common</artifactId><version>${kafka.version}</version></artifactItem>
+                <artifactItem><groupId>net.sf.jopt-simple</groupId><artifactId>jopt-simple</artifactId><version>5.0.4</version></artifactItem>
+              </artifactItems>
+            </configuration>
           </execution>
           <execution>
             <id>clients</id>

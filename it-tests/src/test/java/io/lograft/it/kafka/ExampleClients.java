@@ -30,6 +30,8 @@ public final class ExampleClients {
             for (String version : List.of("2.1.1", "3.9.2", "4.4.0")) {
                 clients.add(new ExampleClient("java-" + version, java(clientOf(version), "Example")));
             }
+            clients.add(new ExampleClient(
+                    "console-tools", "env", "JAVA_HOME=" + System.getProperty("java.home"), program("tools/example")));
         }
         if (isBuilt("node")) {
             clients.add(new ExampleClient("kafkajs", "node", program("node/with-kafkajs.mjs"))
@@ -45,7 +47,7 @@ public final class ExampleClients {
                     new ExampleClient("kafka-python", python, program("python/with_kafka_python.py")).notIdempotent());
         }
         if (isBuilt("go")) {
-            clients.add(new ExampleClient("sarama", program("go/target/example")).notIdempotent());
+            clients.add(new ExampleClient("sarama", program("go/target/example")));
         }
         if (isBuilt("kcat")) {
             clients.add(new ExampleClient("kcat", program("kcat/example")));
