@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code bin/lograft} as a person starts it. What is built stays as it is here. */
 class LauncherTest {
@@ -139,6 +141,46 @@ class LauncherTest {
                         .orFail())
                 .contains("UseZGC")
                 .doesNotContain("UseSerialGC");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1, 512, -Xmx512m -XX:+UseSerialGC",
+        "2, 24576, -Xmx1024m -XX:+UseSerialGC",
+        "16, 8192, -Xmx1024m -XX:+UseSerialGC",
+        "4, 16384, -Xmx2048m -XX:+UseG1GC",
+        "16, 65536, -Xmx8192m -XX:+UseG1GC",
+        "96, 786432, -Xmx8192m -XX:+UseG1GC"
+    })
+    void heapAndCollectorFitTheMachine(int cores, int memoryMib, String expected) throws Exception {
+        String line = ". bin/jvm-options; options_for %d %d; echo $heap_options $collector_option";
+        assertThat(Shell.inRoot()
+                        .run(TIMEOUT, "sh", "-c", line.formatted(cores, memoryMib))
+                        .orFail())
+                .isEqualTo("-Xms64m " + expected + "\n");
+    }
+
+    @Test
+    void theLimitsOfAContainerCountWhereTheyAreBelowTheMachine() throws Exception {
+        Files.writeString(directory.resolve("cpu.max"), "50000 100000\n");
+        Files.writeString(directory.resolve("memory.max"), (300 << 20) + "\n");
+        String line = ". bin/jvm-options; control_group=$0; count_cores; count_memory; echo $cores $memory_mib";
+        assertThat(Shell.inRoot()
+                        .run(TIMEOUT, "sh", "-c", line, directory.toString())
+                        .orFail())
+                .isEqualTo("1 300\n");
+    }
+
+    @Test
+    void aCommandThatMovesRecordsHasTheOptimisingCompilerBehindOtherOptions() throws Exception {
+        Shell telling = shell.with("LOGRAFT_JAVA_OPTS", "-XX:+PrintCommandLineFlags");
+        assertThat(telling.run(TIMEOUT, LAUNCHER, "-b", "localhost:1", "--output=json", "perf", "--help")
+                        .orFail())
+                .contains("MaxHeapSize=" + (1 << 30))
+                .doesNotContain("TieredStopAtLevel");
+        assertThat(telling.run(TIMEOUT, LAUNCHER, "--security", "perf", "topic", "--help")
+                        .orFail())
+                .contains("TieredStopAtLevel=1");
     }
 
     private Shell.Result runInShell(String line) throws Exception {

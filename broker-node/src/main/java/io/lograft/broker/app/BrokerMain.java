@@ -214,6 +214,7 @@ public final class BrokerMain {
                 version(),
                 config.brokerId(),
                 changes.isEmpty() ? "none" : changes);
+        log.info("{}", Resources.ofThisProcess().describe());
         reading.notes().forEach(log::warn);
     }
 

@@ -54,12 +54,8 @@ import org.slf4j.LoggerFactory;
 public final class BrokerNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerNode.class);
     private static final String LOOPBACK = "127.0.0.1";
-    private static final int LOOPS = Math.max(2, Runtime.getRuntime().availableProcessors());
-    /**
-     * Each batch passes a network loop and a partition loop. More of them than cores only part what could be sent
-     * together.
-     */
-    private static final int WRITE_LOOPS = LOOPS / 2;
+    private static final int LOOPS = Resources.ofThisProcess().loops();
+    private static final int WRITE_LOOPS = Resources.ofThisProcess().writeLoops();
 
     private static final long DRAIN_MS_MAX = 10_000;
     private static final long HAND_OVER_MS_MAX = 3_000;

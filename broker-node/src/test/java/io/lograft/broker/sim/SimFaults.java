@@ -258,7 +258,8 @@ final class SimFaults {
 
     private void strikeDisk(Fault fault, SimMachine machine) throws IOException {
         switch (fault) {
-            case WIPE -> { if (isDispensable(machine) && !machine.storage().isMoving()) {
+            case WIPE -> {
+                if (isDispensable(machine) && !machine.storage().isMoving()) {
                     machine.crash();
                     SimDisk disk = machine.storage().anyDisk();
                     machine.storage().loseAllOn(disk);
@@ -266,7 +267,8 @@ final class SimFaults {
                     cluster.restartLater(machine);
                 }
             }
-            case FLIPPED_BIT -> { if (isDispensable(machine) && !machine.storage().isMoving()) {
+            case FLIPPED_BIT -> {
+                if (isDispensable(machine) && !machine.storage().isMoving()) {
                     machine.crash();
                     machine.storage().flipBit(anyPartition());
                     cluster.restartLater(machine);
