@@ -15,8 +15,8 @@
 #   make soak MINUTES=30  random faults every few seconds under load (SEED=… replays the draws, BROKERS=5, RATE=3000)
 #   make formation        100 new clusters on a machine kept busy, each of which loses a broker at once (STARTS=100 BUSY=4)
 #   make fuzz FUZZ=60      coverage-guided fuzzing, so many seconds for each target (TARGETS="DumpFuzz …", KEEP=1 keeps inputs)
-#   make bench RUNS=5     produce and consume on three brokers on this machine (bench/produce.sh says what can be set)
-#   make bench-kafka      Kafka's own load tools against Lograft and Kafka (bench/kafka-clients.sh says what can be set)
+#   make bench RUNS=5     produce, consume and latency on three brokers, beside Kafka (bench/compare.sh says what can be set)
+#   make bench-kafka      the part of it in which Kafka's own load tools run against both
 #   make bench-failover   how long clients cannot write when brokers go (bench/failover.sh says what can be set)
 #   make damage           every bit of every file of a log damaged, and 20,000 places of a larger one
 #   make bench-start      start to first acknowledged record, and idle memory (bench/start.sh)
@@ -93,10 +93,10 @@ fuzz:
 	KEEP=$(KEEP) broker-node/fuzz/run $(or $(FUZZ),60) $(TARGETS)
 
 bench:
-	bench/produce.sh
+	bench/compare.sh
 
 bench-kafka:
-	bench/kafka-clients.sh
+	SYSTEMS='Kafka Lograft' CASES='^(200 B|1 KiB)(, batches.*)?$$' bench/compare.sh
 
 bench-restart:
 	bench/restart.sh

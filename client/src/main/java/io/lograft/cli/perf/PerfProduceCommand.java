@@ -57,6 +57,12 @@ final class PerfProduceCommand implements Callable<Integer> {
     @Option(names = "--rate", paramLabel = "R", description = "Records per second. Default: flat out.")
     private double rate;
 
+    @Option(
+            names = "--warm-up-records",
+            paramLabel = "N",
+            description = "Write so many more first, which do not count. Default: 0.")
+    private long warmUpRecords;
+
     @Option(names = "--keyed", description = "Give the records 65,536 keys in turn. Default: no keys.")
     private boolean isKeyed;
 
@@ -79,6 +85,10 @@ final class PerfProduceCommand implements Callable<Integer> {
             ProducerOptions options = writeOptions.producer(spec);
             try (RecordSink sink = isNamed ? RecordSink.named(cluster, options) : RecordSink.plain(cluster, options);
                     RecordSource source = source()) {
+                ProduceTally warmUp = warmUp(sink, source, context);
+                if (warmUp.failedCount() > 0) {
+                    return fail(warmUp);
+                }
                 ProduceRun run = new ProduceRun(sink, topic, source, isKeyed);
                 Figures figures = measure(run, brokerCpu, context);
                 print(context, settings, run.tally(), figures);
@@ -101,6 +111,9 @@ final class PerfProduceCommand implements Callable<Integer> {
         if ((records != null && records <= 0) || rate < 0) {
             throw new ParameterException(spec.commandLine(), "--records and --rate must be positive");
         }
+        if (warmUpRecords < 0) {
+            throw new ParameterException(spec.commandLine(), "--warm-up-records must not be negative");
+        }
         if (isNamed && writeOptions.acks() != Acks.ALL) {
             throw new ParameterException(spec.commandLine(), "--named needs --acks all");
         }
@@ -110,6 +123,16 @@ final class PerfProduceCommand implements Callable<Integer> {
         return file == null
                 ? new RecordSource.FixedSize(ThreadLocalRandom.current().nextInt(), sizeBytes)
                 : new RecordSource.FileLines(file, records != null);
+    }
+
+    private ProduceTally warmUp(RecordSink sink, RecordSource source, CliContext context) throws IOException {
+        ProduceRun run = new ProduceRun(sink, topic, source, isKeyed);
+        if (warmUpRecords > 0) {
+            try (PerfProgress progress = new PerfProgress("warm-up", warmUpRecords, context.err())) {
+                run.run(warmUpRecords, rate, progress);
+            }
+        }
+        return run.tally();
     }
 
     private Figures measure(ProduceRun run, BrokerCpu brokerCpu, CliContext context) throws IOException {

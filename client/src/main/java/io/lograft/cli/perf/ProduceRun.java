@@ -64,7 +64,7 @@ final class ProduceRun {
     private void send(long number, byte[] value, long dueNs) {
         byte[] key = keys == null ? null : keys[(int) (number & (KEY_COUNT - 1))];
         bytes += value.length + (key == null ? 0 : key.length);
-        sink.send(ProducerRecord.of(topic, key, value), number, (written, failure) -> {
+        sink.send(ProducerRecord.of(topic, key, value), (written, failure) -> {
             if (failure == null) {
                 tally.acknowledged(written, dueNs);
             } else {

@@ -11,8 +11,7 @@ import java.util.UUID;
 /** The producer of a run, with a name or without. */
 interface RecordSink extends AutoCloseable {
 
-    /** Sends the record of this number; they count up from 0. */
-    void send(ProducerRecord record, long number, SendCallback callback);
+    void send(ProducerRecord record, SendCallback callback);
 
     /** Returns once all is acknowledged or failed. */
     void flush();
@@ -24,7 +23,7 @@ interface RecordSink extends AutoCloseable {
         Producer producer = cluster.producer(options);
         return new RecordSink() {
             @Override
-            public void send(ProducerRecord record, long number, SendCallback callback) {
+            public void send(ProducerRecord record, SendCallback callback) {
                 producer.send(record, callback);
             }
 
@@ -44,9 +43,11 @@ interface RecordSink extends AutoCloseable {
     static RecordSink named(Lograft cluster, ProducerOptions options) {
         NamedProducer producer = cluster.namedProducer("perf-" + UUID.randomUUID(), options);
         return new RecordSink() {
+            private long sequence;
+
             @Override
-            public void send(ProducerRecord record, long number, SendCallback callback) {
-                producer.send(record, number + 1, callback);
+            public void send(ProducerRecord record, SendCallback callback) {
+                producer.send(record, ++sequence, callback);
             }
 
             @Override

@@ -1,0 +1,135 @@
+# The clusters and load tools of compare.sh; to be sourced. The functions work on $system, by the settings of the present case.
+# shellcheck shell=bash disable=SC2154
+java=$("$home/bin/lograft" --build-tools)/bin/java
+data=$dir/data
+peer=${KAFKA_PEER:-}
+export PEER_HOME=${PEER_HOME:-$dir/kafka}
+systems=SDK
+[[ -z $peer ]] || systems=${SYSTEMS:-Kafka Lograft SDK}
+declare -A address pids directory
+
+# With TLS both use certificates of one authority, with clients and between brokers, and check every request's rights.
+start_all() {
+  local properties=$dir/kafka.properties own=$data/security/broker-1 secure=()
+  [[ $wire != TLS ]] || secure=(--secure)
+  find_ports
+  rm -rf "$data"
+  lograft local start --brokers 3 --dir "$data" --port "$port" "${secure[@]}" >&2
+  printf '%s\n' log.segment.delete.delay.ms=1000 group.initial.rebalance.delay.ms=0 > "$properties"
+  security='' client=()
+  if [[ $wire == TLS ]]; then
+    security=$data/security
+    client=(--command-config "$security/client.properties")
+    cat "$own/tls.key" "$own/tls.crt" > "$own/both.pem"
+    printf '%s\n' listener.security.protocol.map=PLAINTEXT:SSL,CONTROLLER:SSL ssl.client.auth=required \
+      ssl.keystore.type=PEM "ssl.keystore.location=$own/both.pem" ssl.truststore.type=PEM "ssl.truststore.location=$own/ca.crt" \
+      authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer \
+      'super.users=User:CN=admin;User:CN=broker-1' >> "$properties"
+  fi
+  address[Lograft]=127.0.0.1:$((port + 3))
+  pids[Lograft]=$(pgrep -f "BrokerMain.*$data/") directory[Lograft]=$data
+  pids[SDK]=${pids[Lograft]} directory[SDK]=$data
+  [[ -z $peer ]] || "$peer/setup.sh" >&2
+  if [[ $systems == *Kafka* ]]; then
+    EXTRA_PROPS=$properties "$peer/cluster.sh" start 3 >&2
+    address[Kafka]=$("$peer/cluster.sh" bootstrap)
+    pids[Kafka]=$(cat "$PEER_HOME"/run/*.pid) directory[Kafka]=$PEER_HOME/data
+  fi
+  # Lines of the sample log, joined and cut to 1 KiB: the tools' own records cannot be compressed.
+  tr '\n' ' ' < "$home/docs/samples/dpkg.log" | fold -b -w 1024 | sed '$d' > "$dir/text"
+}
+
+stop_all() {
+  local job
+  for job in $(jobs -p); do kill -- "-$job" 2> /dev/null || true; done
+  [[ -n $port ]] || return 0
+  lograft local stop --dir "$data" --port "$port" > /dev/null 2>&1 || true
+  [[ -z $peer ]] || "$peer/cluster.sh" stop
+  rm -rf "$data" "${PEER_HOME:?}/data"
+  port=
+}
+
+brokers_cpu_seconds() {
+  local pid
+  for pid in ${pids[$system]}; do sed 's/.*) //' "/proc/$pid/stat"; done \
+    | awk -v hz="$(getconf CLK_TCK)" '{ ticks += $12 + $13 } END { print ticks / hz }'
+}
+
+forget_cached_segments() {
+  sync
+  find "${directory[$system]}" -path "*/$topic-*/*.log" -exec dd if={} iflag=nocache count=0 status=none \;
+}
+
+# kafka_tool CLASS ARGUMENT…: in a JVM as Kafka's scripts start it.
+kafka_tool() {
+  "$java" -Xmx512m -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -Dpeer.log=ERROR \
+    "-Dlog4j2.configurationFile=$PEER_HOME/log4j2.xml" -cp "$PEER_HOME/libs/*" "org.apache.kafka.tools.$1" \
+    --bootstrap-server "${address[$system]}" --topic "$topic" "${client[@]}" "${@:2}" 2>> "$dir/tools.log"
+}
+
+create_topic() {
+  local minimum=min.insync.replicas=$((replicas > 1 ? 2 : 1))
+  if [[ $system == Kafka ]]; then
+    kafka_tool TopicCommand --create --partitions "$partitions" --replication-factor "$replicas" --config "$minimum"
+  else
+    lograft --security "$security" topic create "$topic" -p "$partitions" -r "$replicas" -c "$minimum"
+  fi > /dev/null
+  await_calm
+}
+
+delete_topic() {
+  if [[ $system == Kafka ]]; then kafka_tool TopicCommand --delete; else lograft --security "$security" topic delete "$topic"; fi > /dev/null
+  await_calm
+}
+
+# Brokers make and delete many partitions long after they have answered; that must not count for the next test.
+await_calm() {
+  local before
+  ((partitions > 6)) || return 0
+  for _ in {1..60}; do
+    before=$(brokers_cpu_seconds)
+    sleep 2
+    if awk "BEGIN { exit $(brokers_cpu_seconds) - $before > 0.5 }"; then return 0; fi
+  done
+}
+
+# Both print: records, records a second, the client's CPU seconds ("-" if unknown), and a writer's p50, p99 and p99.9 in ms.
+write_records() { if [[ $system == SDK ]]; then sdk_write; else kafka_write; fi; }
+read_records() { if [[ $system == SDK ]]; then sdk_perf consume; else kafka_read; fi; }
+
+sdk_write() {
+  local options=(--batch-bytes "$batch" --compression "$codec" --warm-up-records "$warm" ${keyed:+--keyed} ${rate:+--rate "$rate"})
+  if [[ $codec == none ]]; then options+=(--size "$size"); else options+=(--file "$dir/text"); fi
+  sdk_perf produce "${options[@]}"
+}
+
+# With the heap of Kafka's tools.
+sdk_perf() {
+  local json field
+  json=$(LOGRAFT_JAVA_OPTS="${LOGRAFT_JAVA_OPTS:-} -Xmx512m" lograft --security "$security" --output json \
+    perf "$1" "$topic" --records "$count" "${@:2}" 2>> "$dir/tools.log")
+  for field in records recordsPerSecond client p50 p99 p999; do
+    sed -n "s/.*\"$field\":\([0-9.E]*\).*/\1/p" <<< "$json"
+  done | paste -sd ' '
+}
+
+# timed COMMAND…: its last line, behind its CPU seconds.
+timed() {
+  local TIMEFORMAT='%U %S'
+  { time "$@"; } 2>&1 | tail -n 2 | awk 'NR == 1 { last = $0 } END { print $1 + $2, last }'
+}
+
+# All settings but these are the producer's defaults.
+kafka_write() {
+  local options=(--num-records $((warm + count)) --warmup-records "$warm" --throughput "${rate:--1}")
+  if [[ $codec == none ]]; then options+=(--record-size "$size"); else options+=(--payload-file "$dir/text"); fi
+  timed kafka_tool ProducerPerformance "${options[@]}" ${keyed:+--key-distribution range --record-key-range 65536} \
+    --command-property "batch.size=$batch" "compression.type=$codec" ${rate:+linger.ms=0} \
+    | awk -v warm="$warm" '{ sub(/steady state /, ""); print $2, $5, (warm ? "-" : $1), $17, $23, $26 }'
+}
+
+# Without the time to join the group. The last poll may bring more records than were asked for.
+kafka_read() {
+  timed kafka_tool ConsumerPerformance --num-records "$count" --hide-header --timeout 30000 \
+    | awk -F', *' -v count="$count" '{ print ($5 < count ? $5 : count), $10, $1 + 0 }'
+}
