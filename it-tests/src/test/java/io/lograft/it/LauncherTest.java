@@ -152,10 +152,10 @@ class LauncherTest {
         "16, 65536, -Xmx8192m -XX:+UseG1GC",
         "96, 786432, -Xmx8192m -XX:+UseG1GC"
     })
-    void heapAndCollectorFitTheMachine(int cores, int memoryMib, String expected) throws Exception {
-        String line = ". bin/jvm-options; options_for %d %d; echo $heap_options $collector_option";
+    void heapAndCollectorFitTheMachine(String cores, String memoryMib, String expected) throws Exception {
+        String line = ". bin/jvm-options; options_for $0 $1; echo $heap_options $collector_option";
         assertThat(Shell.inRoot()
-                        .run(TIMEOUT, "sh", "-c", line.formatted(cores, memoryMib))
+                        .run(TIMEOUT, "sh", "-c", line, cores, memoryMib)
                         .orFail())
                 .isEqualTo("-Xms64m " + expected + "\n");
     }
@@ -164,7 +164,9 @@ class LauncherTest {
     void theLimitsOfAContainerCountWhereTheyAreBelowTheMachine() throws Exception {
         Files.writeString(directory.resolve("cpu.max"), "50000 100000\n");
         Files.writeString(directory.resolve("memory.max"), (300 << 20) + "\n");
-        String line = ". bin/jvm-options; control_group=$0; count_cores; count_memory; echo $cores $memory_mib";
+        Files.writeString(Files.createDirectory(directory.resolve("service")).resolve("memory.max"), "max\n");
+        String line =
+                ". bin/jvm-options; count_cores; count_memory; keep_to_limits $0 /service; echo $cores $memory_mib";
         assertThat(Shell.inRoot()
                         .run(TIMEOUT, "sh", "-c", line, directory.toString())
                         .orFail())
