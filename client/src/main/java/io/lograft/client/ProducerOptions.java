@@ -78,7 +78,7 @@ public record ProducerOptions(
      */
     @FunctionalInterface
     public interface Partitioner {
-        /** By the key's murmur2 hash, as Kafka's Java client has it; without a key, one per batch. */
+        /** By the key's murmur2 hash, as Kafka's Java client has it; without a key, each in turn for up to a batch's bytes. */
         Partitioner STANDARD = (record, partitionCount) -> ProducerRecord.ANY_PARTITION;
 
         /** From 0 to the count minus 1, or {@link ProducerRecord#ANY_PARTITION} for the standard choice. */

@@ -17,7 +17,7 @@ import java.util.Objects;
  * <p>Immutable; the arrays are not copied until the record is sent, and must not change until then.
  */
 public final class ProducerRecord {
-    /** The client chooses: by the key's murmur2 hash, as Kafka's Java client has it; without a key, one per batch. */
+    /** The client chooses: by the key's murmur2 hash, as Kafka's Java client has it; without a key, each in turn. */
     public static final int ANY_PARTITION = -1;
 
     /** The time of sending. */

@@ -15,6 +15,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
@@ -44,6 +45,9 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
     static final int ANSWER_BYTES_MAX = 80 << 20;
 
     private static final int FLOW_CONTROL_WINDOW_BYTES = 1 << 20;
+    /** HTTP/2 hands the socket no more than the upper mark at a time; Netty's 64 KiB would cut each batch into writes. */
+    private static final WriteBufferWaterMark UNSENT_BYTES = new WriteBufferWaterMark(512 << 10, 1 << 20);
+
     private static final int CONNECT_TIMEOUT_MS = 2_000;
     /** gRPC allows no less. */
     private static final int KEEP_ALIVE_SECONDS = 10;
@@ -98,6 +102,7 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
         return builder.bossEventLoopGroup(eventLoops)
                 .workerEventLoopGroup(eventLoops)
                 .channelType(serverChannelType)
+                .withChildOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT_BYTES)
                 .directExecutor()
                 .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)

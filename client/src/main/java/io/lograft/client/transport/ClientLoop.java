@@ -8,6 +8,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollSocketChannel;
@@ -27,6 +28,9 @@ public final class ClientLoop implements AutoCloseable {
     static final int ON_READY_THRESHOLD_BYTES = 1 << 20;
 
     private static final int FLOW_CONTROL_WINDOW_BYTES = 1 << 20;
+
+    /** HTTP/2 hands the socket no more than the upper mark at a time; Netty's 64 KiB would cut each batch into writes. */
+    private static final WriteBufferWaterMark UNSENT_BYTES = new WriteBufferWaterMark(512 << 10, 1 << 20);
 
     private final EventLoopGroup group;
     private final EventLoop loop;
@@ -70,6 +74,7 @@ public final class ClientLoop implements AutoCloseable {
                 .eventLoopGroup(group)
                 .channelType(channelType)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMs)
+                .withOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT_BYTES)
                 .directExecutor()
                 .disableRetry()
                 .disableServiceConfigLookUp()

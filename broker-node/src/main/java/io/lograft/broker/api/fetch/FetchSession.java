@@ -66,6 +66,7 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
         this.loop = loop;
         this.observer = observer;
         observer.disableAutoRequest();
+        observer.setOnReadyThreshold(PARTITION_BYTES_DEFAULT);
         observer.setOnReadyHandler(this::wake);
         observer.setOnCancelHandler(() -> loop.execute(this::close));
         observer.request(1);

@@ -33,6 +33,9 @@ import org.slf4j.LoggerFactory;
 public final class ReplicationServer extends ReplicationServiceGrpc.ReplicationServiceImplBase {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationServer.class);
 
+    /** With gRPC's 32 KiB a partition would wait for the network thread after each batch. */
+    private static final int UNSENT_BYTES_MAX = 1 << 20;
+
     private final Supplier<String> clusterId;
     private final ReplicaInbox inbox;
     private final Map<Long, FollowerStream> streams = new ConcurrentHashMap<>();
@@ -67,6 +70,7 @@ public final class ReplicationServer extends ReplicationServiceGrpc.ReplicationS
 
         private Session(ServerCallStreamObserver<ReplicateResponse> observer) {
             this.observer = observer;
+            observer.setOnReadyThreshold(UNSENT_BYTES_MAX);
             observer.setOnReadyHandler(this::ready);
             observer.setOnCancelHandler(this::closed);
         }
