@@ -209,6 +209,10 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext ended) {
+        if (!isClosed) {
+            // A client's last requests are served, also those that a quota has held back.
+            mute(false);
+        }
         isClosed = true;
         if (frame != null) {
             memory.release(size);

@@ -117,6 +117,16 @@ final class KafkaConnectionTest {
     }
 
     @Test
+    void whatAMutedClientAskedForBeforeItWentIsStillDone() {
+        EmbeddedChannel channel = connect();
+        channel.pipeline().get(FrameDecoder.class).mute(true);
+        channel.writeInbound(heartbeat(1), heartbeat(2));
+        assertThat(begun).isEmpty();
+        channel.close();
+        assertThat(begun).extracting(Call::correlationId).containsExactly(1, 2);
+    }
+
+    @Test
     void aCallThatWantsNoAnswerLetsTheNextOneGoOn() {
         EmbeddedChannel channel = connect();
         channel.writeInbound(produce(1), heartbeat(2));
