@@ -59,6 +59,8 @@ public final class PartitionRuntime {
     private boolean isTouched;
     private boolean hasViewChanged;
     private long tickDueMs = Long.MAX_VALUE;
+    /** Null before the first one. */
+    private EventLoop.Timer tick;
     /** The checkpoint that is on disk; null as long as none of this replica is. */
     private LogDirectory.Checkpoint recorded;
 
@@ -272,12 +274,15 @@ public final class PartitionRuntime {
         long dueMs = replica.nextDeadlineMs();
         if (dueMs < tickDueMs) {
             tickDueMs = dueMs;
-            context.loop().schedule(dueMs - context.loop().clock().nowMs(), () -> tick(dueMs));
+            if (tick != null) {
+                tick.cancel();
+            }
+            tick = context.loop().schedule(dueMs - context.loop().clock().nowMs(), this::tick);
         }
     }
 
-    private void tick(long scheduledMs) {
-        if (isStopped || scheduledMs != tickDueMs) {
+    private void tick() {
+        if (isStopped) {
             return;
         }
         tickDueMs = Long.MAX_VALUE;
