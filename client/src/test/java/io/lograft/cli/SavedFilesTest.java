@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -141,6 +142,20 @@ class SavedFilesTest {
                         saved.expected.size() == 1 ? "1 record written" : saved.expected.size() + " records written")
                 .contains(saved.said)
                 .hasLineCount(saved.said.isEmpty() ? 1 : 2);
+    }
+
+    @Test
+    void theLinesOfAWarmUpAreWrittenAndNotCounted() throws IOException {
+        fake = new FakeCluster(1);
+        fake.createTopic("orders", 1);
+        String file = Files.writeString(directory.resolve("lines"), "a\nb\nc\n").toString();
+
+        assertThat(run("-o", "json", "perf", "produce", "orders", "--file", file, "--named", "--warm-up-records", "2"))
+                .as(err)
+                .isZero();
+
+        assertThat(written()).containsExactly("|a", "|b", "|c");
+        assertThat(out).contains("\"records\":1,");
     }
 
     @ParameterizedTest
