@@ -52,7 +52,7 @@ measure() {
   sync
   before=$(brokers_cpu_seconds)
   read -r records per_second client_cpu p50 p99 p999 <<< "$("$1")"
-  if [[ $records != "$count" ]]; then
+  if [[ ! $records =~ ^[0-9]+$ ]] || ((records < count)); then
     note "error: $system: $test of $name got ${records:-none} of $count records through; see $dir/tools.log"
     exit 1
   fi

@@ -128,8 +128,8 @@ kafka_write() {
     | awk -v warm="$warm" '{ sub(/steady state /, ""); print $2, $5, (warm ? "-" : $1), $17, $23, $26 }'
 }
 
-# Without the time to join the group. The last poll may bring more records than were asked for.
+# Without the time to join the group.
 kafka_read() {
   timed kafka_tool ConsumerPerformance --num-records "$count" --hide-header --timeout 30000 \
-    | awk -F', *' -v count="$count" '{ print ($5 < count ? $5 : count), $10, $1 + 0 }'
+    | awk -F', *' '{ print $5, $10, $1 + 0 }'
 }
