@@ -19,15 +19,15 @@ results=$dir/results-$(date +%Y%m%d-%H%M%S).tsv
 trap stop_all EXIT
 
 # Name | how it differs from `usual`. The first test of each fills the topic that the others read.
-usual='size=1024 count=400000 batch=131072 partitions=6 replicas=3 codec=none keyed= rate= warm=0 tests=produce only=Kafka,SDK'
+usual='size=1024 count=300000 batch=131072 partitions=6 replicas=3 codec=none keyed= rate= warm=0 tests=produce only=Kafka,SDK'
 readonly everyone=only=Kafka,Lograft,SDK
 cases="100 B | size=100 count=4000000 tests=produce,consume
 200 B | size=200 count=3000000 tests=produce,consume $everyone
 1 KiB | count=800000 tests=produce,consume,consume_cold,consume_beside_writes $everyone
 10 KiB | size=10240 count=60000 tests=produce,consume
 200 B, batches of 16 KiB | size=200 count=2000000 batch=16384 tests=produce,consume only=Kafka,Lograft
-1 KiB, batches of 16 KiB | batch=16384 tests=produce,consume only=Kafka,Lograft
-1 KiB, warm client | warm=400000
+1 KiB, batches of 16 KiB | count=400000 batch=16384 tests=produce,consume only=Kafka,Lograft
+1 KiB, warm client | warm=600000
 1 KiB, keyed | keyed=yes
 1 KiB of text, lz4 | codec=lz4
 1 KiB of text, zstd | codec=zstd
