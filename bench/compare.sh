@@ -109,11 +109,12 @@ run_case() {
   delete_topic
 }
 
-# Until a third or later round of writing is no more than 5 % faster than the best before it.
+# Until a third or later round is no more than 5 % faster than the best before it. With fewer records the start of the client
+# would hide that the brokers are still getting faster.
 warm_up() {
   local best=0 round written
   run=0 name=warm-up
-  set_case count=200000
+  SCALE=100 set_case count=600000
   for round in {1..10}; do
     topic=bench-$((++topics))
     create_topic

@@ -174,15 +174,14 @@ class LauncherTest {
     }
 
     @Test
-    void aCommandThatMovesRecordsHasTheOptimisingCompilerBehindOtherOptions() throws Exception {
+    void aCommandThatMovesRecordsHasItsHeapBehindOtherOptions() throws Exception {
         Shell telling = shell.with("LOGRAFT_JAVA_OPTS", "-XX:+PrintCommandLineFlags");
         assertThat(telling.run(TIMEOUT, LAUNCHER, "-b", "localhost:1", "--output=json", "perf", "--help")
                         .orFail())
-                .contains("MaxHeapSize=" + (1 << 30))
-                .doesNotContain("TieredStopAtLevel");
+                .contains("MaxHeapSize=" + (1 << 30));
         assertThat(telling.run(TIMEOUT, LAUNCHER, "--security", "perf", "topic", "--help")
                         .orFail())
-                .contains("TieredStopAtLevel=1");
+                .contains("MaxHeapSize=" + (256 << 20));
     }
 
     private Shell.Result runInShell(String line) throws Exception {
