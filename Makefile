@@ -25,7 +25,7 @@
 #   make bench-many       10,000 partitions on one broker and on each of three (bench/many.sh says what can be set)
 #   make bench-restart    how soon a broker with 50 GB in 1,000 partitions serves again (bench/restart.sh)
 #   make bench-compact    compaction next to Kafka's cleaner over the same files (bench/compact.sh)
-#   make profile          where the CPU time goes (bench/profile.sh)
+#   make profile          where a warm broker's CPU time goes, with flame graphs (bench/profile.sh)
 
 MVN := mvn -B -q
 export JAVA_HOME := $(shell bin/lograft --build-tools)
