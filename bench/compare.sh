@@ -9,6 +9,7 @@
 #   WIRES       "plaintext", the default, "TLS" or both
 #   SCALE       percent of the records of each case (100)
 #   BENCH_DIR   where data and results go (target/bench); data are deleted in the end
+# shellcheck disable=SC2154  # set_case assigns the settings
 set -euo pipefail
 
 # shellcheck source-path=SCRIPTDIR

@@ -31,7 +31,7 @@ import java.util.function.UnaryOperator;
 /**
  * The network threads of one broker and the settings that all its servers and channels share: one event-loop group for
  * everything, callbacks on its threads ({@code directExecutor}: so callbacks decode and hand over, they never block), a
- * fixed flow-control window of 1 MiB. {@code docs/benchmarks.md} has the measurements behind these values.
+ * fixed flow-control window of 1 MiB.
  */
 public final class GrpcTransport implements Dialer, AutoCloseable {
     /** Greatest size of one gRPC message from a client, in bytes. */
