@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /** The partitions that a consumer reads, each with its position. Owned by: the consumer's thread. */
 final class AssignedPartitions {
@@ -54,7 +55,7 @@ final class AssignedPartitions {
     }
 
     /** True if the application wants only records written from now on. */
-    boolean isFromNowOn() {
+    private boolean isFromNowOn() {
         return reset == LogEdge.LATEST;
     }
 
@@ -62,15 +63,16 @@ final class AssignedPartitions {
      * Reads on in a partition at an offset; where that is null, as the options say.
      *
      * @param fromNowOn where to begin if only records written from now on are wanted
-     * @param begins is then told where that is, or {@link ConsumerPartition#UNKNOWN} where the application seeks before
+     * @param lookup is then begun, and its result is told where that is, or {@link ConsumerPartition#UNKNOWN} where the
+     *     application seeks before
      */
-    void begin(TopicPartition partition, CommitPoint committed, LogPlace fromNowOn, LongConsumer begins) {
+    void begin(TopicPartition partition, CommitPoint committed, LogPlace fromNowOn, Supplier<LongConsumer> lookup) {
         ConsumerPartition added = new ConsumerPartition(partition, runtime, ++startedCount << 32);
         assigned.put(partition, added);
         if (committed != null) {
             added.resumeAt(committed.offset(), committed.leaderEpoch());
         } else if (isFromNowOn()) {
-            added.beginAt(fromNowOn, begins);
+            added.beginAt(fromNowOn, lookup.get());
         } else if (reset != null) {
             added.seek(reset);
         }

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -214,23 +215,14 @@ final class GroupParticipant {
         partitions.forEach((partition, start) -> {
             names.put(start.id(), partition);
             ids.put(partition, start.id());
-            if (start.committed() == null && reading.isFromNowOn()) {
-                runtime.awaitStart(start.id());
-            }
-            reading.begin(
-                    partition, start.committed(), start.fromNowOn(), offset -> runtime.foundStart(start.id(), offset));
+            reading.begin(partition, start.committed(), start.fromNowOn(), () -> awaitStart(start.id()));
         });
         listener.onAssigned(new TreeSet<>(partitions.keySet()));
     }
 
-    /** The group begins somewhere in a partition that the application chose. */
-    void awaitStart(PartitionId partition) {
-        runtime.awaitStart(partition);
-    }
-
-    /** The group begins here in such a partition. */
-    void foundStart(PartitionId partition, long offset) {
-        runtime.foundStart(partition, offset);
+    /** The group's start in the partition is being looked up; the result has to be told the offset. */
+    LongConsumer awaitStart(PartitionId partition) {
+        return runtime.awaitStart(partition);
     }
 
     private void revoke(Set<PartitionId> partitions, long timeoutMs) {

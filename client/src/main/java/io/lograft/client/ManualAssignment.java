@@ -2,6 +2,7 @@ package io.lograft.client;
 
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.fetch.LogEdge;
+import io.lograft.client.core.fetch.LogPlace;
 import io.lograft.client.core.group.CommitPoint;
 import io.lograft.client.core.group.GroupOffsets;
 import io.lograft.client.core.group.StartPositions;
@@ -88,13 +89,7 @@ final class ManualAssignment {
         // An application may leave partitions out on purpose, so the commits count only for one that came later.
         long oldestMs = progress.oldestMs().getOrDefault(topic.id(), StartPositions.NEVER);
         long sinceMs = topic.isAddedAfter(id.partition(), oldestMs) ? oldestMs : StartPositions.NEVER;
-        if (group != null && committed == null && assigned.isFromNowOn()) {
-            group.awaitStart(id);
-        }
-        assigned.begin(partition, committed, startPositions.of(partition.topic(), id, sinceMs), offset -> {
-            if (group != null) {
-                group.foundStart(id, offset);
-            }
-        });
+        LogPlace fromNowOn = startPositions.of(partition.topic(), id, sinceMs);
+        assigned.begin(partition, committed, fromNowOn, () -> group == null ? offset -> {} : group.awaitStart(id));
     }
 }

@@ -52,6 +52,7 @@ final class SimApplication {
     private boolean isWaiting;
 
     private long commitDueMs;
+    private long lastLookup;
 
     SimApplication(SimProcess process, String groupId, MemberCore member, Predicate<PartitionId> isAdded) {
         this.process = process;
@@ -103,7 +104,8 @@ final class SimApplication {
             process.reading().goesOn(groupId, start.id().partition(), reading.start);
             return;
         }
-        member.awaitStart(start.id());
+        long lookup = ++lastLookup;
+        member.awaitStart(start.id(), lookup);
         LogPlace place = process.mutation() == GroupMutation.NEW_PARTITIONS_FROM_THEIR_END
                 ? LogPlace.at(LogEdge.LATEST)
                 : start.fromNowOn();
@@ -119,7 +121,7 @@ final class SimApplication {
                 }
             });
             // It begins there all the same, whoever reads it next.
-            process.after(process.world().between(0, 5), () -> member.foundStart(start.id(), offset));
+            process.after(process.world().between(0, 5), () -> member.foundStart(start.id(), lookup, offset));
         });
     }
 

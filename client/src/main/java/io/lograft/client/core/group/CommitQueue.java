@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -33,12 +34,18 @@ public final class CommitQueue {
         record Done(long id, Failure failure) implements Effect {}
     }
 
-    private record Commit(long id, Map<PartitionId, CommitPoint> points, long deadlineMs) {
+    /** {@code withdrawal} says why some of its points are not sent; null: all are. */
+    private record Commit(long id, Map<PartitionId, CommitPoint> points, long deadlineMs, Failure withdrawal) {
         /** With the newer points in the partitions that it has. */
         private Commit with(Map<PartitionId, CommitPoint> newer) {
             Map<PartitionId, CommitPoint> updated = new HashMap<>(points);
             updated.replaceAll(newer::getOrDefault);
-            return new Commit(id, updated, deadlineMs);
+            return new Commit(id, updated, deadlineMs, withdrawal);
+        }
+
+        private Commit without(Set<PartitionId> partitions, Failure why) {
+            Map<PartitionId, CommitPoint> rest = new HashMap<>(points);
+            return rest.keySet().removeAll(partitions) ? new Commit(id, rest, deadlineMs, why) : this;
         }
     }
 
@@ -70,7 +77,7 @@ public final class CommitQueue {
             effects.add(new Effect.Done(
                     id, new Failure(ErrorCode.BUSY, WAITING_MAX + " commits wait for the coordinator already")));
         } else {
-            waiting.add(new Commit(id, Map.copyOf(points), deadlineMs));
+            waiting.add(new Commit(id, Map.copyOf(points), deadlineMs, null));
             tick(nowMs, effects);
         }
     }
@@ -78,7 +85,7 @@ public final class CommitQueue {
     /** The coordinator answered; {@code refused} has the partitions that it refused. */
     public void answered(Map<PartitionId, Failure> refused, long nowMs, List<Effect> effects) {
         for (Commit commit : sent) {
-            Failure failure = null;
+            Failure failure = commit.withdrawal();
             for (PartitionId partition : commit.points().keySet()) {
                 failure = failure == null ? refused.get(partition) : failure;
             }
@@ -119,6 +126,20 @@ public final class CommitQueue {
     public void failAll(Failure failure, List<Effect> effects) {
         failAll(sent, failure, effects);
         failAll(waiting, failure, effects);
+    }
+
+    /**
+     * Sends no more of what was committed in these partitions, and fails those commits; their other partitions are still
+     * sent. The member gets the partitions anew: under its new epoch the coordinator would take an offset from before.
+     */
+    public void withdraw(Set<PartitionId> partitions, Failure why, List<Effect> effects) {
+        for (List<Commit> commits : List.of(sent, waiting)) {
+            commits.replaceAll(commit -> commit.without(partitions, why));
+            List<Commit> emptied =
+                    commits.stream().filter(commit -> commit.points().isEmpty()).toList();
+            commits.removeAll(emptied);
+            emptied.forEach(commit -> effects.add(new Effect.Done(commit.id(), why)));
+        }
     }
 
     /** When {@link #tick} is due; Long.MAX_VALUE for never. */

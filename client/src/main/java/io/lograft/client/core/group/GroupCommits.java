@@ -1,17 +1,21 @@
 package io.lograft.client.core.group;
 
 import io.lograft.client.core.Failure;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Carries the commits of one consumer, one request after the other. Owned by: client loop. */
 final class GroupCommits {
     private static final long ATTEMPT_MS_MAX = 5_000;
+    private static final Failure ASSIGNED_ANEW = new Failure(
+            ErrorCode.ILLEGAL_GENERATION, "a partition was given up and assigned again before its commit got through");
 
     private final MemberPort port;
     private final Supplier<MemberPort.Committer> committer;
@@ -39,6 +43,13 @@ final class GroupCommits {
     void failAll(Failure failure) {
         List<CommitQueue.Effect> effects = new ArrayList<>();
         queue.failAll(failure, effects);
+        execute(effects);
+    }
+
+    /** These partitions are assigned anew, so pending commits of them are from an earlier assignment. */
+    void withdraw(Set<PartitionId> partitions) {
+        List<CommitQueue.Effect> effects = new ArrayList<>();
+        queue.withdraw(partitions, ASSIGNED_ANEW, effects);
         execute(effects);
     }
 

@@ -28,12 +28,12 @@ final class GroupStarts {
         this.commits = commits;
     }
 
-    void await(PartitionId partition) {
-        core.await(partition);
+    void await(PartitionId partition, long lookup) {
+        core.await(partition, lookup);
     }
 
-    void found(PartitionId partition, long offset) {
-        step(effects -> core.found(partition, offset, effects));
+    void found(PartitionId partition, long lookup, long offset) {
+        step(effects -> core.found(partition, lookup, offset, effects));
     }
 
     void forget(Collection<PartitionId> partitions) {

@@ -98,19 +98,22 @@ public final class MemberCore {
         pendingAssignments.acknowledgeLoss(step.partitions());
     }
 
-    /** The group, which has committed nothing in the partition, begins at an offset that is being looked up. */
-    public void awaitStart(PartitionId partition) {
+    /**
+     * The group, which has committed nothing in the partition, begins at an offset that is being looked up. Each lookup
+     * has a number of its own.
+     */
+    public void awaitStart(PartitionId partition, long lookup) {
         if (!pendingAssignments.isAnyLost(Set.of(partition))) {
-            starts.await(partition);
+            starts.await(partition, lookup);
         }
     }
 
     /** The group begins here: commits that. Below 0: it begins where the application says. */
-    public void foundStart(PartitionId partition, long offset) {
+    public void foundStart(PartitionId partition, long lookup, long offset) {
         if (offset < 0) {
             starts.forget(List.of(partition));
         } else {
-            starts.found(partition, offset);
+            starts.found(partition, lookup, offset);
         }
     }
 
@@ -217,6 +220,7 @@ public final class MemberCore {
         } else if (effect instanceof MemberEffect.Call call) {
             port.call(call, timeoutMs(call.call()), this::step);
         } else if (effect instanceof MemberEffect.Assign assign) {
+            commits.withdraw(assign.partitions());
             pendingAssignments.add(assign.partitions());
             fetchStarts();
         } else if (effect instanceof MemberEffect.Revoke revoke) {

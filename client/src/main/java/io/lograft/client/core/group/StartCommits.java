@@ -39,8 +39,8 @@ public final class StartCommits {
 
     private record Waiter(long number, Set<PartitionId> partitions, long untilMs) {}
 
-    /** Being looked for. */
-    private final Set<PartitionId> awaited = new HashSet<>();
+    /** Being looked for, by the lookup of this number. */
+    private final Map<PartitionId, Long> awaited = new HashMap<>();
     /** Found and not durable yet. */
     private final Map<PartitionId, CommitPoint> found = new HashMap<>();
 
@@ -49,14 +49,17 @@ public final class StartCommits {
     private boolean isUnderWay;
     private long commitDueMs = Long.MAX_VALUE;
 
-    /** The group begins somewhere in this partition, which is being found out. */
-    public void await(PartitionId partition) {
-        awaited.add(partition);
+    /** The group begins somewhere in this partition, which the lookup of this number finds out. */
+    public void await(PartitionId partition, long lookup) {
+        awaited.put(partition, lookup);
     }
 
-    /** The group begins here, unless the partition is another's by now, or the application has set a position. */
-    public void found(PartitionId partition, long offset, List<Effect> effects) {
-        if (awaited.remove(partition)) {
+    /**
+     * The group begins here, unless the partition is another's by now, or the application has set a position. A slow
+     * lookup may end after the partition has come back, when its reader begins by a newer one.
+     */
+    public void found(PartitionId partition, long lookup, long offset, List<Effect> effects) {
+        if (awaited.remove(partition, lookup)) {
             found.put(partition, new CommitPoint(offset, -1, ""));
             commit(effects);
         }
@@ -65,7 +68,7 @@ public final class StartCommits {
     /** Others read these partitions, or soon will. */
     public void forget(Collection<PartitionId> partitions, List<Effect> effects) {
         replaced.keySet().removeAll(partitions);
-        awaited.removeAll(partitions);
+        awaited.keySet().removeAll(partitions);
         found.keySet().removeAll(partitions);
         releaseWaiters(effects);
     }
@@ -73,7 +76,7 @@ public final class StartCommits {
     /** The application says itself how far it is; {@link #applicationCommitted} has to follow. */
     public void applicationCommits(Map<PartitionId, CommitPoint> points) {
         points.forEach((partition, point) -> {
-            boolean isFirst = awaited.remove(partition) || found.remove(partition) != null;
+            boolean isFirst = awaited.remove(partition) != null || found.remove(partition) != null;
             int openCommits =
                     replaced.containsKey(partition) ? replaced.get(partition).openCommits() : 0;
             if (isFirst || openCommits > 0) {
@@ -110,7 +113,7 @@ public final class StartCommits {
 
     /** All in which nothing is durable yet. */
     public Set<PartitionId> open() {
-        Set<PartitionId> all = new HashSet<>(awaited);
+        Set<PartitionId> all = new HashSet<>(awaited.keySet());
         all.addAll(found.keySet());
         all.addAll(replaced.keySet());
         return all;

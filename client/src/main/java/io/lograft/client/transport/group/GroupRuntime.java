@@ -29,9 +29,11 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 /**
  * Runs a {@link MemberCore} on the client loop and over gRPC, so that a consumer stays in its group whether its
@@ -45,6 +47,7 @@ public final class GroupRuntime {
     private final Runnable onStep;
     private final Coordinator coordinator;
     private final MemberCore member;
+    private final AtomicLong lastLookup = new AtomicLong();
     private final Consumer<ClusterView> onView;
     private final Queue<GroupStep> steps = new ConcurrentLinkedQueue<>();
     /** Since when the application does not poll. */
@@ -94,12 +97,11 @@ public final class GroupRuntime {
         loop.execute(() -> member.acknowledgeLoss(step));
     }
 
-    public void awaitStart(PartitionId partition) {
-        loop.execute(() -> member.awaitStart(partition));
-    }
-
-    public void foundStart(PartitionId partition, long offset) {
-        loop.execute(() -> member.foundStart(partition, offset));
+    /** The group's start in the partition is being looked up; the result has to be told the offset. */
+    public LongConsumer awaitStart(PartitionId partition) {
+        long lookup = lastLookup.incrementAndGet();
+        loop.execute(() -> member.awaitStart(partition, lookup));
+        return offset -> loop.execute(() -> member.foundStart(partition, lookup, offset));
     }
 
     /** The application is in poll. */

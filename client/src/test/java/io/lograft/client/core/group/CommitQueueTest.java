@@ -12,6 +12,7 @@ import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class CommitQueueTest {
@@ -156,6 +157,24 @@ class CommitQueueTest {
         assertThat(take()).as("the first is still on its way").isEmpty();
         queue.answered(Map.of(), nowMs, effects);
         assertThat(take()).containsExactly(new Send(Map.of(A, at(3))));
+    }
+
+    @Test
+    void aPartitionThatIsAssignedAnewGetsNoOffsetFromBefore() {
+        Failure anew = new Failure(ErrorCode.ILLEGAL_GENERATION, "assigned anew");
+        add(1, Map.of(A, at(88)));
+        add(2, Map.of(A, at(90), B, at(10)));
+        add(3, Map.of(B, at(11)));
+        queue.refused(LOST, nowMs, effects);
+        take();
+
+        queue.withdraw(Set.of(A), anew, effects);
+        assertThat(take()).containsExactly(new Done(1, anew));
+
+        queue.tick(queue.dueMs(), effects);
+        assertThat(take()).containsExactly(new Send(Map.of(B, at(11))));
+        queue.answered(Map.of(), nowMs, effects);
+        assertThat(take()).containsExactly(new Done(2, anew), new Done(3, null));
     }
 
     @Test

@@ -25,11 +25,11 @@ class StartCommitsTest {
 
     @Test
     void whoGivesAPartitionUpWaitsUntilItsStartIsDurable() {
-        starts.await(A);
+        starts.await(A, 1);
         starts.hold(1, List.of(A), 0, effects);
         assertThat(take()).isEmpty();
 
-        starts.found(A, 7, effects);
+        starts.found(A, 1, 7, effects);
         assertThat(take()).containsExactly(new Commit(Map.of(A, at(7))));
         starts.committed(Map.of(A, at(7)), null, 10, effects);
 
@@ -39,9 +39,21 @@ class StartCommitsTest {
     }
 
     @Test
+    void aLookupFromBeforeThePartitionCameBackIsNotItsStart() {
+        starts.await(A, 1);
+        starts.forget(List.of(A), effects);
+        starts.await(A, 2);
+
+        starts.found(A, 1, 200, effects);
+        starts.found(A, 2, 156, effects);
+
+        assertThat(take()).containsExactly(new Commit(Map.of(A, at(156))));
+    }
+
+    @Test
     void theWaitEndsWhereNothingCanBeCommitted() {
-        starts.await(A);
-        starts.found(A, 7, effects);
+        starts.await(A, 1);
+        starts.found(A, 1, 7, effects);
         take();
         starts.hold(1, List.of(A), 0, effects);
         starts.committed(Map.of(A, at(7)), LOST, 10, effects);
@@ -83,19 +95,19 @@ class StartCommitsTest {
     void nothingIsCommittedOfWhatOthersRead() {
         found(A, 7);
         starts.applicationCommits(Map.of(A, at(9)));
-        starts.await(B);
+        starts.await(B, 1);
 
         starts.forget(starts.open(), effects);
         starts.applicationCommitted(Set.of(A), false, effects);
-        starts.found(B, 3, effects);
+        starts.found(B, 1, 3, effects);
 
         assertThat(take()).isEmpty();
     }
 
     /** Its commit is on its way, and fails. */
     private void found(PartitionId partition, long offset) {
-        starts.await(partition);
-        starts.found(partition, offset, effects);
+        starts.await(partition, 1);
+        starts.found(partition, 1, offset, effects);
         starts.committed(Map.of(partition, at(offset)), LOST, 0, effects);
         take();
     }
