@@ -21,6 +21,8 @@ final class ClassicMember {
     /** How long a member whose connection broke has to make contact. */
     static final long CONNECTION_GRACE_MS = 1_000;
 
+    private static final int NONE_MISSED = Integer.MAX_VALUE;
+
     private final MemberIdentity identity;
     private final long joinedAtMs;
     private Timeouts timeouts;
@@ -32,7 +34,7 @@ final class ClassicMember {
     private boolean owesSync;
     private boolean hasJoined;
     private boolean hasMadeContact;
-    private boolean hasMissedJoin;
+    private int firstMissedGeneration = NONE_MISSED;
 
     private enum Wait {
         NONE,
@@ -205,15 +207,20 @@ final class ClassicMember {
 
     /** True for a static member that was away when the present generation formed, and has not joined it since. */
     boolean hasMissedJoin() {
-        return hasMissedJoin;
+        return firstMissedGeneration != NONE_MISSED;
     }
 
-    void missedJoin() {
-        hasMissedJoin = true;
+    /** True where this member has been away since that generation formed, or longer. */
+    boolean hasMissed(int generation) {
+        return hasMissedJoin() && generation >= firstMissedGeneration;
+    }
+
+    void missedJoin(int generation) {
+        firstMissedGeneration = Math.min(firstMissedGeneration, generation);
     }
 
     void joinedGeneration() {
-        hasMissedJoin = false;
+        firstMissedGeneration = NONE_MISSED;
     }
 
     void hasSynced() {

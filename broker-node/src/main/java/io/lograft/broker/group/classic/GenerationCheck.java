@@ -23,11 +23,18 @@ final class GenerationCheck {
 
     /** Why it may not; empty: it may. */
     Optional<Refused> refusal(MemberRef member) {
-        // Only a member that joined after the last assignment knows a later generation.
-        Optional<Refused> refusal = member.generation() > rebalance.generationId()
+        Optional<Refused> refusal = mayBeNewer(member)
                 ? members.refusalOfNewer(member.memberId(), member.instanceId())
                 : members.refusal(member.memberId(), member.instanceId());
         return refusal.or(() -> otherGeneration(member)).or(() -> otherAttempt(member));
+    }
+
+    /** Only a member that joined later knows a generation which the holder of its instance id has not joined. */
+    private boolean mayBeNewer(MemberRef member) {
+        return member.generation() > rebalance.generationId()
+                || members.findStatic(member.instanceId())
+                        .filter(holder -> holder.hasMissed(member.generation()))
+                        .isPresent();
     }
 
     private Optional<Refused> otherGeneration(MemberRef member) {

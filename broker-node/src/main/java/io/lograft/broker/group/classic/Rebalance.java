@@ -163,7 +163,7 @@ final class Rebalance {
                 member.joinedGeneration();
                 member.answer(joined(member), context);
             } else {
-                member.missedJoin();
+                member.missedJoin(generationId);
             }
         }
     }

@@ -177,4 +177,22 @@ class SyncHandlerTest {
         s.join();
         assertThat(group.synced(s.sync())).isEqualTo("01");
     }
+
+    @Test
+    void aSuccessorThatOnlyTheFormerCoordinatorKnewIsNotFencedByItsAbsentPredecessor() {
+        ClassicClient former = group.staticClient("s", "i1");
+        former.timeouts = new Timeouts(60_000, 2_000);
+        a.timeouts = former.timeouts;
+        group.becomeStable(a, former);
+        a.join();
+        ClassicClient successor = group.staticClient("t", "i1");
+        successor.join();
+        group.changeCoordinator();
+        a.join();
+        group.pass(2_000);
+        a.sync("a-1=02", "s-2=01");
+        assertThat(successor.generation).isEqualTo(a.generation);
+
+        group.assertRefused(successor.sync(), ErrorCode.UNKNOWN_MEMBER);
+    }
 }
