@@ -6,16 +6,17 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.lograft.broker.access.SecurityMode;
+import io.lograft.client.transport.Http2Tuning;
 import io.lograft.model.BrokerId;
 import io.lograft.wire.CallHeaders;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
@@ -30,8 +31,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * The network threads of one broker and the settings that all its servers and channels share: one event-loop group for
- * everything, callbacks on its threads ({@code directExecutor}: so callbacks decode and hand over, they never block), a
- * fixed flow-control window of 1 MiB.
+ * everything, callbacks on its threads ({@code directExecutor}: so callbacks decode and hand over, they never block).
  */
 public final class GrpcTransport implements Dialer, AutoCloseable {
     /** Greatest size of one gRPC message from a client, in bytes. */
@@ -43,10 +43,6 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
      * broker follows all partitions of that leader, again and again.
      */
     static final int ANSWER_BYTES_MAX = 80 << 20;
-
-    private static final int FLOW_CONTROL_WINDOW_BYTES = 1 << 20;
-    /** HTTP/2 hands the socket no more than the upper mark at a time; Netty's 64 KiB would cut each batch into writes. */
-    private static final WriteBufferWaterMark UNSENT_BYTES = new WriteBufferWaterMark(512 << 10, 1 << 20);
 
     private static final int CONNECT_TIMEOUT_MS = 2_000;
     /** gRPC allows no less. */
@@ -61,8 +57,8 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
     private final UnaryOperator<NettyChannelBuilder> dialling;
     private final Origins origins = new Origins();
     private final EventLoopGroup eventLoops;
-    private final Class<? extends ServerChannel> serverChannelType;
-    private final Class<? extends Channel> channelType;
+    private final ChannelFactory<ServerChannel> serverSockets;
+    private final ChannelFactory<Channel> sockets;
 
     /** Starts {@code threads} network threads: epoll where the platform has it. */
     public GrpcTransport(int threads) {
@@ -86,25 +82,22 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
         this.dialling = dialling;
         if (Epoll.isAvailable()) {
             eventLoops = new MultiThreadIoEventLoopGroup(threads, EpollIoHandler.newFactory());
-            serverChannelType = EpollServerSocketChannel.class;
-            channelType = EpollSocketChannel.class;
+            serverSockets = EpollServerSocketChannel::new;
+            sockets = EpollSocketChannel::new;
         } else {
             eventLoops = new MultiThreadIoEventLoopGroup(threads, NioIoHandler.newFactory());
-            serverChannelType = NioServerSocketChannel.class;
-            channelType = NioSocketChannel.class;
+            serverSockets = NioServerSocketChannel::new;
+            sockets = NioSocketChannel::new;
         }
     }
 
     /** A builder for a server that listens at the address. */
     public NettyServerBuilder server(InetSocketAddress address) {
-        NettyServerBuilder builder = NettyServerBuilder.forAddress(address);
+        NettyServerBuilder builder = Http2Tuning.applyTo(NettyServerBuilder.forAddress(address), serverSockets);
         tls.ifPresent(present -> builder.protocolNegotiator(present.forGrpc()));
         return builder.bossEventLoopGroup(eventLoops)
                 .workerEventLoopGroup(eventLoops)
-                .channelType(serverChannelType)
-                .withChildOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT_BYTES)
                 .directExecutor()
-                .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .maxInboundMetadataSize(HEADER_BYTES_MAX)
                 .permitKeepAliveTime(1, TimeUnit.SECONDS)
@@ -113,7 +106,7 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
 
     /** For a server that speaks another protocol than gRPC, on the same threads. */
     public ServerBootstrap plainServer() {
-        return new ServerBootstrap().group(eventLoops).channel(serverChannelType);
+        return new ServerBootstrap().group(eventLoops).channelFactory(serverSockets);
     }
 
     /**
@@ -134,13 +127,11 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
      */
     @Override
     public ManagedChannel channel(String host, int port) {
-        return dialling.apply(NettyChannelBuilder.forAddress(host, port))
+        return dialling.apply(Http2Tuning.applyTo(NettyChannelBuilder.forAddress(host, port), sockets))
                 .eventLoopGroup(eventLoops)
-                .channelType(channelType)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
                 .directExecutor()
                 .disableRetry()
-                .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
                 .maxInboundMessageSize(ANSWER_BYTES_MAX)
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(UNANSWERED_SECONDS_MAX, TimeUnit.SECONDS)

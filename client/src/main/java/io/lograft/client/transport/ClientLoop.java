@@ -4,11 +4,11 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lograft.client.core.ServerAddress;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollSocketChannel;
@@ -27,14 +27,9 @@ public final class ClientLoop implements AutoCloseable {
     /** A stream takes about this much before it is no longer ready. */
     static final int ON_READY_THRESHOLD_BYTES = 1 << 20;
 
-    private static final int FLOW_CONTROL_WINDOW_BYTES = 1 << 20;
-
-    /** HTTP/2 hands the socket no more than the upper mark at a time; Netty's 64 KiB would cut each batch into writes. */
-    private static final WriteBufferWaterMark UNSENT_BYTES = new WriteBufferWaterMark(512 << 10, 1 << 20);
-
     private final EventLoopGroup group;
     private final EventLoop loop;
-    private final Class<? extends Channel> channelType;
+    private final ChannelFactory<Channel> sockets;
 
     public ClientLoop() {
         boolean isEpoll = Epoll.isAvailable();
@@ -42,7 +37,7 @@ public final class ClientLoop implements AutoCloseable {
         group = new MultiThreadIoEventLoopGroup(
                 1, threads, isEpoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
         loop = group.next();
-        channelType = isEpoll ? EpollSocketChannel.class : NioSocketChannel.class;
+        sockets = isEpoll ? EpollSocketChannel::new : NioSocketChannel::new;
     }
 
     /** Milliseconds of a monotonic clock, the same for all threads. */
@@ -70,15 +65,13 @@ public final class ClientLoop implements AutoCloseable {
     }
 
     ManagedChannel channel(ServerAddress address, int connectTimeoutMs, ChannelSecurity security) {
-        return security.applyTo(NettyChannelBuilder.forAddress(address.host(), address.port()))
+        return security.applyTo(
+                        Http2Tuning.applyTo(NettyChannelBuilder.forAddress(address.host(), address.port()), sockets))
                 .eventLoopGroup(group)
-                .channelType(channelType)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMs)
-                .withOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT_BYTES)
                 .directExecutor()
                 .disableRetry()
                 .disableServiceConfigLookUp()
-                .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .keepAliveTime(10, TimeUnit.SECONDS)
                 .keepAliveTimeout(5, TimeUnit.SECONDS)

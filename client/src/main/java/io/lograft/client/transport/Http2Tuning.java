@@ -1,0 +1,96 @@
+package io.lograft.client.transport;
+
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyServerBuilder;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.CompositeByteBuf;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Settings;
+
+/**
+ * Fits gRPC's connections to batches of records, at clients and brokers alike. HTTP/2 and Netty work in pieces of 16 to
+ * 64 KiB by themselves, and a piece costs more CPU time than its bytes do.
+ */
+public final class Http2Tuning {
+    private static final int FLOW_CONTROL_WINDOW_BYTES = 1 << 20;
+    private static final int FRAME_BYTES_MAX = 256 << 10;
+    private static final int READS_PER_TURN = 4;
+
+    /** HTTP/2 hands the socket no more than the upper mark at a time. */
+    private static final WriteBufferWaterMark UNSENT_BYTES = new WriteBufferWaterMark(512 << 10, 1 << 20);
+
+    /** A frame that trickles in must not hold a buffer for each of its bytes. */
+    static final int PIECES_MAX = 16;
+
+    private Http2Tuning() {}
+
+    /** For a client whose sockets come from the factory. */
+    public static NettyChannelBuilder applyTo(NettyChannelBuilder client, ChannelFactory<Channel> sockets) {
+        return client.flowControlWindow(FLOW_CONTROL_WINDOW_BYTES).channelFactory(() -> tuned(sockets.newChannel()));
+    }
+
+    /** For a server whose listening sockets come from the factory. */
+    public static NettyServerBuilder applyTo(NettyServerBuilder server, ChannelFactory<ServerChannel> sockets) {
+        return server.flowControlWindow(FLOW_CONTROL_WINDOW_BYTES).channelFactory(() -> {
+            ServerChannel listening = sockets.newChannel();
+            listening.pipeline().addLast(new Acceptor());
+            return listening;
+        });
+    }
+
+    private static Channel tuned(Channel connection) {
+        connection
+                .config()
+                .setWriteBufferWaterMark(UNSENT_BYTES)
+                .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(64, 2 << 10, FRAME_BYTES_MAX)
+                        .maxMessagesPerRead(READS_PER_TURN));
+        connection.pipeline().addLast(new LargeFrames());
+        return connection;
+    }
+
+    /** Joins the reads of a frame by reference; Netty would copy each read that follows an unfinished frame. */
+    static ByteBuf joined(ByteBufAllocator allocator, ByteBuf before, ByteBuf read) {
+        ByteBuf all = ByteToMessageDecoder.COMPOSITE_CUMULATOR.cumulate(allocator, before, read);
+        if (!(all instanceof CompositeByteBuf pieces) || pieces.numComponents() <= PIECES_MAX) {
+            return all;
+        }
+        try {
+            return allocator.buffer(all.readableBytes()).writeBytes(all);
+        } finally {
+            all.release();
+        }
+    }
+
+    private static final class Acceptor extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object accepted) {
+            context.fireChannelRead(tuned((Channel) accepted));
+        }
+    }
+
+    /** gRPC has no option for the size of frames, so the peer is told by a second SETTINGS frame, once HTTP/2 has begun. */
+    private static final class LargeFrames extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelReadComplete(ChannelHandlerContext context) {
+            ChannelHandlerContext http2 = context.pipeline().context(Http2ConnectionHandler.class);
+            if (http2 != null) {
+                Http2ConnectionHandler handler = (Http2ConnectionHandler) http2.handler();
+                handler.setCumulator(Http2Tuning::joined);
+                handler.encoder()
+                        .writeSettings(http2, new Http2Settings().maxFrameSize(FRAME_BYTES_MAX), http2.newPromise());
+                context.pipeline().remove(this);
+            }
+            // Flushes the settings, too.
+            context.fireChannelReadComplete();
+        }
+    }
+}
