@@ -3,16 +3,20 @@ package io.lograft.client.transport;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.lograft.client.core.fetch.FetchCredit;
 import io.lograft.proto.v1.FetchRequest;
 import io.lograft.proto.v1.FetchResponse;
 import io.lograft.proto.v1.FetchServiceGrpc;
 import io.lograft.proto.v1.FetchedPartition;
+import io.lograft.wire.SharedAnswers;
 
 /** The fetch session with one broker. Changes are gathered and sent at {@link #flush}. Owned by: client loop. */
 final class FetchStream extends ClientCall.Listener<FetchResponse> {
     private static final int MESSAGES_ASKED = 4;
+    private static final MethodDescriptor<FetchRequest, FetchResponse> FETCH =
+            SharedAnswers.of(FetchServiceGrpc.getFetchMethod(), FetchResponse.parser());
 
     private final ConsumerRuntime runtime;
     private final int broker;
@@ -25,7 +29,7 @@ final class FetchStream extends ClientCall.Listener<FetchResponse> {
         this.runtime = runtime;
         this.broker = broker;
         this.credit = credit;
-        this.call = channel.newCall(FetchServiceGrpc.getFetchMethod(), CallOptions.DEFAULT);
+        this.call = channel.newCall(FETCH, CallOptions.DEFAULT);
         this.next = FetchRequest.newBuilder().setCreditBytes(credit.open()).setMaxPartitionBytes(maxPartitionBytes);
     }
 

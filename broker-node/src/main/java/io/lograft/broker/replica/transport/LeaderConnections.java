@@ -1,7 +1,10 @@
 package io.lograft.broker.replica.transport;
 
+import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.replica.ReplicaEvent;
@@ -12,6 +15,7 @@ import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.ReplicateRequest;
 import io.lograft.proto.v1.ReplicateResponse;
 import io.lograft.proto.v1.ReplicationServiceGrpc;
+import io.lograft.wire.SharedAnswers;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,6 +36,8 @@ import org.slf4j.LoggerFactory;
  * is owned by the loop given to it; the public methods may be called by any thread.
  */
 public final class LeaderConnections implements AutoCloseable {
+    private static final MethodDescriptor<ReplicateRequest, ReplicateResponse> REPLICATE =
+            SharedAnswers.of(ReplicationServiceGrpc.getReplicateMethod(), ReplicateResponse.parser());
     private static final Logger LOG = LoggerFactory.getLogger(LeaderConnections.class);
     private static final long RETRY_MS_MIN = 50;
     private static final long RETRY_MS_MAX = 1_000;
@@ -186,7 +192,8 @@ public final class LeaderConnections implements AutoCloseable {
             }
             channel.get().resetConnectBackoff();
             stream = new LeaderStream(++lastStreamId, leader.id, kind);
-            ReplicationServiceGrpc.newStub(channel.get()).replicate(new Responses(this, stream));
+            ClientCalls.asyncBidiStreamingCall(
+                    channel.get().newCall(REPLICATE, CallOptions.DEFAULT), new Responses(this, stream));
             stream.greet(hello.get().toBuilder()
                     .setKind(StreamMessages.toProto(kind))
                     .build());

@@ -1,0 +1,56 @@
+package io.lograft.wire;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
+import io.grpc.KnownLength;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.io.IOException;
+import java.io.InputStream;
+
+/**
+ * Reads answers that are mostly records with one copy, where gRPC makes two. All bytes fields of an answer share one
+ * array, so a field that is kept keeps the whole answer in memory.
+ */
+public final class SharedAnswers<A> implements MethodDescriptor.Marshaller<A> {
+    private final MethodDescriptor.Marshaller<A> usual;
+    private final Parser<A> parser;
+
+    private SharedAnswers(MethodDescriptor.Marshaller<A> usual, Parser<A> parser) {
+        this.usual = usual;
+        this.parser = parser;
+    }
+
+    /** The same method, with its answers read in this way. */
+    public static <Q, A> MethodDescriptor<Q, A> of(MethodDescriptor<Q, A> method, Parser<A> parser) {
+        return method.toBuilder()
+                .setResponseMarshaller(new SharedAnswers<>(method.getResponseMarshaller(), parser))
+                .build();
+    }
+
+    @Override
+    public InputStream stream(A answer) {
+        return usual.stream(answer);
+    }
+
+    @Override
+    public A parse(InputStream message) {
+        if (!(message instanceof KnownLength)) {
+            return usual.parse(message);
+        }
+        try {
+            byte[] bytes = new byte[message.available()];
+            int size = message.readNBytes(bytes, 0, bytes.length);
+            CodedInputStream fields =
+                    UnsafeByteOperations.unsafeWrap(bytes, 0, size).newCodedInput();
+            fields.enableAliasing(true);
+            return parser.parseFrom(fields);
+        } catch (IOException invalid) {
+            throw Status.INTERNAL
+                    .withDescription("the answer is no valid protobuf message")
+                    .withCause(invalid)
+                    .asRuntimeException();
+        }
+    }
+}
