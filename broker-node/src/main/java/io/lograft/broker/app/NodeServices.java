@@ -27,6 +27,7 @@ import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.broker.service.DirectoryOperations;
 import io.lograft.broker.service.LeadershipBarrier;
+import io.lograft.broker.service.ReadBuffers;
 import io.lograft.broker.transport.PeerChannels;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +84,8 @@ final class NodeServices {
                         new ProduceServiceApi.Environment(shared.intakes(), parts.facts(), shared.limits()),
                         shared.producerIds()),
                 new FetchServiceApi(
-                        new FetchSession.Environment(parts.registry(), parts.facts(), shared.judge(), metrics),
+                        new FetchSession.Environment(
+                                parts.registry(), parts.facts(), shared.judge(), metrics, ReadBuffers.onHeap()),
                         threads.fetch()),
                 new MetadataServiceApi(
                         state, watches, offsets, new LogStates(state.self(), offsets, parts.peers()::channelTo)),

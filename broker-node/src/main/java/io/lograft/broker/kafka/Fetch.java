@@ -9,6 +9,7 @@ import io.lograft.broker.replica.FetchVerdict;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ReadView;
 import io.lograft.broker.service.Leaderships;
+import io.lograft.broker.service.ReadBuffers;
 import io.lograft.broker.service.ReadJudge;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -44,6 +45,7 @@ final class Fetch {
     private final FetchRequestData request;
     private final IncrementalFetch session;
     private final RecordSearch records;
+    private final ReadBuffers.Loan loan;
     private final FetchResponseData response = new FetchResponseData();
     private final List<Position> positions = new ArrayList<>();
     private final AtomicBoolean isLookQueued = new AtomicBoolean();
@@ -83,6 +85,7 @@ final class Fetch {
         this.loop = loop;
         this.request = call.request();
         this.records = new RecordSearch(call.version());
+        this.loan = environment.memory().loan();
         this.session = call.connection().fetchSession();
     }
 
@@ -238,8 +241,9 @@ final class Fetch {
         if (allowed == 0 || (room <= 0 && bytesRead > 0)) {
             return;
         }
+        RecordSearch.Source log = (offset, bytesMax, end) -> partition.log().read(offset, bytesMax, end, loan::buffer);
         try {
-            switch (records.read(partition::read, position.offset, Math.max(1, room), highWatermark)) {
+            switch (records.read(log, position.offset, Math.max(1, room), highWatermark)) {
                 case LogRead.Batches batches -> take(position, batches);
                 case LogRead.OutOfRange outside ->
                     fail(position.answer, ErrorCode.OFFSET_OUT_OF_RANGE, Optional.empty(), -1);
@@ -293,6 +297,7 @@ final class Fetch {
 
     private void release() {
         end();
+        loan.close();
         environment.memory().release(bytesRead);
     }
 }

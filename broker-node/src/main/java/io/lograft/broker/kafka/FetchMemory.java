@@ -1,5 +1,6 @@
 package io.lograft.broker.kafka;
 
+import io.lograft.broker.service.ReadBuffers;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -13,6 +14,7 @@ final class FetchMemory {
 
     private static final int SHARES = 8;
 
+    private final ReadBuffers buffers = ReadBuffers.offHeap();
     private final AtomicLong freeBytes;
     /** For answers of the smallest size only. */
     private final long reservedBytes;
@@ -26,6 +28,10 @@ final class FetchMemory {
     int answerBytesMax() {
         long free = freeBytes.get();
         return free <= 0 ? 0 : Math.clamp((free - reservedBytes) / SHARES, ANSWER_BYTES_MIN, ANSWER_BYTES_MAX);
+    }
+
+    ReadBuffers.Loan loan() {
+        return buffers.loan();
     }
 
     void take(int bytes) {

@@ -132,7 +132,9 @@ final class BatchScanner {
             return true;
         }
         boolean isSparse = header != null && header.sizeBytes() > SMALL_WINDOW_BYTES && bytes <= SMALL_WINDOW_BYTES;
-        int wanted = Math.max(bytes, isSparse ? BatchHeader.SIZE_BYTES : WINDOW_BYTES);
+        // Most scans begin at an index entry, and end at their first batch.
+        int ahead = header == null ? SMALL_WINDOW_BYTES : WINDOW_BYTES;
+        int wanted = Math.max(bytes, isSparse ? BatchHeader.SIZE_BYTES : ahead);
         int readable = (int) Math.min(wanted, endPosition - nextPosition);
         if (window.capacity() < readable) {
             window = ByteBuffer.allocate(Math.max(readable, SMALL_WINDOW_BYTES));

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
@@ -44,7 +45,9 @@ final class LogReader {
         }
     }
 
-    static LogRead read(LogView view, long offset, int maxBytes, long endOffsetExclusive) throws IOException {
+    static LogRead read(
+            LogView view, long offset, int maxBytes, long endOffsetExclusive, IntFunction<ByteBuffer> memory)
+            throws IOException {
         if (offset < view.logStartOffset() || offset > view.logEndOffset()) {
             return new LogRead.OutOfRange(view.logStartOffset(), view.logEndOffset());
         }
@@ -53,7 +56,7 @@ final class LogReader {
             return new LogRead.Batches(List.of(), offset, 0);
         }
         LogRead.Batches fromMemory = readTail(view.tail(), offset, maxBytes, end);
-        return fromMemory != null ? fromMemory : readFile(view, offset, maxBytes, end);
+        return fromMemory != null ? fromMemory : readFile(view, offset, maxBytes, end, memory);
     }
 
     /** Null if the offset is not in memory. */
@@ -111,7 +114,8 @@ final class LogReader {
         return position;
     }
 
-    private static LogRead.Batches readFile(LogView view, long offset, int maxBytes, long end) throws IOException {
+    private static LogRead.Batches readFile(
+            LogView view, long offset, int maxBytes, long end, IntFunction<ByteBuffer> memory) throws IOException {
         Segment.View segment = view.segment(view.segmentOf(offset));
         BatchScanner scanner = segment.seek(offset);
         long position = scanner.position();
@@ -119,7 +123,7 @@ final class LogReader {
         boolean isBeyondEnd = first.nextOffset() > end;
         int wantedMax = isBeyondEnd ? first.sizeBytes() : Math.max(maxBytes, first.sizeBytes());
         int wanted = (int) Math.min(wantedMax, segment.sizeBytes() - position);
-        ByteBuffer bytes = ByteBuffer.allocate(wanted);
+        ByteBuffer bytes = memory.apply(wanted);
         int count = segment.log().read(bytes, position);
         if (count < wanted) {
             throw new CorruptLogException(segment.log().path(), position + count, offset, "the file is too short");

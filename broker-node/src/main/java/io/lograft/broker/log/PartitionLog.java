@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 
 /**
  * The log of one partition replica, as other packages see it. The work is done by {@link LogAppender}, {@link
@@ -136,7 +137,14 @@ public final class PartitionLog {
      * one, none that reaches beyond {@code endOffsetExclusive}.
      */
     public LogRead read(long offset, int maxBytes, long endOffsetExclusive) throws IOException {
-        return LogReader.consistently(contents::view, v -> LogReader.read(v, offset, maxBytes, endOffsetExclusive));
+        return read(offset, maxBytes, endOffsetExclusive, ByteBuffer::allocate);
+    }
+
+    /** The same, where batches from a file are read into a buffer that {@code memory} gives for their size. */
+    public LogRead read(long offset, int maxBytes, long endOffsetExclusive, IntFunction<ByteBuffer> memory)
+            throws IOException {
+        return LogReader.consistently(
+                contents::view, v -> LogReader.read(v, offset, maxBytes, endOffsetExclusive, memory));
     }
 
     /** Any thread. The first record below the end given with this timestamp or a later one. */

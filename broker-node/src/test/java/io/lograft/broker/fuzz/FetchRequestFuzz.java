@@ -3,6 +3,7 @@ package io.lograft.broker.fuzz;
 import io.lograft.broker.api.fetch.FetchServiceApi;
 import io.lograft.broker.api.fetch.FetchSession;
 import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.service.ReadBuffers;
 import io.lograft.broker.service.ReadJudge;
 import java.util.concurrent.CompletableFuture;
 
@@ -20,7 +21,8 @@ public final class FetchRequestFuzz {
                                 broker.registry(),
                                 FuzzedBroker.facts(),
                                 new ReadJudge(FuzzedBroker.facts(), () -> CompletableFuture.completedFuture(null)),
-                                BrokerMetrics.NONE),
+                                BrokerMetrics.NONE,
+                                ReadBuffers.onHeap()),
                         broker.loops());
                 new FuzzedService(service.bindService(), broker::settle).call(input);
             }

@@ -2,13 +2,22 @@ package io.lograft.broker.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.record.BatchBuilder;
+import io.lograft.record.BatchOptions;
+import io.lograft.record.Compression;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -76,6 +85,56 @@ final class FetchTest {
         FetchRequestData request = request().setMaxBytes(0);
         request.topics().getFirst().partitions().getFirst().setPartitionMaxBytes(0);
         assertThat(read(request)).isPositive();
+    }
+
+    @Test
+    void anUnsentAnswerKeepsItsRecordsWhileOthersAreRead() {
+        try (ServedBroker roomy = new ServedBroker()) {
+            for (int i = 0; i < 3; i++) {
+                roomy.ask(ApiKeys.PRODUCE, produce(new byte[50_000]));
+            }
+            List<ByteBuf> unsent = new ArrayList<>();
+            EmbeddedChannel stalled = roomy.connect();
+            stalled.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+                @Override
+                public void write(ChannelHandlerContext context, Object part, ChannelPromise never) {
+                    unsent.add((ByteBuf) part);
+                }
+            });
+            roomy.send(stalled, SampleRequests.frame(ApiKeys.FETCH, VERSION, largeFetchFrom(0)));
+            ByteBuf records = unsent.get(1);
+            assertThat(records.isDirect()).as("read into a lent buffer").isTrue();
+            byte[] before = ByteBufUtil.getBytes(records);
+
+            assertThat(LogSlices.bytesIn(roomy.ask(ApiKeys.FETCH, largeFetchFrom(2))))
+                    .isGreaterThan(150_000);
+
+            assertThat(ByteBufUtil.getBytes(records)).isEqualTo(before);
+            stalled.close();
+        }
+    }
+
+    private static ProduceRequestData produce(byte[] value) {
+        BatchBuilder builder = new BatchBuilder(1 << 16);
+        builder.append(1_000, null, value);
+        ByteBuffer batch = ByteBuffer.wrap(builder.build(BatchOptions.plain(Compression.NONE)));
+        ProduceRequestData request =
+                (ProduceRequestData) SampleRequests.of(ApiKeys.PRODUCE, ApiKeys.PRODUCE.latestVersion(false));
+        request.topicData()
+                .forEach(topic -> topic.setPartitionData(List.of(new ProduceRequestData.PartitionProduceData()
+                        .setRecords(MemoryRecords.readableRecords(batch)))));
+        return request;
+    }
+
+    private static FetchRequestData largeFetchFrom(long offset) {
+        FetchRequestData request = request().setMaxBytes(1 << 20);
+        request.topics()
+                .getFirst()
+                .partitions()
+                .getFirst()
+                .setFetchOffset(offset)
+                .setPartitionMaxBytes(1 << 20);
+        return request;
     }
 
     private static FetchRequestData request() {

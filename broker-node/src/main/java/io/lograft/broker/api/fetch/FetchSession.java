@@ -16,6 +16,7 @@ import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ReadView;
 import io.lograft.broker.service.Leaderships;
+import io.lograft.broker.service.ReadBuffers;
 import io.lograft.broker.service.ReadJudge;
 import io.lograft.broker.transport.Callers;
 import io.lograft.model.BrokerId;
@@ -47,7 +48,11 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
 
     /** The parts that all sessions of a broker share. */
     public record Environment(
-            PartitionRegistry partitions, ClusterFacts facts, ReadJudge judge, BrokerMetrics metrics) {}
+            PartitionRegistry partitions,
+            ClusterFacts facts,
+            ReadJudge judge,
+            BrokerMetrics metrics,
+            ReadBuffers buffers) {}
 
     private final Environment environment;
     private final EventLoop loop;
@@ -296,9 +301,10 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
         if (!isStillLed(state, view) || state.offset >= view.highWatermark()) {
             return false;
         }
-        try {
+        // gRPC has copied a message by the time it is sent.
+        try (ReadBuffers.Loan loan = environment.buffers().loan()) {
             int bytesMax = (int) Math.min(partitionBytesMax, creditBytes);
-            return switch (state.partition.read(state.offset, bytesMax, view.highWatermark())) {
+            return switch (state.partition.log().read(state.offset, bytesMax, view.highWatermark(), loan::buffer)) {
                 case LogRead.Batches batches -> push(state, view, batches);
                 case LogRead.OutOfRange outside -> {
                     outOfRange(state, view, outside);
