@@ -29,6 +29,8 @@ public final class DiskReserve {
 
     private final Path directory;
     private final Path file;
+    /** Null before the first look. */
+    private FileStore disk;
 
     /** For a directory that exists. */
     public DiskReserve(Path directory) {
@@ -46,7 +48,9 @@ public final class DiskReserve {
      * @return bytes that are lacking in the reserve: they must not be taken by records
      */
     public long look() throws IOException {
-        FileStore disk = Files.getFileStore(directory);
+        if (disk == null) {
+            disk = Files.getFileStore(directory);
+        }
         long size = sizeBytes(disk.getTotalSpace());
         long usable = disk.getUsableSpace();
         boolean isThere = Files.exists(file);

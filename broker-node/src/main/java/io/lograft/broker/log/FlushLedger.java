@@ -44,6 +44,7 @@ final class FlushLedger {
     private final List<Segment> sealed = new ArrayList<>();
     private final List<Snapshot> snapshots = new ArrayList<>();
     private final List<LogFile> unforced = new ArrayList<>();
+    private final FollowerCache followerCache = new FollowerCache();
     private long flushedOffset;
     private EpochHistory writtenEpochs;
     private long names;
@@ -108,6 +109,11 @@ final class FlushLedger {
         }
     }
 
+    /** The active segment has grown by batches that will not be read here. */
+    void followed(Segment active) {
+        followerCache.followed(active.log(), active.sizeBytes());
+    }
+
     private void listPartials() throws IOException {
         if (partials == null) {
             partials = new TreeSet<>(files.offsets(PartitionFiles.SNAPSHOT_SUFFIX));
@@ -140,7 +146,7 @@ final class FlushLedger {
                 epochs.equals(writtenEpochs) ? null : epochs,
                 names,
                 durableNames);
-        underWay = new FlushRound(files, work);
+        underWay = new FlushRound(files, work, followerCache.take());
         return underWay;
     }
 

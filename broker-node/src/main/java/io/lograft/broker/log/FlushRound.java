@@ -34,9 +34,13 @@ public final class FlushRound {
 
     private final PartitionFiles directory;
     private final Work work;
+    /** Null for none. */
+    private final FollowerCache.Eviction eviction;
+
     private boolean isDone;
 
-    FlushRound(PartitionFiles directory, Work work) {
+    FlushRound(PartitionFiles directory, Work work, FollowerCache.Eviction eviction) {
+        this.eviction = eviction;
         this.directory = directory;
         this.work = work;
     }
@@ -64,6 +68,13 @@ public final class FlushRound {
             directory.store().syncDirectory(directory.directory());
         }
         isDone = true;
+    }
+
+    /** Frees the page cache of what a follower has flushed. After {@link #run}; nothing has to wait for it. */
+    public void evict() {
+        if (eviction != null) {
+            eviction.file().evict(eviction.bytes());
+        }
     }
 
     boolean isDone() {

@@ -77,6 +77,10 @@ final class LogAppender {
             run.forEach(header -> contents.note(header, nowMs));
             // A follower has no readers, and the collector would copy its batches from generation to generation.
             contents.tail().clear();
+            // The cleaner reads a compacted log on every replica, and a new coordinator the whole log of its groups.
+            if (!contents.config().cleanup().compacts()) {
+                ledger.followed(contents.active());
+            }
             contents.publish();
             at += size;
             left = left.subList(run.size(), left.size());

@@ -32,5 +32,8 @@ public interface LogFile extends Closeable {
     /** Makes all bytes written so far durable. */
     void force() throws IOException;
 
+    /** Advises that the first bytes will not be read soon, so the system need not keep them in memory. */
+    default void evict(long bytes) {}
+
     long sizeBytes() throws IOException;
 }

@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -42,6 +43,8 @@ public final class NioFileStore implements FileStore {
     private final ReadWriteLock names = new ReentrantReadWriteLock();
 
     private final Map<String, List<NioLogFile>> filesByPath = new ConcurrentHashMap<>();
+    /** Empty until it is asked for. Kept, as finding it means reading the table of mounts; its sizes are always current. */
+    private final AtomicReference<java.nio.file.FileStore> disk = new AtomicReference<>();
 
     /** The root must exist. */
     public NioFileStore(Path root) {
@@ -243,12 +246,19 @@ public final class NioFileStore implements FileStore {
 
     @Override
     public long usableBytes() throws IOException {
-        return Files.getFileStore(root).getUsableSpace();
+        return disk().getUsableSpace();
     }
 
     @Override
     public long totalBytes() throws IOException {
-        return Files.getFileStore(root).getTotalSpace();
+        return disk().getTotalSpace();
+    }
+
+    private java.nio.file.FileStore disk() throws IOException {
+        if (disk.get() == null) {
+            disk.set(Files.getFileStore(root));
+        }
+        return disk.get();
     }
 
     @Override
@@ -268,7 +278,7 @@ public final class NioFileStore implements FileStore {
         return Optional.of(channel);
     }
 
-    private Path resolve(String path) {
+    Path resolve(String path) {
         return path.isEmpty() ? root : root.resolve(path);
     }
 

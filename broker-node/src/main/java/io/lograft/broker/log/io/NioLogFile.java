@@ -244,6 +244,11 @@ final class NioLogFile implements LogFile {
         forcedWrites = Math.max(forcedWrites, upTo);
     }
 
+    @Override
+    public void evict(long bytes) {
+        PageCache.evict(store.resolve(path()), bytes);
+    }
+
     /** Does not open the file. */
     @Override
     public long sizeBytes() throws IOException {

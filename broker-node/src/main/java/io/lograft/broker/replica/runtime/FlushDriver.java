@@ -54,6 +54,7 @@ final class FlushDriver {
             round.run();
             ports.metrics().flushTook(System.nanoTime() - startNs);
             partition.loop().execute(() -> completed(round));
+            round.evict();
         } catch (DiskFullException full) {
             partition.loop().execute(() -> outOfRoom(round, full));
         } catch (IOException failed) {

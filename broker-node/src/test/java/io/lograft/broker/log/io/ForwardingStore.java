@@ -113,6 +113,11 @@ public abstract class ForwardingStore implements FileStore {
         }
 
         @Override
+        public void evict(long bytes) {
+            file.evict(bytes);
+        }
+
+        @Override
         public long sizeBytes() throws IOException {
             return file.sizeBytes();
         }
