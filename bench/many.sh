@@ -241,11 +241,11 @@ lograft --version >&2
 java_home=$("$home/bin/lograft" --build-tools)
 rm -rf "$classes"
 mkdir -p "$classes"
-"$java_home/bin/javac" -d "$classes" -cp "$lib" "$home/bench/many/LograftMany.java"
+"$java_home/bin/javac" -d "$classes" -cp "$lib" "$home"/bench/many/{LograftMany,SpreadLoad}.java
 if [[ -n ${KAFKA_PEER:-} ]]; then
   export PEER_HOME=${PEER_HOME:-$dir/kafka}
   "$KAFKA_PEER/setup.sh" >&2
-  "$java_home/bin/javac" -d "$classes" -cp "$PEER_HOME/libs/*" "$home/bench/many/KafkaMany.java"
+  "$java_home/bin/javac" -d "$classes" -cp "$PEER_HOME/libs/*" "$home"/bench/many/{KafkaMany,SpreadLoad}.java
 fi
 : >> "$results"
 for ((i = 1; i <= runs; i++)); do

@@ -1,13 +1,9 @@
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -19,7 +15,6 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 /** What bench/many.sh asks of Kafka; see LograftMany. With "spread" the topic is made to force each append to the disk. */
 public final class KafkaMany {
     private static final int POLL_MS = 500;
-    private static final int WINDOW = 20_000;
     /** Kafka refuses requests that make about 10,000 records of metadata. */
     private static final int PARTITIONS_PER_REQUEST = 5_000;
 
@@ -120,45 +115,13 @@ public final class KafkaMany {
     private static void spread(String bootstrap, String topic, int partitions, int records, int rate)
             throws Exception {
         try (KafkaProducer<byte[], byte[]> producer = producer(bootstrap)) {
-            run(producer, topic, partitions, Math.max(partitions, records / 10), rate);
-            System.out.println(run(producer, topic, partitions, records, rate));
+            SpreadLoad.run(sender(producer, topic), partitions, Math.max(partitions, records / 10), rate);
+            System.out.println(SpreadLoad.run(sender(producer, topic), partitions, records, rate));
         }
     }
 
-    /** At a rate of 0 flat out with {@value #WINDOW} records under way. */
-    private static String run(
-            KafkaProducer<byte[], byte[]> producer, String topic, int partitions, int records, int rate)
-            throws Exception {
-        double[] latencies = new double[records];
-        AtomicInteger failed = new AtomicInteger();
-        Semaphore window = new Semaphore(WINDOW);
-        byte[] value = new byte[200];
-        long start = System.nanoTime();
-        for (int i = 0; i < records; i++) {
-            long due = rate == 0 ? System.nanoTime() : start + (long) (i * 1e9 / rate);
-            for (long now = System.nanoTime(); now < due; now = System.nanoTime()) {
-                LockSupport.parkNanos(due - now);
-            }
-            window.acquire();
-            int index = i;
-            long from = due;
-            producer.send(new ProducerRecord<>(topic, i % partitions, null, value), (metadata, failure) -> {
-                latencies[index] = (System.nanoTime() - from) / 1e6;
-                if (failure != null) {
-                    failed.incrementAndGet();
-                }
-                window.release();
-            });
-        }
-        window.acquire(WINDOW);
-        double seconds = (System.nanoTime() - start) / 1e9;
-        Arrays.sort(latencies);
-        return String.format(
-                Locale.ROOT,
-                "records_s %.0f p50_ms %.1f p99_ms %.1f failed %d",
-                records / seconds,
-                latencies[records / 2],
-                latencies[(int) (records * 0.99)],
-                failed.get());
+    private static SpreadLoad.Sender sender(KafkaProducer<byte[], byte[]> producer, String topic) {
+        return (partition, value, done) ->
+                producer.send(new ProducerRecord<>(topic, partition, null, value), (sent, failure) -> done.accept(failure));
     }
 }

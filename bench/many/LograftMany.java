@@ -5,15 +5,10 @@ import io.lograft.client.NewTopic;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.TopicDescription;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * What bench/many.sh asks of Lograft; KafkaMany asks the same of Kafka.
@@ -27,7 +22,6 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class LograftMany {
     private static final int POLL_MS = 500;
-    private static final int WINDOW = 20_000;
 
     public static void main(String[] arguments) throws Exception {
         String topic = arguments[2];
@@ -94,44 +88,14 @@ public final class LograftMany {
 
     private static void spread(Lograft cluster, String topic, int partitions, int records, int rate) throws Exception {
         try (Producer producer = cluster.producer()) {
-            run(producer, topic, partitions, Math.max(partitions, records / 10), rate);
-            System.out.println(run(producer, topic, partitions, records, rate));
+            SpreadLoad.run(sender(producer, topic), partitions, Math.max(partitions, records / 10), rate);
+            System.out.println(SpreadLoad.run(sender(producer, topic), partitions, records, rate));
         }
     }
 
-    /** At a rate of 0 flat out with {@value #WINDOW} records under way. */
-    private static String run(Producer producer, String topic, int partitions, int records, int rate) throws Exception {
-        double[] latencies = new double[records];
-        AtomicInteger failed = new AtomicInteger();
-        Semaphore window = new Semaphore(WINDOW);
-        byte[] value = new byte[200];
-        long start = System.nanoTime();
-        for (int i = 0; i < records; i++) {
-            long due = rate == 0 ? System.nanoTime() : start + (long) (i * 1e9 / rate);
-            for (long now = System.nanoTime(); now < due; now = System.nanoTime()) {
-                LockSupport.parkNanos(due - now);
-            }
-            window.acquire();
-            int index = i;
-            long from = due;
-            CompletableFuture<?> sent = producer.send(ProducerRecord.of(topic, value).withPartition(i % partitions));
-            sent.whenComplete((metadata, failure) -> {
-                latencies[index] = (System.nanoTime() - from) / 1e6;
-                if (failure != null) {
-                    failed.incrementAndGet();
-                }
-                window.release();
-            });
-        }
-        window.acquire(WINDOW);
-        double seconds = (System.nanoTime() - start) / 1e9;
-        Arrays.sort(latencies);
-        return String.format(
-                Locale.ROOT,
-                "records_s %.0f p50_ms %.1f p99_ms %.1f failed %d",
-                records / seconds,
-                latencies[records / 2],
-                latencies[(int) (records * 0.99)],
-                failed.get());
+    private static SpreadLoad.Sender sender(Producer producer, String topic) {
+        return (partition, value, done) ->
+                producer.send(ProducerRecord.of(topic, value).withPartition(partition))
+                        .whenComplete((sent, failure) -> done.accept(failure));
     }
 }
