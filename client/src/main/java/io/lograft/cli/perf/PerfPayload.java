@@ -6,7 +6,7 @@ import java.util.zip.CRC32C;
 /**
  * Values that prove themselves: the id of the run (4 bytes), the record's sequence number in the run (8), bytes that no
  * codec can make smaller, derived from both, and a CRC-32C over all that (4). Big-endian. Not thread-safe: it reuses
- * its checksum.
+ * its checksum and memory.
  */
 final class PerfPayload {
     /** Smallest value with room for all of it. */
@@ -17,6 +17,7 @@ final class PerfPayload {
     private static final int CRC_BYTES = 4;
 
     private final CRC32C crc = new CRC32C();
+    private long[] words = {};
 
     /** Fills the whole array, which has at least {@link #SIZE_BYTES_MIN} bytes. */
     void write(int runId, long sequence, byte[] value) {
@@ -24,11 +25,16 @@ final class PerfPayload {
         int crcAt = value.length - CRC_BYTES;
         bytes.putInt(0, runId).putLong(SEQUENCE_AT, sequence);
         long state = seed(runId, sequence);
-        int at = FILL_AT;
-        for (; at + Long.BYTES <= crcAt; at += Long.BYTES) {
+        int count = (crcAt - FILL_AT) / Long.BYTES;
+        long[] fill = words.length == count ? words : new long[count];
+        for (int i = 0; i < fill.length; i++) {
             state = next(state);
-            bytes.putLong(at, state);
+            fill[i] = state;
         }
+        words = fill;
+        // All at once: without the optimising compiler, each putLong costs more than the SDK spends on its bytes.
+        bytes.position(FILL_AT).asLongBuffer().put(fill);
+        int at = FILL_AT + count * Long.BYTES;
         state = next(state);
         for (; at < crcAt; at++) {
             bytes.put(at, (byte) state);
