@@ -262,6 +262,8 @@ public final class ClusterProcesses implements AfterEachCallback {
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:-UsePerfData",
+                "-Dio.netty.jfr.enabled=false",
+                "-Dio.netty.leakDetection.level=disabled",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-XX:MetaspaceSize=128m",
                 "-Xmx256m"));
