@@ -37,6 +37,7 @@ class SharedAnswersTest {
         assertThat(read).isEqualTo(ANSWER);
         ByteBuffer first = WireBytes.take(read.getPartitions(0).getRecords());
         ByteBuffer second = WireBytes.take(read.getPartitions(1).getRecords());
+        assertThat(second.arrayOffset()).isGreaterThan(first.arrayOffset());
         assertThat(second.array()).isSameAs(first.array());
         assertThat(ByteString.copyFrom(second).toStringUtf8()).isEqualTo("second");
     }

@@ -22,7 +22,7 @@ final class FollowerCache {
     /** A follower's segment has grown to this size. */
     void followed(LogFile segment, int sizeBytes) {
         int unwantedBytes = sizeBytes - KEPT_BYTES;
-        if (segment != file || unwantedBytes < evictedBytes) {
+        if (!segment.equals(file) || unwantedBytes < evictedBytes) {
             file = segment;
             evictedBytes = 0;
         }

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class ReadBuffersTest {
     private static final int LARGE = 100_000;
+    private static final byte MARK = 7;
 
     @Test
     void aBufferIsLentAgainOnlyAfterItsLoanHasEnded() {
@@ -14,13 +15,14 @@ class ReadBuffersTest {
         ReadBuffers.Loan first = buffers.loan();
         ByteBuffer lent = first.buffer(LARGE);
         assertThat(lent.remaining()).isEqualTo(LARGE);
-        assertThat(buffers.loan().buffer(LARGE).array() == lent.array()).isFalse();
+        lent.put(0, MARK);
+        assertThat(buffers.loan().buffer(LARGE).get(0)).isZero();
 
         first.close();
         first.close();
 
-        assertThat(buffers.loan().buffer(LARGE).array() == lent.array()).isTrue();
-        assertThat(buffers.loan().buffer(LARGE).array() == lent.array()).isFalse();
+        assertThat(buffers.loan().buffer(LARGE).get(0)).isEqualTo(MARK);
+        assertThat(buffers.loan().buffer(LARGE).get(0)).isZero();
     }
 
     @Test
