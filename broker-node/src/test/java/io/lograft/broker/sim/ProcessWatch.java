@@ -24,10 +24,8 @@ import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
@@ -43,7 +41,8 @@ final class ProcessWatch implements PartitionRegistry.Watcher {
     /** The last replica of each partition; its log may still be flushed after it has stopped. */
     private final Map<PartitionId, ReplicaWatch> latest = new TreeMap<>();
 
-    private final Set<PartitionId> recovered = new HashSet<>();
+    /** The directory in which each log was found at the start. */
+    private final Map<PartitionId, DirectoryId> recovered = new TreeMap<>();
     /** The registration that wants to be let in; -1 for none. */
     private long askingEpoch = -1;
     /** The storage's losses up to this one are in that request. */
@@ -93,7 +92,7 @@ final class ProcessWatch implements PartitionRegistry.Watcher {
             return;
         }
         if (files.condition() == IdleFiles.Condition.RECOVERED) {
-            recovered.add(id);
+            recovered.put(id, directory);
             storage.recovered(id, directory, read(id, logs.logs().get(id)));
         } else {
             storage.foundDamaged(id, directory);
@@ -211,7 +210,9 @@ final class ProcessWatch implements PartitionRegistry.Watcher {
                             || known.eligible().contains(process.brokerId()))
                     .isPresent();
             // The complete copy of a move is not recovered, and has no tail that a power cut could take.
-            boolean isCopy = !recovered.contains(partition) && storage.content(partition) != null;
+            // The metadata may come to name it after the start, by a late command of the process before.
+            DirectoryId found = recovered.get(partition);
+            boolean isCopy = (found == null || !storage.mayHaveReplicaIn(partition, found)) && storage.content(partition) != null;
             if (isCountedOn
                     && !isCopy
                     && reported.stream().noneMatch(lost -> lost.partition().equals(partition))) {

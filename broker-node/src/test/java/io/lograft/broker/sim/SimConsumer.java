@@ -105,6 +105,8 @@ final class SimConsumer {
                         + logStart + ", leaders have deleted only what is below "
                         + cluster.checker().logStart(partition));
             }
+            // It knows that it has left records out; no leader can tell any more whether those before were lost.
+            history.clear();
             position = logStart;
             lastReadEpoch = -1;
         }
