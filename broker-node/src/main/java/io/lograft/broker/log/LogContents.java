@@ -100,6 +100,7 @@ final class LogContents {
 
     void roll() throws IOException {
         Segment full = active();
+        full.cutRemainsOfFailure();
         full.seal();
         segments.add(Segment.create(files, full.nextOffset()));
         ledger.sealed(full, producers, epochs.lastEpoch());

@@ -18,6 +18,7 @@ final class LogTruncation {
     private final PartitionFiles files;
     private final LogStart start;
     private final FlushLedger ledger;
+    private boolean isUnfinished;
 
     LogTruncation(TopicPartition name, LogContents contents, CompactionLedger compactions) {
         this.name = name;
@@ -42,6 +43,7 @@ final class LogTruncation {
         long end = contents.segments().get(kept).view().endBelow(offset);
         compactions.beginTruncation(end);
         start.beginTruncation(end);
+        isUnfinished = true;
         contents.hide(Math.min(start.offset(), end), end, kept);
         ledger.truncatedTo(end);
         deleteAfter(kept);
@@ -52,6 +54,7 @@ final class LogTruncation {
                 contents.epochs().truncatedTo(end), LogReplay.rebuildProducers(files, contents.segments(), end, nowMs));
         contents.segmentsChanged();
         contents.publish();
+        isUnfinished = false;
         return end;
     }
 
@@ -59,6 +62,7 @@ final class LogTruncation {
         compactions.beginTruncation(0, tombstonesGoneBelow);
         files.beginStartOver(offset, known);
         start.beginTruncation(0);
+        isUnfinished = true;
         contents.hide(offset, offset, 0);
         files.finishStartOver(offset, contents.segments());
         ledger.startedOver(offset);
@@ -66,6 +70,12 @@ final class LogTruncation {
         contents.replaceHistory(EpochHistory.EMPTY, ProducerStates.of(known));
         contents.segmentsChanged();
         contents.publish();
+        isUnfinished = false;
+    }
+
+    /** True after a failure halfway: memory and files disagree, and only a recovery may change the files. */
+    boolean isUnfinished() {
+        return isUnfinished;
     }
 
     /** Deletes the segments after this one, the newest first, durably. */

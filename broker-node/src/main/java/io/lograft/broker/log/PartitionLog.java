@@ -217,7 +217,7 @@ public final class PartitionLog {
      * to be flushed.
      */
     public boolean tick(long nowMs) throws IOException {
-        return upkeep.tick(nowMs);
+        return !truncation.isUnfinished() && upkeep.tick(nowMs);
     }
 
     /**

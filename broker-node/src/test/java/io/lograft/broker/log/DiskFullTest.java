@@ -136,6 +136,47 @@ final class DiskFullTest {
     }
 
     @Test
+    void aSegmentThatIsClosedByItsAgeKeepsNothingOfAFailedAppend() throws IOException {
+        FaultyFileStore disk = new FaultyFileStore();
+        LogHarness harness = LogHarness.created(disk, LogHarness.SMALL);
+        harness.append(Batches.of(500, "a"), 1, 900);
+        disk.failAt(1, Fault.DISK_FULL);
+        assertThatThrownBy(() -> harness.append(Batches.of(500, "half"), 1, 900))
+                .isInstanceOf(DiskFullException.class);
+
+        assertThat(harness.log.tick(900 + harness.config.segmentAge().toMillis()))
+                .isTrue();
+
+        assertWhole(harness, disk, "after the roll");
+    }
+
+    @Test
+    void aLogWhoseTruncationFailedGetsNoNewSegment() throws IOException {
+        int failed = 0;
+        for (int at = 1; at < OPERATIONS_MAX; at++) {
+            FaultyFileStore disk = new FaultyFileStore();
+            LogHarness harness = filled(disk);
+            harness.flush();
+            harness.checkpoint(0);
+            long target = harness.log.logEndOffset() / 2;
+            disk.failAt(at, Fault.IO_ERROR);
+            try {
+                harness.log.truncateTo(target, 900);
+            } catch (IOException broken) {
+                failed++;
+                harness.log.tick(900 + harness.config.segmentAge().toMillis());
+            }
+            disk.clearFault();
+            harness.abandon();
+            harness.open(900);
+            assertThat(harness.log.logEndOffset())
+                    .as("error at operation %d", at)
+                    .isGreaterThan(target - 10);
+        }
+        assertThat(failed).isPositive();
+    }
+
+    @Test
     void aStopWithoutRoomIsNotCleanAndLosesNothing() throws IOException {
         FaultyFileStore disk = new FaultyFileStore();
         LogHarness harness = LogHarness.created(disk, LogHarness.SMALL);
