@@ -34,6 +34,8 @@ import org.slf4j.LoggerFactory;
 final class VoterChanges {
     private static final Logger LOG = LoggerFactory.getLogger(VoterChanges.class);
     private static final long PREPARE_MS_MAX = 15_000;
+    private static final long LOOK_MS = 50;
+    private static final int LOOKS_MAX = 40;
 
     private final EventLoop loop;
     private final BrokerId self;
@@ -54,8 +56,7 @@ final class VoterChanges {
 
     /** Makes the broker a voter. */
     void add(Quorum quorum, BrokerId broker, long timeoutMs, Consumer<CommandReply> done) {
-        QuorumStatus status = quorum.status();
-        begin(VoterRules.refuseAdding(broker, status, image.get()), done, finish -> {
+        begin(quorum, status -> VoterRules.refuseAdding(broker, status, image.get()), done, finish -> {
             long deadlineMs = loop.clock().nowMs() + timeoutMs;
             LOG.info("broker {} is to become a voter", broker);
             prepare(broker, quorum.formation(), Math.min(timeoutMs, PREPARE_MS_MAX), new Prepared() {
@@ -86,8 +87,7 @@ final class VoterChanges {
 
     /** Takes the broker's vote away. Where that is this one, it hands over, and its successor has to be asked. */
     void remove(Quorum quorum, BrokerId broker, long timeoutMs, Consumer<CommandReply> done) {
-        QuorumStatus status = quorum.status();
-        begin(VoterRules.refuseRemoving(broker, status), done, finish -> {
+        begin(quorum, status -> VoterRules.refuseRemoving(broker, status), done, finish -> {
             if (broker.equals(self)) {
                 leave(quorum, timeoutMs, finish);
                 return;
@@ -117,10 +117,10 @@ final class VoterChanges {
             done.accept(CommandReply.OK);
             return;
         }
-        QuorumStatus status = quorum.status();
-        begin(to.flatMap(broker -> VoterRules.refuseTransfer(broker, status)), done, finish -> {
+        begin(quorum, status -> to.flatMap(broker -> VoterRules.refuseTransfer(broker, status)), done, finish -> {
             CompletableFuture<CommandReply> reply = to.isPresent()
-                    ? quorum.transferTo(status.of(to.get()).orElseThrow().voter(), timeoutMs)
+                    ? quorum.transferTo(
+                            quorum.status().of(to.get()).orElseThrow().voter(), timeoutMs)
                     : quorum.handOver(timeoutMs).thenApply(isDone -> isDone ? CommandReply.OK : nobodyTookOver());
             var unused = reply.thenAccept(outcome -> loop.execute(() -> finish.accept(outcome)));
         });
@@ -135,8 +135,20 @@ final class VoterChanges {
         void run(Consumer<CommandReply> finish);
     }
 
-    private void begin(Optional<CommandReply> refusal, Consumer<CommandReply> done, Step step) {
-        if (refusal.isPresent()) {
+    private interface Rule {
+        Optional<CommandReply> refusal(QuorumStatus status);
+    }
+
+    private void begin(Quorum quorum, Rule rule, Consumer<CommandReply> done, Step step) {
+        begin(quorum, rule, done, step, LOOKS_MAX);
+    }
+
+    private void begin(Quorum quorum, Rule rule, Consumer<CommandReply> done, Step step, int looksLeft) {
+        QuorumStatus status = quorum.status();
+        Optional<CommandReply> refusal = rule.refusal(status);
+        if (refusal.isPresent() && looksLeft > 0 && VoterRules.awaitsFirstAnswers(status)) {
+            loop.schedule(LOOK_MS, () -> begin(quorum, rule, done, step, looksLeft - 1));
+        } else if (refusal.isPresent()) {
             done.accept(refusal.get());
         } else if (isBusy) {
             done.accept(CommandReply.refused(

@@ -85,6 +85,11 @@ final class VoterRules {
                                 + " are allowed");
     }
 
+    /** True just after an election or a hand-over, while a refusal might only mean that answers are on their way. */
+    static boolean awaitsFirstAnswers(QuorumStatus status) {
+        return status.voters().stream().anyMatch(voter -> voter.isInContact() && !voter.answers());
+    }
+
     /**
      * Whether a voter has been removed, going by what the controller says.
      *

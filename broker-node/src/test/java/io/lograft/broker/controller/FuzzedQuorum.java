@@ -26,9 +26,15 @@ final class FuzzedQuorum implements Quorum {
 
     private final FuzzedMetadata metadata;
     private VoterSet voters = new VoterSet(1, FORMATION);
+    private long matchOfThird = COMMITTED / 2;
 
     FuzzedQuorum(FuzzedMetadata metadata) {
         this.metadata = metadata;
+    }
+
+    /** How far broker 3 has acknowledged the log to this leader; -1 for not yet. */
+    void thirdHasAcknowledged(long index) {
+        matchOfThird = index;
     }
 
     private static Voter voter(int id) {
@@ -75,7 +81,7 @@ final class FuzzedQuorum implements Quorum {
         List<QuorumStatus.VoterStatus> states = new ArrayList<>();
         for (Voter voter : voters.voters()) {
             int id = voter.address().broker().value();
-            long match = id == 3 ? COMMITTED / 2 : COMMITTED;
+            long match = id == 3 ? matchOfThird : COMMITTED;
             states.add(new QuorumStatus.VoterStatus(voter, match, match, id == 4 ? -1 : 0));
         }
         return new QuorumStatus(Optional.of(FuzzedBroker.SELF), 5, COMMITTED, COMMITTED, -1, states);

@@ -2,12 +2,14 @@ package io.lograft.broker.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.concurrent.ManualLoop;
 import io.lograft.broker.fuzz.AnsweringChannel;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.fuzz.FuzzedLoop;
 import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.ratis.VoterSet;
+import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.PrepareVoterResponse;
 import java.util.ArrayList;
@@ -45,6 +47,32 @@ final class VoterChangesTest {
     void aBrokerThatIsReadyBecomesAVoter() {
         assertThat(add("2@host-2:7401#" + DIRECTORY).isOk()).isTrue();
         assertThat(quorum.voters().of(FuzzedBroker.OTHER)).isPresent();
+    }
+
+    @Test
+    void aNewControllerWaitsForTheFirstAnswersBeforeItRefuses() {
+        ManualLoop time = removalAtANewController();
+        time.pass(500);
+        assertThat(replies).isEmpty();
+
+        quorum.thirdHasAcknowledged(1_000);
+        time.pass(100);
+        assertThat(replies).containsExactly(CommandReply.OK);
+    }
+
+    @Test
+    void aVoterThatAcknowledgesNothingIsNotWaitedForLong() {
+        removalAtANewController().pass(3_000);
+        assertThat(replies).extracting(CommandReply::error).containsExactly(ErrorCode.MAJORITY_WOULD_BE_LOST);
+    }
+
+    private ManualLoop removalAtANewController() {
+        ManualLoop time = new ManualLoop();
+        quorum.thirdHasAcknowledged(-1);
+        VoterChanges changes =
+                new VoterChanges(FuzzedBroker.SELF, time.loop(), broker -> Optional.empty(), metadata::image);
+        time.loop().execute(() -> changes.remove(quorum, new BrokerId(4), 10_000, replies::add));
+        return time;
     }
 
     /** On the controller's loop such an answer would end its process. */
