@@ -106,10 +106,21 @@ final class BrokerStartup implements ImageListener {
         brokerEpoch = epoch;
         CompletableFuture<Void> current = session.whenCaughtUp(epoch);
         if (letInEpoch >= 0) {
-            current.thenRun(() -> loop.execute(() -> askToBeLetInAgain(epoch)));
+            current.thenRun(() -> whileCurrent(epoch, () -> askToBeLetInAgain(epoch)));
         } else {
-            replicas.recovered().thenAcceptBoth(current, (result, nothing) -> askToBeLetIn(epoch, result));
+            replicas.recovered()
+                    .thenAcceptBoth(
+                            current, (result, nothing) -> whileCurrent(epoch, () -> askToBeLetIn(epoch, result)));
         }
+    }
+
+    /** An outdated registration must not be recorded in the directories over a newer one. */
+    private void whileCurrent(long epoch, Runnable step) {
+        loop.execute(() -> {
+            if (epoch == brokerEpoch) {
+                step.run();
+            }
+        });
     }
 
     /** This process has been let in before, and has registered again since. */

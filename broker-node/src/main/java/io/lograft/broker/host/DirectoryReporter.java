@@ -44,15 +44,10 @@ public final class DirectoryReporter {
         loop.scheduleEvery(LOOK_MS, this::look);
     }
 
-    /** Completes once the metadata know of the directories that have failed by now, under this registration. */
+    /** Completes once the metadata know of the directories that have failed by now, or the registration is outdated. */
     public CompletableFuture<Void> reportFailures(long brokerEpoch) {
-        List<DirectoryId> gone = List.copyOf(failed.get());
-        if (gone.isEmpty()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        BrokerRef ref = new BrokerRef(self, brokerEpoch);
-        return session.submit(new MetadataCommand.ReportDirectories(ref, gone, List.of()))
-                .thenAccept(reply -> {});
+        return new FailureReport(loop, session::submit, session::brokerEpoch)
+                .send(new BrokerRef(self, brokerEpoch), List.copyOf(failed.get()));
     }
 
     private void look() {

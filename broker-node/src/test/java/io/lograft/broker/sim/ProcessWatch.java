@@ -176,7 +176,7 @@ final class ProcessWatch implements PartitionRegistry.Watcher {
     private final class SessionWatch implements Interceptor<SessionEvent, SessionEffect> {
         @Override
         public SessionEvent deliver(SessionEvent event) {
-            if (event instanceof SessionEvent.UnfenceWanted wanted) {
+            if (event instanceof SessionEvent.UnfenceWanted wanted && wanted.brokerEpoch() >= askingEpoch) {
                 askingEpoch = wanted.brokerEpoch();
                 reportedLosses = storage.lossCount();
                 requireReported(wanted.lost());
@@ -212,7 +212,8 @@ final class ProcessWatch implements PartitionRegistry.Watcher {
             // The complete copy of a move is not recovered, and has no tail that a power cut could take.
             // The metadata may come to name it after the start, by a late command of the process before.
             DirectoryId found = recovered.get(partition);
-            boolean isCopy = (found == null || !storage.mayHaveReplicaIn(partition, found)) && storage.content(partition) != null;
+            boolean isCopy = (found == null || !storage.mayHaveReplicaIn(partition, found))
+                    && storage.content(partition) != null;
             if (isCountedOn
                     && !isCopy
                     && reported.stream().noneMatch(lost -> lost.partition().equals(partition))) {
