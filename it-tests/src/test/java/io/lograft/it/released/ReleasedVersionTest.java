@@ -39,9 +39,12 @@ class ReleasedVersionTest {
     private static final Set<String> PLACES =
             Set.of("broker.id", "listeners", "advertised.address", "log.dirs", "metadata.dir", "metadata.voters");
 
-    /** The data grow old in the repository; nothing of them may go for its age. */
+    /** The data grow old in the repository; nothing of them may go, or be closed and compacted, for its age. */
     private static final List<String> KEPT = List.of(
-            "log.retention.ms=-1", "offsets.retention.minutes=2000000000", "producer.id.expiration.ms=3000000000000");
+            "log.retention.ms=-1",
+            "log.roll.ms=3000000000000",
+            "offsets.retention.minutes=2000000000",
+            "producer.id.expiration.ms=3000000000000");
 
     private static final Pattern OPTION = Pattern.compile("(?<=[\\s\\[,])--?[a-zA-Z][\\w-]*");
 
