@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * A consumer that reads all partitions while records are written, and checks what it sees at once: offsets without gap or
@@ -20,6 +21,9 @@ final class Watcher {
     private static final Duration POLL = Duration.ofMillis(200);
     /** What a consumer that starts anew reads between two starts. */
     private static final long RECORDS_PER_PASS = 20_000;
+
+    /** Between two passes; else this consumer would take all the CPU time that the brokers need to recover. */
+    private static final Duration REST = Duration.ofSeconds(1);
 
     private static final int BACK_MAX = 50_000;
 
@@ -77,6 +81,7 @@ final class Watcher {
                 if (startsAnew && !isEnding && readInPass > RECORDS_PER_PASS) {
                     readInPass = 0;
                     goBack();
+                    LockSupport.parkNanos(REST.toNanos());
                 }
             }
         } catch (RuntimeException | Error e) {
