@@ -29,7 +29,7 @@ public final class WireBytes {
         return taker.result();
     }
 
-    /** The buffer's remaining bytes as message bytes that share its memory; it must not be written to afterwards. */
+    /** The buffer's remaining bytes as message bytes that share its memory; it must not change while they are in use. */
     public static ByteString give(ByteBuffer buffer) {
         return UnsafeByteOperations.unsafeWrap(buffer);
     }

@@ -35,7 +35,7 @@ final class VoterChanges {
     private static final Logger LOG = LoggerFactory.getLogger(VoterChanges.class);
     private static final long PREPARE_MS_MAX = 15_000;
     private static final long LOOK_MS = 50;
-    private static final int LOOKS_MAX = 40;
+    private static final long FIRST_ANSWERS_MS_MAX = 2_000;
 
     private final EventLoop loop;
     private final BrokerId self;
@@ -56,10 +56,11 @@ final class VoterChanges {
 
     /** Makes the broker a voter. */
     void add(Quorum quorum, BrokerId broker, long timeoutMs, Consumer<CommandReply> done) {
-        begin(quorum, status -> VoterRules.refuseAdding(broker, status, image.get()), done, finish -> {
-            long deadlineMs = loop.clock().nowMs() + timeoutMs;
+        Rule rule = status -> VoterRules.refuseAdding(broker, status, image.get());
+        begin(quorum, rule, timeoutMs, done, (status, leftMs, finish) -> {
+            long deadlineMs = loop.clock().nowMs() + leftMs;
             LOG.info("broker {} is to become a voter", broker);
-            prepare(broker, quorum.formation(), Math.min(timeoutMs, PREPARE_MS_MAX), new Prepared() {
+            prepare(broker, quorum.formation(), Math.min(leftMs, PREPARE_MS_MAX), new Prepared() {
                 @Override
                 public void ready(Voter voter) {
                     VoterSet present = quorum.voters();
@@ -87,18 +88,23 @@ final class VoterChanges {
 
     /** Takes the broker's vote away. Where that is this one, it hands over, and its successor has to be asked. */
     void remove(Quorum quorum, BrokerId broker, long timeoutMs, Consumer<CommandReply> done) {
-        begin(quorum, status -> VoterRules.refuseRemoving(broker, status), done, finish -> {
-            if (broker.equals(self)) {
-                leave(quorum, timeoutMs, finish);
-                return;
-            }
-            LOG.info("broker {} is to stop being a voter", broker);
-            VoterSet present = quorum.voters();
-            List<Voter> wanted = present.voters().stream()
-                    .filter(voter -> !voter.address().broker().equals(broker))
-                    .toList();
-            change(quorum, present, wanted, loop.clock().nowMs() + timeoutMs, finish);
-        });
+        begin(
+                quorum,
+                status -> VoterRules.refuseRemoving(broker, status),
+                timeoutMs,
+                done,
+                (status, leftMs, finish) -> {
+                    if (broker.equals(self)) {
+                        leave(quorum, leftMs, finish);
+                        return;
+                    }
+                    LOG.info("broker {} is to stop being a voter", broker);
+                    VoterSet present = quorum.voters();
+                    List<Voter> wanted = present.voters().stream()
+                            .filter(voter -> !voter.address().broker().equals(broker))
+                            .toList();
+                    change(quorum, present, wanted, loop.clock().nowMs() + leftMs, finish);
+                });
     }
 
     private void leave(Quorum quorum, long timeoutMs, Consumer<CommandReply> finish) {
@@ -117,11 +123,11 @@ final class VoterChanges {
             done.accept(CommandReply.OK);
             return;
         }
-        begin(quorum, status -> to.flatMap(broker -> VoterRules.refuseTransfer(broker, status)), done, finish -> {
+        Rule rule = status -> to.flatMap(broker -> VoterRules.refuseTransfer(broker, status));
+        begin(quorum, rule, timeoutMs, done, (status, leftMs, finish) -> {
             CompletableFuture<CommandReply> reply = to.isPresent()
-                    ? quorum.transferTo(
-                            quorum.status().of(to.get()).orElseThrow().voter(), timeoutMs)
-                    : quorum.handOver(timeoutMs).thenApply(isDone -> isDone ? CommandReply.OK : nobodyTookOver());
+                    ? quorum.transferTo(status.of(to.get()).orElseThrow().voter(), leftMs)
+                    : quorum.handOver(leftMs).thenApply(isDone -> isDone ? CommandReply.OK : nobodyTookOver());
             var unused = reply.thenAccept(outcome -> loop.execute(() -> finish.accept(outcome)));
         });
     }
@@ -132,22 +138,31 @@ final class VoterChanges {
     }
 
     private interface Step {
-        void run(Consumer<CommandReply> finish);
+        void run(QuorumStatus status, long leftMs, Consumer<CommandReply> finish);
     }
 
     private interface Rule {
         Optional<CommandReply> refusal(QuorumStatus status);
     }
 
-    private void begin(Quorum quorum, Rule rule, Consumer<CommandReply> done, Step step) {
-        begin(quorum, rule, done, step, LOOKS_MAX);
+    private void begin(Quorum quorum, Rule rule, long timeoutMs, Consumer<CommandReply> done, Step step) {
+        long nowMs = loop.clock().nowMs();
+        long patientUntilMs = nowMs + Math.min(FIRST_ANSWERS_MS_MAX, timeoutMs / 2);
+        look(new Request(quorum, rule, step, patientUntilMs, nowMs + timeoutMs), done);
     }
 
-    private void begin(Quorum quorum, Rule rule, Consumer<CommandReply> done, Step step, int looksLeft) {
-        QuorumStatus status = quorum.status();
-        Optional<CommandReply> refusal = rule.refusal(status);
-        if (refusal.isPresent() && looksLeft > 0 && VoterRules.awaitsFirstAnswers(status)) {
-            loop.schedule(LOOK_MS, () -> begin(quorum, rule, done, step, looksLeft - 1));
+    /** A refusal waits until {@code patientUntilMs} for voters that have not answered a new controller yet. */
+    private record Request(Quorum quorum, Rule rule, Step step, long patientUntilMs, long deadlineMs) {}
+
+    private void look(Request request, Consumer<CommandReply> done) {
+        long nowMs = loop.clock().nowMs();
+        QuorumStatus status = request.quorum().status();
+        Optional<CommandReply> refusal = request.rule().refusal(status);
+        if (!request.quorum().isController()) {
+            done.accept(CommandReply.refused(
+                    ErrorCode.NOT_CONTROLLER, "broker " + self + " is not the controller any more"));
+        } else if (refusal.isPresent() && nowMs < request.patientUntilMs() && VoterRules.awaitsFirstAnswers(status)) {
+            loop.schedule(LOOK_MS, () -> look(request, done));
         } else if (refusal.isPresent()) {
             done.accept(refusal.get());
         } else if (isBusy) {
@@ -155,7 +170,7 @@ final class VoterChanges {
                     ErrorCode.VOTER_CHANGE_IN_PROGRESS, "another change of the voters is under way"));
         } else {
             isBusy = true;
-            step.run(reply -> {
+            request.step().run(status, Math.max(1, request.deadlineMs() - nowMs), reply -> {
                 isBusy = false;
                 LOG.info("change of the voters: {}", reply.isOk() ? "done" : reply.error() + ": " + reply.message());
                 done.accept(reply);

@@ -8,7 +8,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.RecordsSend;
 
-/** Batches that were read from a log, as part of an answer. Immutable; the bytes belong to the log. */
+/** Batches that were read from a log, as part of an answer. Their bytes are valid until the call is over. */
 record LogSlices(List<ByteBuffer> buffers, int sizeInBytes) implements BaseRecords {
     static final LogSlices NONE = new LogSlices(List.of(), 0);
 

@@ -7,7 +7,7 @@ import io.lograft.broker.log.io.LogFile;
  * leader's; and pages that were just freed are cheaper to write to than others. Owned by the partition loop.
  */
 final class FollowerCache {
-    /** The end of the log stays, for consumers and the other followers if this replica comes to lead. */
+    /** The end of each segment stays; that of the last one is for consumers and the other followers if this replica comes to lead. */
     static final int KEPT_BYTES = 4 << 20;
 
     static final int STEP_BYTES = 2 << 20;

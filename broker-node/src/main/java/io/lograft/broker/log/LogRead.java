@@ -10,8 +10,8 @@ public sealed interface LogRead {
      * Whole batches, undecoded and in order. The first one may begin before the offset asked for, if that lies inside
      * it.
      *
-     * @param slices buffers to be read, one or more batches each; their bytes belong to the log and must not be
-     *     changed. Empty where there is nothing between the offset asked for and the end given.
+     * @param slices buffers to be read, one or more batches each; their bytes must not be changed, and last as long as
+     *     the memory that the reader gave. Empty where there is nothing between the offset asked for and the end given.
      * @param nextOffset offset that follows the last batch; the offset asked for where there is none
      * @param sizeBytes sum of the slices' sizes
      */

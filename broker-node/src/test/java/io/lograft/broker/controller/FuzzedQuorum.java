@@ -27,6 +27,7 @@ final class FuzzedQuorum implements Quorum {
     private final FuzzedMetadata metadata;
     private VoterSet voters = new VoterSet(1, FORMATION);
     private long matchOfThird = COMMITTED / 2;
+    private boolean isController = true;
 
     FuzzedQuorum(FuzzedMetadata metadata) {
         this.metadata = metadata;
@@ -37,13 +38,17 @@ final class FuzzedQuorum implements Quorum {
         matchOfThird = index;
     }
 
+    void stepDown() {
+        isController = false;
+    }
+
     private static Voter voter(int id) {
         return Voter.parse(id + "@host-" + id + ":7401/7400#" + "0123456789abcde".repeat(2) + "0" + id);
     }
 
     @Override
     public boolean isController() {
-        return true;
+        return isController;
     }
 
     @Override

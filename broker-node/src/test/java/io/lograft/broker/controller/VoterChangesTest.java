@@ -66,6 +66,15 @@ final class VoterChangesTest {
         assertThat(replies).extracting(CommandReply::error).containsExactly(ErrorCode.MAJORITY_WOULD_BE_LOST);
     }
 
+    @Test
+    void aControllerThatStepsDownMeanwhileSendsTheCallerOn() {
+        ManualLoop time = removalAtANewController();
+        time.pass(100);
+        quorum.stepDown();
+        time.pass(100);
+        assertThat(replies).extracting(CommandReply::error).containsExactly(ErrorCode.NOT_CONTROLLER);
+    }
+
     private ManualLoop removalAtANewController() {
         ManualLoop time = new ManualLoop();
         quorum.thirdHasAcknowledged(-1);

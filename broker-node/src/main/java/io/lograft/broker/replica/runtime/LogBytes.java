@@ -6,7 +6,7 @@ import io.lograft.wire.WireBytes;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Batches of a log, as bytes for a message; shares the memory of the log's tail. */
+/** Batches of a log, as bytes for a message; shares the memory that they were read into. */
 public final class LogBytes {
     private LogBytes() {}
 
