@@ -68,11 +68,14 @@ rate_and_costs() {
 }
 
 produce() { measure write_records; rate_and_costs; }
-consume() { measure read_records; rate_and_costs; }
+read_once() { measure read_records; rate_and_costs; }
+
+# A read is over in a second or two, so one alone says little.
+consume() { for _ in 1 2 3; do read_once; done; }
 
 consume_cold() {
   forget_cached_segments
-  consume
+  read_once
 }
 
 consume_beside_writes() {
@@ -122,7 +125,7 @@ warm_up() {
     test=produce batch=16384 count=$((count / 4)) produce
     test=produce produce
     written=${per_second%.*}
-    test=consume consume
+    test=consume read_once
     delete_topic
     ((round < 3 || written * 100 > best * 105)) || return 0
     ((written < best)) || best=$written
