@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.github.luben.zstd.Zstd;
 import io.lograft.record.codec.Decompressed;
 import io.lograft.record.codec.TooLargeException;
 import java.io.ByteArrayInputStream;
@@ -42,6 +43,12 @@ class CodecTest {
     private static byte[] decompress(Compression codec, byte[] packed, int bytesMax) throws IOException {
         Decompressed plain = Decompressed.of(codec.codec().reader(packed, 0, packed.length), packed.length, bytesMax);
         return Arrays.copyOf(plain.bytes(), plain.size());
+    }
+
+    @Test
+    void zstdHasTheLevelsOfItsLibrary() {
+        assertThat(Compression.ZSTD.levelMin()).isEqualTo(Zstd.minCompressionLevel());
+        assertThat(Compression.ZSTD.levelMax()).isEqualTo(Zstd.maxCompressionLevel());
     }
 
     @ParameterizedTest

@@ -69,6 +69,11 @@ final class BrokerReadiness {
         return new HttpEndpoints.State(now.isEmpty(), now.isEmpty() ? "broker " + broker + " is up" + noted() : now);
     }
 
+    /** The verdict of {@link #readiness} without its words, which are costly to gather. */
+    boolean isReady() {
+        return obstacle.isEmpty() && voterObstacle.get().isEmpty();
+    }
+
     HttpEndpoints.State readiness() {
         String now = obstacle;
         if (now.isEmpty()) {

@@ -25,6 +25,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -43,6 +44,7 @@ final class Endpoints implements AutoCloseable {
     private final BrokerReadiness readiness;
     private final ThreadPerTask httpThreads;
     private final HealthStatusManager health = new HealthStatusManager();
+    private final AtomicReference<ServingStatus> told = new AtomicReference<>();
     private Server server;
     private HttpEndpoints http;
     private HttpFront front;
@@ -104,7 +106,10 @@ final class Endpoints implements AutoCloseable {
      * be called several times a second; those who watch the service hear of changes only.
      */
     void tellHealth() {
-        ServingStatus status = readiness.readiness().isFine() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
+        ServingStatus status = readiness.isReady() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
+        if (told.getAndSet(status) == status) {
+            return;
+        }
         health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, status);
         server.getServices()
                 .forEach(service ->

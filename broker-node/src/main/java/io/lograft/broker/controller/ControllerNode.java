@@ -216,7 +216,7 @@ public final class ControllerNode implements AutoCloseable {
         if (running == null) {
             return "its voter has not started yet";
         }
-        if (!running.isMember()) {
+        if (start.isOver() || !running.isMember()) {
             return "";
         }
         Set<BrokerId> awaited = start.awaited(running.status(), committedIndex);

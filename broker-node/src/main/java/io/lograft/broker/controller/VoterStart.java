@@ -30,6 +30,10 @@ final class VoterStart {
         this.isFounding = isFounding;
     }
 
+    synchronized boolean isOver() {
+        return isOver;
+    }
+
     /**
      * The voters that are waited for.
      *

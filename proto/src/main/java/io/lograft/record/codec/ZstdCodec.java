@@ -19,14 +19,18 @@ public final class ZstdCodec implements Codec {
     private static final int WINDOW_BYTES_MAX = 1 << 27;
     private static final int LEVEL_DEFAULT = 3;
 
+    // Asking the library would link it at each start, which takes a tenth of a broker's.
+    private static final int LEVEL_MIN = -(1 << 17);
+    private static final int LEVEL_MAX = 22;
+
     @Override
     public int levelMin() {
-        return Zstd.minCompressionLevel();
+        return LEVEL_MIN;
     }
 
     @Override
     public int levelMax() {
-        return Zstd.maxCompressionLevel();
+        return LEVEL_MAX;
     }
 
     @Override
