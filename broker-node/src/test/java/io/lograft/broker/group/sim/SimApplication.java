@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -52,7 +53,6 @@ final class SimApplication {
     private boolean isWaiting;
 
     private long commitDueMs;
-    private long lastLookup;
 
     SimApplication(SimProcess process, String groupId, MemberCore member, Predicate<PartitionId> isAdded) {
         this.process = process;
@@ -104,8 +104,7 @@ final class SimApplication {
             process.reading().goesOn(groupId, start.id().partition(), reading.start);
             return;
         }
-        long lookup = ++lastLookup;
-        member.awaitStart(start.id(), lookup);
+        LongConsumer found = member.awaitStart(start.id());
         LogPlace place = process.mutation() == GroupMutation.NEW_PARTITIONS_FROM_THEIR_END
                 ? LogPlace.at(LogEdge.LATEST)
                 : start.fromNowOn();
@@ -121,7 +120,7 @@ final class SimApplication {
                 }
             });
             // It begins there all the same, whoever reads it next.
-            process.after(process.world().between(0, 5), () -> member.foundStart(start.id(), lookup, offset));
+            process.after(process.world().between(0, 5), () -> found.accept(offset));
         });
     }
 

@@ -150,7 +150,8 @@ final class SimSdkMember implements SimMember, MemberPort {
                 application.revoke(revoked.partitions(), givenUp -> {
                     handovers.expect(new MemberEvent.GaveUp(revoked.stay(), revoked.partitions()), givenUp);
                     if (process.mutation() == GroupMutation.HANDOVER_NOT_HELD) {
-                        givenUp.forEach(partition -> member.foundStart(partition, 0, -1));
+                        givenUp.forEach(
+                                partition -> member.awaitStart(partition).accept(-1));
                     }
                     member.gaveUp(revoked);
                 });

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * Keeps one consumer in its group: connects its {@link Membership} with its commits and with the steps of its
@@ -38,6 +39,7 @@ public final class MemberCore {
     private final Map<Long, BiConsumer<GroupOffsets, Failure>> asking = new HashMap<>();
 
     private long lastAsked;
+    private long lastLookup;
     private int fetchFailures;
     private Runnable onLeft = () -> {};
     private boolean isClosed;
@@ -99,17 +101,18 @@ public final class MemberCore {
     }
 
     /**
-     * The group, which has committed nothing in the partition, begins at an offset that is being looked up. Each lookup
-     * has a number of its own.
+     * The group, which has committed nothing in the partition, begins at an offset that is being looked up. The result
+     * takes that offset and commits it; below 0: the group begins where the application says.
      */
-    public void awaitStart(PartitionId partition, long lookup) {
+    public LongConsumer awaitStart(PartitionId partition) {
+        long lookup = ++lastLookup;
         if (!pendingAssignments.isAnyLost(Set.of(partition))) {
             starts.await(partition, lookup);
         }
+        return offset -> foundStart(partition, lookup, offset);
     }
 
-    /** The group begins here: commits that. Below 0: it begins where the application says. */
-    public void foundStart(PartitionId partition, long lookup, long offset) {
+    private void foundStart(PartitionId partition, long lookup, long offset) {
         if (offset < 0) {
             starts.forget(List.of(partition));
         } else {

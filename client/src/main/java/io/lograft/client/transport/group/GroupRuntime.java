@@ -29,7 +29,7 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -47,7 +47,6 @@ public final class GroupRuntime {
     private final Runnable onStep;
     private final Coordinator coordinator;
     private final MemberCore member;
-    private final AtomicLong lastLookup = new AtomicLong();
     private final Consumer<ClusterView> onView;
     private final Queue<GroupStep> steps = new ConcurrentLinkedQueue<>();
     /** Since when the application does not poll. */
@@ -99,9 +98,9 @@ public final class GroupRuntime {
 
     /** The group's start in the partition is being looked up; the result has to be told the offset. */
     public LongConsumer awaitStart(PartitionId partition) {
-        long lookup = lastLookup.incrementAndGet();
-        loop.execute(() -> member.awaitStart(partition, lookup));
-        return offset -> loop.execute(() -> member.foundStart(partition, lookup, offset));
+        AtomicReference<LongConsumer> found = new AtomicReference<>();
+        loop.execute(() -> found.set(member.awaitStart(partition)));
+        return offset -> loop.execute(() -> found.get().accept(offset));
     }
 
     /** The application is in poll. */
