@@ -3,6 +3,7 @@ package io.lograft.broker.app;
 import io.grpc.BindableService;
 import io.lograft.broker.api.admin.AdminServiceApi;
 import io.lograft.broker.api.deletion.RecordDeletions;
+import io.lograft.broker.api.fetch.FetchBacklog;
 import io.lograft.broker.api.fetch.FetchServiceApi;
 import io.lograft.broker.api.fetch.FetchSession;
 import io.lograft.broker.api.group.GroupServiceApi;
@@ -13,6 +14,7 @@ import io.lograft.broker.api.metadata.LogStates;
 import io.lograft.broker.api.metadata.MetadataServiceApi;
 import io.lograft.broker.api.metadata.MetadataWatches;
 import io.lograft.broker.api.offsets.OffsetQueries;
+import io.lograft.broker.api.produce.ProduceBacklog;
 import io.lograft.broker.api.produce.ProduceServiceApi;
 import io.lograft.broker.api.quorum.QuorumAdmin;
 import io.lograft.broker.api.storage.LogDirectoryServiceApi;
@@ -77,15 +79,25 @@ final class NodeServices {
         FencingHistory fencing = new FencingHistory();
         session.addListener((before, now, records) ->
                 fencing.changed(before, now, threads.metadata().clock().wallMs()));
+        long heapBytesMax = Resources.ofThisProcess().heapBytesMax();
         List<BindableService> services = new ArrayList<>(parts.controller().services());
         services.addAll(List.of(
                 parts.followers(),
                 new ProduceServiceApi(
-                        new ProduceServiceApi.Environment(shared.intakes(), parts.facts(), shared.limits()),
+                        new ProduceServiceApi.Environment(
+                                shared.intakes(),
+                                parts.facts(),
+                                shared.limits(),
+                                new ProduceBacklog(shared.limits().inFlightBytesMax(), heapBytesMax)),
                         shared.producerIds()),
                 new FetchServiceApi(
                         new FetchSession.Environment(
-                                parts.registry(), parts.facts(), shared.judge(), metrics, ReadBuffers.onHeap()),
+                                parts.registry(),
+                                parts.facts(),
+                                shared.judge(),
+                                metrics,
+                                ReadBuffers.onHeap(),
+                                new FetchBacklog(heapBytesMax)),
                         threads.fetch()),
                 new MetadataServiceApi(
                         state, watches, offsets, new LogStates(state.self(), offsets, parts.peers()::channelTo)),

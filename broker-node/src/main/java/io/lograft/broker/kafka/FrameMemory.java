@@ -1,7 +1,6 @@
 package io.lograft.broker.kafka;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
-import java.util.ArrayDeque;
+import io.lograft.broker.concurrent.FairRoom;
 
 /**
  * Bounds what the unanswered requests of all connections take. A connection asks before it reads a request, and waits
@@ -15,14 +14,14 @@ final class FrameMemory {
 
     static final int SMALL_BYTES_MAX = 4 << 10;
 
-    private final Share small;
-    private final Share ordinary;
-    private final Share large;
+    private final FairRoom small;
+    private final FairRoom ordinary;
+    private final FairRoom large;
 
     FrameMemory(long bytesMax) {
-        small = new Share(bytesMax / 8);
-        ordinary = new Share(bytesMax / 8 * 3);
-        large = new Share(bytesMax / 2);
+        small = new FairRoom(bytesMax / 8);
+        ordinary = new FairRoom(bytesMax / 8 * 3);
+        large = new FairRoom(bytesMax / 2);
     }
 
     /** Takes so many bytes at once, or else later: then {@code granted} runs once they are taken, on any thread. */
@@ -35,54 +34,10 @@ final class FrameMemory {
         shareOf(frameBytes).release(frameBytes);
     }
 
-    private Share shareOf(int frameBytes) {
+    private FairRoom shareOf(int frameBytes) {
         if (frameBytes <= SMALL_BYTES_MAX) {
             return small;
         }
         return frameBytes <= ORDINARY_BYTES_MAX ? ordinary : large;
-    }
-
-    private record Waiting(int bytes, Runnable granted) {}
-
-    private static final class Share {
-        private final long bytesMax;
-
-        @GuardedBy("this")
-        private long takenBytes;
-
-        @GuardedBy("this")
-        private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
-
-        Share(long bytesMax) {
-            this.bytesMax = bytesMax;
-        }
-
-        synchronized boolean take(int bytes, Runnable granted) {
-            if (waiting.isEmpty() && hasRoom(bytes)) {
-                takenBytes += bytes;
-                return true;
-            }
-            waiting.addLast(new Waiting(bytes, granted));
-            return false;
-        }
-
-        /** A request that is larger than the bound may be read alone. */
-        @GuardedBy("this")
-        private boolean hasRoom(int bytes) {
-            return takenBytes == 0 || takenBytes + bytes <= bytesMax;
-        }
-
-        void release(long bytes) {
-            ArrayDeque<Runnable> granted = new ArrayDeque<>();
-            synchronized (this) {
-                takenBytes -= bytes;
-                while (!waiting.isEmpty() && hasRoom(waiting.peekFirst().bytes())) {
-                    Waiting next = waiting.pollFirst();
-                    takenBytes += next.bytes();
-                    granted.addLast(next.granted());
-                }
-            }
-            granted.forEach(Runnable::run);
-        }
     }
 }

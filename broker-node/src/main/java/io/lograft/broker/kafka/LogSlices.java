@@ -1,6 +1,5 @@
 package io.lograft.broker.kafka;
 
-import io.lograft.broker.log.LogRead;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -11,10 +10,6 @@ import org.apache.kafka.common.record.internal.RecordsSend;
 /** Batches that were read from a log, as part of an answer. Their bytes are valid until the call is over. */
 record LogSlices(List<ByteBuffer> buffers, int sizeInBytes) implements BaseRecords {
     static final LogSlices NONE = new LogSlices(List.of(), 0);
-
-    static LogSlices of(LogRead.Batches batches) {
-        return new LogSlices(batches.slices(), batches.sizeBytes());
-    }
 
     /** How many bytes of an answer are records. */
     static int bytesIn(ApiMessage answer) {

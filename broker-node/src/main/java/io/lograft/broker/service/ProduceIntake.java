@@ -126,6 +126,13 @@ public final class ProduceIntake {
         }
     }
 
+    /** Refuses a batch for which its front has no room, in its place among the others. */
+    public void refuseAsBusy(PartitionId partition, String why, ProduceWork.Reply reply) {
+        rewinds.refusedUnread(partition);
+        partitions.find(partition).ifPresent(found -> found.countRefusal(ErrorCode.BUSY));
+        refuse(reply, ErrorCode.BUSY, why);
+    }
+
     private synchronized boolean isForCodec(boolean isCostly) {
         boolean isForCodec = isCostly || codecBatches > 0;
         codecBatches += isForCodec ? 1 : 0;

@@ -13,6 +13,9 @@ public final class RecordingClient<T> extends ServerCallStreamObserver<T> {
     public boolean isCompleted;
     public boolean isReady = true;
     public boolean isCancelled;
+    /** How many messages the server has asked for. */
+    public int requested;
+
     public Runnable onReady = () -> {};
     public Runnable onCancel = () -> {};
 
@@ -65,7 +68,7 @@ public final class RecordingClient<T> extends ServerCallStreamObserver<T> {
 
     @Override
     public void request(int count) {
-        throw new UnsupportedOperationException();
+        requested += count;
     }
 
     @Override
@@ -77,4 +80,7 @@ public final class RecordingClient<T> extends ServerCallStreamObserver<T> {
     public void disableAutoInboundFlowControl() {
         throw new UnsupportedOperationException();
     }
+
+    @Override
+    public void disableAutoRequest() {}
 }

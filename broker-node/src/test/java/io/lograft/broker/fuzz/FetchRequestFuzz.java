@@ -1,5 +1,6 @@
 package io.lograft.broker.fuzz;
 
+import io.lograft.broker.api.fetch.FetchBacklog;
 import io.lograft.broker.api.fetch.FetchServiceApi;
 import io.lograft.broker.api.fetch.FetchSession;
 import io.lograft.broker.metrics.BrokerMetrics;
@@ -22,7 +23,8 @@ public final class FetchRequestFuzz {
                                 FuzzedBroker.facts(),
                                 new ReadJudge(FuzzedBroker.facts(), () -> CompletableFuture.completedFuture(null)),
                                 BrokerMetrics.NONE,
-                                ReadBuffers.onHeap()),
+                                ReadBuffers.onHeap(),
+                                new FetchBacklog(1 << 30)),
                         broker.loops());
                 new FuzzedService(service.bindService(), broker::settle).call(input);
             }

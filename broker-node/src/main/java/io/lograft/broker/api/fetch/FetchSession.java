@@ -52,7 +52,8 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
             ClusterFacts facts,
             ReadJudge judge,
             BrokerMetrics metrics,
-            ReadBuffers buffers) {}
+            ReadBuffers buffers,
+            FetchBacklog backlog) {}
 
     private final Environment environment;
     private final EventLoop loop;
@@ -60,6 +61,7 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
     private final Optional<Caller> caller = Callers.current();
     private final AtomicBoolean isPumpQueued = new AtomicBoolean();
     // Owned by the loop.
+    private final FetchBacklog.Share share;
     private final Map<PartitionId, FetchPositionState> positions = new HashMap<>();
     private final Deque<FetchPositionState> turns = new ArrayDeque<>();
     private long creditBytes;
@@ -70,8 +72,9 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
         this.environment = environment;
         this.loop = loop;
         this.observer = observer;
+        this.share = environment.backlog().open();
         observer.disableAutoRequest();
-        observer.setOnReadyThreshold(PARTITION_BYTES_DEFAULT);
+        observer.setOnReadyThreshold(share.unsentBytesMax());
         observer.setOnReadyHandler(this::wake);
         observer.setOnCancelHandler(() -> loop.execute(this::close));
         observer.request(1);
@@ -273,6 +276,7 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
             idle = push(state) ? 0 : idle + 1;
         }
         caller.ifPresent(reader -> reader.chargeTime(System.nanoTime() - startNs));
+        share.backedUp(!isClosed && !observer.isReady());
         if (isClosed || creditBytes > 0) {
             return;
         }
@@ -303,7 +307,7 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
         }
         // gRPC has copied a message by the time it is sent.
         try (ReadBuffers.Loan loan = environment.buffers().loan()) {
-            int bytesMax = (int) Math.min(partitionBytesMax, creditBytes);
+            int bytesMax = (int) Math.min(share.pieceBytesMax(partitionBytesMax), creditBytes);
             return switch (state.partition.log().read(state.offset, bytesMax, view.highWatermark(), loan::buffer)) {
                 case LogRead.Batches batches -> push(state, view, batches);
                 case LogRead.OutOfRange outside -> {
@@ -350,6 +354,9 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
     }
 
     private void close() {
+        if (!isClosed) {
+            share.close();
+        }
         isClosed = true;
         positions.values().forEach(FetchPositionState::end);
         positions.clear();

@@ -30,7 +30,8 @@ public final class ProduceServiceApi extends ProduceServiceGrpc.ProduceServiceIm
     private final AtomicInteger sessionCount = new AtomicInteger();
 
     /** The parts of the broker that all produce streams share. */
-    public record Environment(ProduceIntake.Environment intake, ClusterFacts facts, ProduceLimits limits) {}
+    public record Environment(
+            ProduceIntake.Environment intake, ClusterFacts facts, ProduceLimits limits, ProduceBacklog backlog) {}
 
     /** Serves from these replicas. */
     public ProduceServiceApi(Environment environment, ProducerIds producerIds) {

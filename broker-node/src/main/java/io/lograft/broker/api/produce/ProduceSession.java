@@ -5,8 +5,10 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.api.ClusterFacts;
 import io.lograft.broker.api.Failures;
+import io.lograft.broker.concurrent.FairRoom;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
+import io.lograft.broker.replica.runtime.ProduceWork;
 import io.lograft.broker.replica.transport.Flushable;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.ProduceLimits;
@@ -19,18 +21,23 @@ import io.lograft.proto.v1.ProduceResponse;
 import io.lograft.proto.v1.ProduceResult;
 import io.lograft.record.SentSequences;
 import io.lograft.wire.WireBytes;
-import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
 
 /**
  * One produce stream. Requests come on a network thread; results come from other threads, are collected under a lock
- * and sent once per loop batch. No more is read from the stream while too many bytes wait for their answer, or while
- * the client does not read the answers.
+ * and sent once per loop batch. No more is read from the stream while a request waits for its turn in the {@link
+ * ProduceBacklog}, while too many bytes wait for their answer, or while the client does not read the answers.
  */
 final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable {
     private final ServerCallStreamObserver<ProduceResponse> observer;
     private final ClusterFacts facts;
     private final ProduceLimits limits;
+    private final ProduceBacklog backlog;
     private final ProduceIntake intake;
+    /** Serves the requests that had to wait. */
+    private final Executor later;
 
     @GuardedBy("this")
     private ProduceResponse.Builder collected = ProduceResponse.newBuilder();
@@ -55,7 +62,9 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
         this.observer = observer;
         this.facts = environment.facts();
         this.limits = environment.limits();
+        this.backlog = environment.backlog();
         this.intake = new ProduceIntake(environment.intake(), number, this);
+        this.later = environment.intake().codecs().loopFor(number);
         observer.disableAutoRequest();
         observer.setOnReadyHandler(this::resume);
         observer.setOnCancelHandler(this::closed);
@@ -64,33 +73,80 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
 
     @Override
     public void onNext(ProduceRequest request) {
-        for (ProduceBatch batch : request.getBatchesList()) {
-            started(batch.getRecords().size());
-            accept(batch);
+        List<ProduceBatch> batches = request.getBatchesList();
+        long bytes = 0;
+        for (ProduceBatch batch : batches) {
+            bytes += batch.getRecords().size();
         }
+        backlog.enter(bytes, started(batches.size(), bytes), new ProduceBacklog.Request() {
+            @Override
+            public void admitted(FairRoom room) {
+                batches.forEach(batch -> accept(batch, room));
+                served();
+            }
+
+            @Override
+            public void admittedLater(FairRoom room) {
+                later.execute(() -> admitted(room));
+            }
+
+            @Override
+            public void refused() {
+                batches.forEach(ProduceSession.this::refuse);
+                served();
+            }
+        });
+    }
+
+    private void served() {
         flush();
         resumeOrPause();
     }
 
-    private void accept(ProduceBatch request) {
-        ByteBuffer batch = WireBytes.take(request.getRecords());
-        int size = batch.remaining();
-        PartitionId partition;
+    private void accept(ProduceBatch request, FairRoom room) {
+        int size = request.getRecords().size();
+        ProduceWork.Reply answer = answerTo(request);
+        ProduceWork.Reply reply = (outcome, appendTimeMs) -> {
+            room.release(size);
+            answer.complete(outcome, appendTimeMs);
+        };
+        partitionOf(request, reply)
+                .ifPresent(partition -> intake.accept(
+                        new ProduceIntake.Batch(
+                                partition,
+                                WireBytes.take(request.getRecords()),
+                                acks(request),
+                                limits.timeoutMs(request.getTimeoutMs()),
+                                request.getCurrentLeaderEpoch(),
+                                new SentSequences(request.getFirstSequence(), request.getPreviousSequence())),
+                        reply));
+    }
+
+    private void refuse(ProduceBatch request) {
+        ProduceWork.Reply reply = answerTo(request);
+        partitionOf(request, reply)
+                .ifPresent(partition ->
+                        intake.refuseAsBusy(partition, "too many producers wait for their turn on this broker", reply));
+    }
+
+    /** Does not keep the request, whose records the partition lets go once they are written. */
+    private ProduceWork.Reply answerTo(ProduceBatch request) {
+        long correlationId = request.getCorrelationId();
+        RequiredAcks acks = acks(request);
+        int size = request.getRecords().size();
+        return (outcome, appendTimeMs) -> completed(correlationId, acks, size, outcome, appendTimeMs);
+    }
+
+    /** Empty, and the batch is refused, where it names none. */
+    private static Optional<PartitionId> partitionOf(ProduceBatch request, ProduceWork.Reply reply) {
         try {
-            partition = new PartitionId(WireBytes.topicId(request.getTopicId()), request.getPartition());
+            return Optional.of(new PartitionId(WireBytes.topicId(request.getTopicId()), request.getPartition()));
         } catch (IllegalArgumentException malformed) {
-            finish(result(request.getCorrelationId(), ErrorCode.INVALID_REQUEST, malformed.getMessage()), size);
-            return;
+            reply.complete(
+                    new ProduceOutcome.Refused(ErrorCode.INVALID_REQUEST, malformed.getMessage(), Optional.empty(), -1),
+                    -1);
+            return Optional.empty();
         }
-        intake.accept(
-                new ProduceIntake.Batch(
-                        partition,
-                        batch,
-                        acks(request),
-                        limits.timeoutMs(request.getTimeoutMs()),
-                        request.getCurrentLeaderEpoch(),
-                        new SentSequences(request.getFirstSequence(), request.getPreviousSequence())),
-                (outcome, appendTimeMs) -> completed(request, size, outcome, appendTimeMs));
     }
 
     private static RequiredAcks acks(ProduceBatch request) {
@@ -105,12 +161,11 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
         return ProduceResult.newBuilder().setCorrelationId(correlationId).setFailure(Failures.of(code, message));
     }
 
-    private void completed(ProduceBatch request, int size, ProduceOutcome outcome, long appendTimeMs) {
-        if (outcome instanceof ProduceOutcome.Acknowledged && request.getAcks() == io.lograft.proto.v1.Acks.ACKS_NONE) {
+    private void completed(long correlationId, RequiredAcks acks, int size, ProduceOutcome outcome, long appendTimeMs) {
+        if (outcome instanceof ProduceOutcome.Acknowledged && acks == RequiredAcks.NONE) {
             ended(size);
             return;
         }
-        long correlationId = request.getCorrelationId();
         ProduceResult.Builder result = switch (outcome) {
             case ProduceOutcome.Acknowledged acknowledged ->
                 ProduceResult.newBuilder()
@@ -140,9 +195,11 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
                 || code == ErrorCode.OUTCOME_UNKNOWN;
     }
 
-    private synchronized void started(int size) {
-        inFlightBytes += size;
-        inFlightBatches++;
+    /** Returns the stream's unanswered bytes. */
+    private synchronized long started(int batches, long bytes) {
+        inFlightBatches += batches;
+        inFlightBytes += bytes;
+        return inFlightBytes;
     }
 
     private synchronized void finish(ProduceResult.Builder result, int size) {
@@ -190,7 +247,7 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
 
     @GuardedBy("this")
     private boolean mayRead() {
-        return !isClosed && inFlightBytes < limits.inFlightBytesMax() && observer.isReady();
+        return !isClosed && inFlightBytes < backlog.streamBytesMax() && observer.isReady();
     }
 
     private synchronized void closed() {
