@@ -21,3 +21,49 @@ find_ports() {
   note "error: no 30 free ports in a row"
   return 1
 }
+
+# row SYSTEM WHAT FIGURE VALUE: adds to the file `results`.
+# shellcheck disable=SC2154  # the benchmark names the file
+row() {
+  printf '%s\t%s\t%s\t%s\n' "$@" >> "$results"
+  note "$1, $2: $3 $4"
+}
+
+# table: median, min and max of every figure, as Markdown.
+table() {
+  printf '| What | Figure | System | Median | Min | Max | Runs |\n|---|---|---|---:|---:|---:|---:|\n'
+  awk -F'\t' '!(($2, $3) in seen) { seen[$2, $3] = ++count } { printf "%03d\t%s\t%s\t%s\t%s\n", seen[$2, $3], $2, $3, $1, $4 }' \
+    "$results" | sort -t $'\t' -k1,1 -k4,4 -k5,5g | cut -f2- \
+    | awk -F'\t' '
+        function flush(  median) {
+          if (n == 0) return
+          median = n % 2 ? v[(n + 1) / 2] : (v[n / 2] + v[n / 2 + 1]) / 2
+          printf "| %s | %s | %s | %s | %s | %s | %d |\n", k[1], k[2], k[3], median, v[1], v[n], n
+        }
+        { key = $1 FS $2 FS $3 }
+        key != last { flush(); n = 0; last = key; split(key, k, FS) }
+        { v[++n] = $4 }
+        END { flush() }'
+}
+
+# start_three DIRECTORY: three new brokers, which are stopped and deleted by stop_three or when the benchmark ends. Sets `brokers_pids`.
+start_three() {
+  three=$1
+  trap stop_three EXIT
+  find_ports
+  rm -rf "$three"
+  lograft local start --brokers 3 --dir "$three" --port "$port" >&2
+  brokers_pids=$(cut -d' ' -f1 "$three"/broker-?/process)
+}
+
+stop_three() {
+  [[ -z $port ]] || lograft local stop --dir "$three" --port "$port" > /dev/null 2>&1 || true
+  rm -rf "$three"
+  port=
+}
+
+# greatest_mib VmRSS|VmHWM: the resident memory of the largest of the three, now or at its peak.
+greatest_mib() {
+  local pid
+  for pid in $brokers_pids; do awk -v key="$1:" '$1 == key { print int($2 / 1024) }' "/proc/$pid/status"; done | sort -n | tail -n 1
+}

@@ -68,14 +68,11 @@ rate_and_costs() {
 }
 
 produce() { measure write_records; rate_and_costs; }
-read_once() { measure read_records; rate_and_costs; }
-
-# A read is over in a second or two, so one alone says little.
-consume() { for _ in 1 2 3; do read_once; done; }
+consume() { measure read_records; rate_and_costs; }
 
 consume_cold() {
   forget_cached_segments
-  read_once
+  consume
 }
 
 consume_beside_writes() {
@@ -106,11 +103,25 @@ set_case() {
   count=$((count * ${SCALE:-100} / 100)) warm=$((warm * ${SCALE:-100} / 100))
 }
 
+# The systems take turns after each test, as the speed of a shared machine changes from minute to minute. A read is over in a
+# second or two, so it is repeated.
 run_case() {
-  topic=bench-$((++topics))
-  create_topic
-  for test in ${tests//,/ }; do "$test"; done
-  delete_topic
+  local first=${tests%%,*} others=() entered=() test_name
+  for test_name in ${tests//,/ }; do
+    if [[ $test_name == consume ]]; then others+=(consume consume consume); elif [[ $test_name != "$first" ]]; then others+=("$test_name"); fi
+  done
+  ((++topics))
+  for system in $systems; do
+    [[ ,$only, == *,$system,* ]] || continue
+    topic=bench-$topics-$system
+    create_topic
+    test=$first "$first"
+    if ((${#others[@]})); then entered+=("$system"); else delete_topic; fi
+  done
+  for test in "${others[@]}"; do
+    for system in "${entered[@]}"; do topic=bench-$topics-$system "$test"; done
+  done
+  for system in "${entered[@]}"; do topic=bench-$topics-$system delete_topic; done
 }
 
 # Until a third or later round is no more than 5 % faster than the best before it. With fewer records the start of the client
@@ -125,7 +136,7 @@ warm_up() {
     test=produce batch=16384 count=$((count / 4)) produce
     test=produce produce
     written=${per_second%.*}
-    test=consume read_once
+    test=consume consume
     delete_topic
     ((round < 3 || written * 100 > best * 105)) || return 0
     ((written < best)) || best=$written
@@ -146,9 +157,7 @@ for wire in ${WIRES:-plaintext}; do
       [[ $name =~ ${CASES:-.} ]] || continue
       # shellcheck disable=SC2086  # a word for each setting
       set_case $settings
-      for system in $systems; do
-        if [[ ,$only, == *,$system,* ]]; then run_case; fi
-      done
+      run_case
     done 3<<< "$cases"
   done
   stop_all

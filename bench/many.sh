@@ -31,12 +31,6 @@ tick_hz=$(getconf CLK_TCK)
 lograft() { "${BENCH_COMMAND:-$home/bin/lograft}" "$@"; }
 now_ms() { date +%s%3N; }
 
-# row SYSTEM WHAT FIGURE VALUE
-row() {
-  printf '%s\t%s\t%s\t%s\n' "$@" >> "$results"
-  note "$1, $2: $3 $4"
-}
-
 # field NAME: the number after that name in "name number name number …" on stdin.
 field() { awk -v name="$1" '{ for (i = 1; i < NF; i++) if ($i == name) print $(i + 1) }'; }
 
@@ -201,23 +195,6 @@ written_at_once() {
     spread "$width" 2000 20000
   done
   stop
-}
-
-# table: median, min and max of every figure, as Markdown.
-table() {
-  printf '| What | Figure | System | Median | Min | Max | Runs |\n|---|---|---|---:|---:|---:|---:|\n'
-  awk -F'\t' '!(($2, $3) in seen) { seen[$2, $3] = ++count } { printf "%03d\t%s\t%s\t%s\t%s\n", seen[$2, $3], $2, $3, $1, $4 }' \
-    "$results" | sort -t $'\t' -k1,1 -k4,4 -k5,5g | cut -f2- \
-    | awk -F'\t' '
-        function flush(  median) {
-          if (n == 0) return
-          median = n % 2 ? v[(n + 1) / 2] : (v[n / 2] + v[n / 2 + 1]) / 2
-          printf "| %s | %s | %s | %s | %s | %s | %d |\n", k[1], k[2], k[3], median, v[1], v[n], n
-        }
-        { key = $1 FS $2 FS $3 }
-        key != last { flush(); n = 0; last = key; split(key, k, FS) }
-        { v[++n] = $4 }
-        END { flush() }'
 }
 
 # fsyncs: the disk by itself, without a broker.
