@@ -24,6 +24,8 @@
 #   make bench-console    how soon the console answers with 10,000 topics and groups (bench/console.sh)
 #   make bench-many       10,000 partitions on one broker and on each of three (bench/many.sh says what can be set)
 #   make bench-restart    how soon a broker with 50 GB in 1,000 partitions serves again (bench/restart.sh)
+#   make bench-overload   hundreds of producers flat out: memory, latency and recovery (bench/overload.sh)
+#   make bench-endurance  half an hour flat out with retention (bench/endurance.sh)
 #   make bench-compact    compaction next to Kafka's cleaner over the same files (bench/compact.sh)
 #   make profile          where a warm broker's CPU time goes, with flame graphs (bench/profile.sh)
 
@@ -31,9 +33,10 @@ MVN := mvn -B -q
 export JAVA_HOME := $(shell bin/lograft --build-tools)
 VERSION := $(shell sed -n 's|^  <version>\(.*\)</version>|\1|p' pom.xml)
 COMMA := ,
+SEED_OR_FRESH := $(or $(SEED),$(shell date +%s))
 QUIET_IF_NONE := -Dsurefire.failIfNoSpecifiedTests=false
 
-.PHONY: dist deb install install-test fmt check test sim model it it-large kafka-suite soak formation fuzz bench bench-kafka bench-failover bench-start bench-console bench-join bench-many profile proto-lint conformance docker-image clean bench-restart damage bench-compact
+.PHONY: dist deb install install-test fmt check test sim model it it-large kafka-suite soak formation fuzz bench bench-kafka bench-failover bench-start bench-console bench-join bench-many profile proto-lint conformance docker-image clean bench-restart damage bench-compact bench-overload bench-endurance
 
 dist:
 	packaging/dist
@@ -64,7 +67,7 @@ model:
 
 it:
 	$(MVN) -DskipTests package -pl broker-node,sdk -am
-	$(MVN) verify -pl it-tests -am -Dtest='io.lograft.it.**' $(QUIET_IF_NONE) -Dit.rounds=10 -Dgroup.rounds=10 \
+	$(MVN) verify -pl it-tests -am -Dtest='io.lograft.it.**' $(QUIET_IF_NONE) -Dit.rounds=10 -Dgroup.rounds=10 -Dit.seed=$(SEED_OR_FRESH) \
 		-Dtests.excluded=docker,soak,chromium,prometheus$(if $(filter-out 0,$(shell id -u)),$(COMMA)root)
 
 kafka-suite:
@@ -72,7 +75,7 @@ kafka-suite:
 
 it-large:
 	$(MVN) package -pl it-tests -am -Dtest='KillLoadTest,PowerlessTest' $(QUIET_IF_NONE) \
-		-Dit.rounds=10 -Dit.records=$(or $(RECORDS),5000000) -Dit.rate=0
+		-Dit.rounds=10 -Dit.records=$(or $(RECORDS),5000000) -Dit.rate=0 -Dit.seed=$(SEED_OR_FRESH)
 
 proto-lint:
 	proto/buf/lint
@@ -83,7 +86,7 @@ conformance:
 
 soak:
 	$(MVN) package -pl it-tests -am -Dtest=SoakTest $(QUIET_IF_NONE) -Dsoak.minutes=$(or $(MINUTES),30) \
-		$(if $(SEED),-Dsoak.seed=$(SEED)) $(if $(BROKERS),-Dsoak.brokers=$(BROKERS)) $(if $(RATE),-Dsoak.rate=$(RATE))
+		-Dsoak.seed=$(SEED_OR_FRESH) $(if $(BROKERS),-Dsoak.brokers=$(BROKERS)) $(if $(RATE),-Dsoak.rate=$(RATE))
 
 formation:
 	$(MVN) package -pl it-tests -am -Dtest=FormationTest $(QUIET_IF_NONE) -Dformation.starts=$(or $(STARTS),100) \
@@ -97,6 +100,12 @@ bench:
 
 bench-kafka:
 	SYSTEMS='Kafka Lograft' CASES='^(200 B|1 KiB)(, batches.*)?$$' bench/compare.sh
+
+bench-overload:
+	bench/overload.sh
+
+bench-endurance:
+	bench/endurance.sh
 
 bench-restart:
 	bench/restart.sh

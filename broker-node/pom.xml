@@ -11,6 +11,8 @@
   <name>Lograft broker</name>
 
   <properties>
+    <!-- While the tests of sessions and voters wait, the simulations have the cores. -->
+    <test.forks>3</test.forks>
     <!-- Simulations run long enough for the optimising compiler. -->
     <test.compiler.flags>-XX:FreqInlineSize=70 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=1000</test.compiler.flags>
   </properties>

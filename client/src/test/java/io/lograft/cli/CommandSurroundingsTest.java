@@ -33,7 +33,7 @@ class CommandSurroundingsTest {
 
     @BeforeEach
     void start() {
-        assumeTrue(Files.exists(FULL));
+        assumeTrue(Files.exists(FULL), "this system has no " + FULL);
         fake = new FakeCluster(1);
         fake.createTopic("orders", 1);
         System.setIn(new ByteArrayInputStream("1\n2\n".getBytes(StandardCharsets.UTF_8)));

@@ -33,7 +33,7 @@ class KillLoadTest {
     @Test
     void noAcknowledgedRecordIsLostDoubledOrOutOfOrder() throws Exception {
         brokers.start(directory);
-        long seed = Long.getLong("it.seed", System.nanoTime());
+        long seed = Long.getLong("it.seed", 1);
         Random random = new Random(seed);
         ReplicaFiles files;
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {

@@ -16,7 +16,7 @@ class MutationCheckTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void aDeliberateMistakeIsFound(Mutation mutation) {
-        for (long seed = 1; seed <= mutation.seedsMax(); seed++) {
+        for (long seed : mutation.seeds()) {
             String failure = failureOf(seed, mutation);
             if (failure.contains("broken")) {
                 System.out.printf(Locale.ROOT, "mutation %s: found with seed %d: %s%n", mutation, seed, failure);

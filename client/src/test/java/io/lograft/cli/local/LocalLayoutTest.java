@@ -82,7 +82,7 @@ class LocalLayoutTest {
     @Test
     void aStepOfTheClockLeavesTheMarkRight() {
         ProcessMark self = ProcessMark.of(ProcessHandle.current());
-        assumeFalse(self.startedInBoot().isEmpty());
+        assumeFalse(self.startedInBoot().isEmpty(), "this system does not tell when a process began");
         ProcessMark beforeTheStep = new ProcessMark(self.pid(), self.startedAtMs() - 5000, self.startedInBoot());
         assertThat(beforeTheStep.find()).contains(ProcessHandle.current());
         assertThat(new ProcessMark(self.pid(), self.startedAtMs(), "another-boot/7").find())

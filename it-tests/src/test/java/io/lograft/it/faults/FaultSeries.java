@@ -20,7 +20,7 @@ final class FaultSeries {
 
     /** Starts the brokers in this directory, and stops them in the end. */
     static void run(ClusterProcesses brokers, Path directory, List<FaultKind> kinds) throws Exception {
-        long seed = Long.getLong("it.seed", System.nanoTime());
+        long seed = Long.getLong("it.seed", 1);
         System.out.println("seed " + seed);
         brokers.start(directory);
         ReplicaFiles files;

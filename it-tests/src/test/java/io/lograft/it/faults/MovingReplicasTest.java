@@ -65,7 +65,7 @@ class MovingReplicasTest {
 
     @Test
     void nothingIsLostWhileReplicasMove() throws Exception {
-        long seed = Long.getLong("it.seed", System.nanoTime());
+        long seed = Long.getLong("it.seed", 1);
         System.out.println("seed " + seed);
         random = new Random(seed);
         brokers.start(directory);

@@ -47,7 +47,7 @@ class SoakTest {
 
     @Test
     void randomFaultsLoseNothing() throws Exception {
-        long seed = Long.getLong("soak.seed", System.nanoTime() & 0xFFFF_FFFFL);
+        long seed = Long.getLong("soak.seed", 1);
         SoakSummary summary = new SoakSummary(seed, BROKERS, brokers.isOnHosts(), RATE);
         System.out.println(summary.begin());
         brokers.start(directory, "log.segment.bytes=16777216");
