@@ -13,17 +13,20 @@ set -euo pipefail
 results=$dir/overload-$(date +%Y%m%d-%H%M%S).tsv
 java=$("$home/bin/lograft" --build-tools)/bin/java
 
-events() { lograft cluster events | grep -c "$1" || true; }
+events() { lograft cluster events | awk -v event="$1" '$0 ~ event { count++ } END { print count + 0 }'; }
 
 overload() {
   local of="$1 connections" fenced out_of_sync figure value
   lograft topic create flood -p 6 -r 3 -c min.insync.replicas=2 > /dev/null
-  fenced=$(events 'is fenced') out_of_sync=$(events 'is out of sync')
+  fenced=$(events 'is fenced')
+  out_of_sync=$(events 'is out of sync')
   "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
     -cp "$home/broker-node/target/dist/lib/*" "$home/bench/Overload.java" "$port" flood "$1" "${LOAD_S:-15}" \
     | while IFS=$'\t' read -r figure value; do row Lograft "$of" "$figure" "$value"; done
-  row Lograft "$of" "brokers fenced" $(($(events 'is fenced') - fenced))
-  row Lograft "$of" "times that replicas fell out of sync" $(($(events 'is out of sync') - out_of_sync))
+  fenced=$(($(events 'is fenced') - fenced))
+  out_of_sync=$(($(events 'is out of sync') - out_of_sync))
+  row Lograft "$of" "brokers fenced" "$fenced"
+  row Lograft "$of" "times that replicas fell out of sync" "$out_of_sync"
   row Lograft "$of" "a broker's peak memory, MiB" "$(greatest_mib VmHWM)"
   lograft topic delete flood > /dev/null
 }

@@ -58,7 +58,9 @@ final class FrontArchitectureTest {
     static final ArchRule PRODUCED_BATCHES = mayUseOnly(
             "api.produce",
             ROOT + "api",
+            ROOT + "concurrent",
             ROOT + "replica",
+            ROOT + "replica.runtime",
             ROOT + "replica.transport",
             ROOT + "service",
             METADATA,

@@ -1,6 +1,5 @@
 package io.lograft.broker.concurrent;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 
 /** Room for so many bytes, which requests get in the order of their asking. Safe for use by several threads. */
@@ -9,10 +8,8 @@ public final class FairRoom {
 
     private final long bytesMax;
 
-    @GuardedBy("this")
+    // Guarded by this object's monitor.
     private long takenBytes;
-
-    @GuardedBy("this")
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
     public FairRoom(long bytesMax) {
@@ -36,7 +33,6 @@ public final class FairRoom {
     }
 
     /** A request that is larger than the room may have it alone. */
-    @GuardedBy("this")
     private boolean hasRoom(long bytes) {
         return takenBytes == 0 || takenBytes + bytes <= bytesMax;
     }

@@ -77,10 +77,13 @@ public final class FuzzedBroker implements AutoCloseable {
     private final ReplicationServer followers = new ReplicationServer(() -> CLUSTER, registry);
     private final Workers storage = new Workers("storage", 1, loop::broke);
 
+    private final FaultyFileStore ownDisk = DISK.copy();
+    private volatile boolean isDiskFailing;
+
     /** Starts it. */
     public FuzzedBroker() {
         ReplicaHost host = new ReplicaHost(
-                open(DISK.copy()),
+                open(ownDisk),
                 BareHost.setup(loops(), storage),
                 registry,
                 new Ports(
@@ -90,7 +93,7 @@ public final class FuzzedBroker implements AutoCloseable {
                         new UnansweredProposals(reason -> {}),
                         Runnable::run,
                         // Nothing that comes by the network is a fault of the disk.
-                        new CollectedFailures(loop::broke),
+                        new CollectedFailures(this::diskFailed),
                         new DiskRoom(),
                         BrokerMetrics.NONE));
         loop.await(host.recover(LogConfig.DEFAULTS));
@@ -100,6 +103,18 @@ public final class FuzzedBroker implements AutoCloseable {
         BareHost.configure(host, spec(REFILLED, OTHER));
 
         settle();
+    }
+
+    /** The next operation of the disk fails; the replica is not stopped for it. */
+    public void failDisk() {
+        isDiskFailing = true;
+        ownDisk.failAt(1, FaultyFileStore.Fault.IO_ERROR);
+    }
+
+    private void diskFailed(IOException failure) {
+        if (!isDiskFailing) {
+            loop.broke(failure);
+        }
     }
 
     private static LogDirectory open(FaultyFileStore store) {

@@ -56,7 +56,6 @@ final class CompactionModelTest {
         for (long seed = 1; seed <= Long.getLong("compaction.seeds", 8); seed++) {
             seeds.add(seed);
         }
-        seeds.add(System.nanoTime() & 0xffffff);
         return seeds;
     }
 

@@ -299,9 +299,10 @@ public final class ProducerRuntime {
         List.copyOf(lanes).forEach(lane -> step(lane, new SenderEvent.Throttled(broker)));
     }
 
-    /** Without acknowledgements no callback can tell that records are denied. */
+    /** Without acknowledgements no callback can tell that records are denied, or refused by an overloaded broker. */
     void onUnawaited(Failure failure) {
-        if (failure.code().isDenial() && !settings.sender().isAnswered() && ClientLoop.nowMs() >= nextWarningMs) {
+        boolean isLoss = failure.code().isDenial() || failure.code() == ErrorCode.BUSY;
+        if (isLoss && !settings.sender().isAnswered() && ClientLoop.nowMs() >= nextWarningMs) {
             nextWarningMs = ClientLoop.nowMs() + WARN_AGAIN_MS;
             LOG.warn("records without acknowledgements are lost: {}", failure);
         }

@@ -3,9 +3,10 @@ package io.lograft.broker.api.produce;
 import io.lograft.broker.concurrent.FairRoom;
 
 /**
- * Bounds the unanswered batches of all produce streams of a broker. Whatever a leader appends, its followers have to
- * fetch within their lag time; so beyond a short backlog, requests wait for their turn before they are appended, and
- * beyond a long queue they are refused. Safe for use by several threads.
+ * Meets overload: bounds the unanswered batches of all gRPC produce streams of a broker, as {@code FrameMemory} does for
+ * Kafka's protocol. Followers have to fetch within their lag time what a leader has appended; so beyond a short backlog
+ * requests wait for their turn before they are appended, and beyond a long queue they are refused. Batches of a stalled
+ * partition keep their room until they are answered. Safe for use by several threads.
  */
 public final class ProduceBacklog {
     /** A stream with no more than this unanswered has room of its own, and does not queue behind others' full buffers. */
@@ -35,7 +36,7 @@ public final class ProduceBacklog {
     private final FairRoom queue;
 
     public ProduceBacklog(long streamBytesMax, long heapBytesMax) {
-        // One stream whose partition stalls must leave room for the others.
+        // One stream alone is to fill only half of the room.
         this.streamBytesMax = Math.min(streamBytesMax, heapBytesMax / HEAP_PARTS_APPENDED / 2);
         this.ordinary = new FairRoom(2 * this.streamBytesMax);
         this.modest = new FairRoom(2 * this.streamBytesMax / ORDINARY_PER_MODEST);

@@ -24,6 +24,8 @@ import io.lograft.wire.WireBytes;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One produce stream. Requests come on a network thread; results come from other threads, are collected under a lock
@@ -31,6 +33,8 @@ import java.util.concurrent.Executor;
  * ProduceBacklog}, while too many bytes wait for their answer, or while the client does not read the answers.
  */
 final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable {
+    private static final Logger LOG = LoggerFactory.getLogger(ProduceSession.class);
+
     private final ServerCallStreamObserver<ProduceResponse> observer;
     private final ClusterFacts facts;
     private final ProduceLimits limits;
@@ -87,7 +91,10 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
 
             @Override
             public void admittedLater(FairRoom room) {
-                later.execute(() -> admitted(room));
+                later.execute(() -> {
+                    batches.forEach(batch -> acceptUnlessGivenUp(batch, room));
+                    served();
+                });
             }
 
             @Override
@@ -103,6 +110,15 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
         resumeOrPause();
     }
 
+    /** The client of a broken stream sends its batches again, and these copies would land behind its newer ones. */
+    private void acceptUnlessGivenUp(ProduceBatch request, FairRoom room) {
+        if (isClosed() && acks(request) != RequiredAcks.NONE) {
+            room.release(request.getRecords().size());
+        } else {
+            accept(request, room);
+        }
+    }
+
     private void accept(ProduceBatch request, FairRoom room) {
         int size = request.getRecords().size();
         ProduceWork.Reply answer = answerTo(request);
@@ -110,16 +126,23 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
             room.release(size);
             answer.complete(outcome, appendTimeMs);
         };
-        partitionOf(request, reply)
-                .ifPresent(partition -> intake.accept(
-                        new ProduceIntake.Batch(
-                                partition,
-                                WireBytes.take(request.getRecords()),
-                                acks(request),
-                                limits.timeoutMs(request.getTimeoutMs()),
-                                request.getCurrentLeaderEpoch(),
-                                new SentSequences(request.getFirstSequence(), request.getPreviousSequence())),
-                        reply));
+        try {
+            partitionOf(request, reply).ifPresent(partition -> intake.accept(batchOf(request, partition), reply));
+        } catch (RuntimeException failed) {
+            // Nothing that a client sends may keep the room, or end a loop that others share.
+            LOG.error("a produced batch could not be checked", failed);
+            reply.complete(refusal(ErrorCode.INTERNAL, failed.toString()), -1);
+        }
+    }
+
+    private ProduceIntake.Batch batchOf(ProduceBatch request, PartitionId partition) {
+        return new ProduceIntake.Batch(
+                partition,
+                WireBytes.take(request.getRecords()),
+                acks(request),
+                limits.timeoutMs(request.getTimeoutMs()),
+                request.getCurrentLeaderEpoch(),
+                new SentSequences(request.getFirstSequence(), request.getPreviousSequence()));
     }
 
     private void refuse(ProduceBatch request) {
@@ -142,11 +165,13 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
         try {
             return Optional.of(new PartitionId(WireBytes.topicId(request.getTopicId()), request.getPartition()));
         } catch (IllegalArgumentException malformed) {
-            reply.complete(
-                    new ProduceOutcome.Refused(ErrorCode.INVALID_REQUEST, malformed.getMessage(), Optional.empty(), -1),
-                    -1);
+            reply.complete(refusal(ErrorCode.INVALID_REQUEST, malformed.getMessage()), -1);
             return Optional.empty();
         }
+    }
+
+    private static ProduceOutcome refusal(ErrorCode code, String message) {
+        return new ProduceOutcome.Refused(code, message, Optional.empty(), -1);
     }
 
     private static RequiredAcks acks(ProduceBatch request) {
@@ -248,6 +273,10 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
     @GuardedBy("this")
     private boolean mayRead() {
         return !isClosed && inFlightBytes < backlog.streamBytesMax() && observer.isReady();
+    }
+
+    private synchronized boolean isClosed() {
+        return isClosed;
     }
 
     private synchronized void closed() {

@@ -96,6 +96,12 @@ final class OpenRequests {
         partition.turns().touched(work.stream());
     }
 
+    /** The replica has failed. The answer behind a failed append was dropped with it, and is given here. */
+    void failed(String reason) {
+        batches.values().forEach(work -> refuse(work, ErrorCode.OUTCOME_UNKNOWN, partition.name() + ": " + reason));
+        batches.clear();
+    }
+
     /** Answers all open requests, and refuses later ones. */
     void stop() {
         isStopped = true;

@@ -258,6 +258,7 @@ public final class PartitionRuntime {
     private void publish() {
         if (replica.failure().isPresent()) {
             hasFailed = true;
+            requests.failed(replica.failure().get());
         }
         boolean isLeader = replica.isLeader();
         int epoch =

@@ -9,6 +9,7 @@ import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.ProduceLimits;
 import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.Acks;
 import io.lograft.proto.v1.ProduceRequest;
 import io.lograft.proto.v1.ProduceResponse;
 import io.lograft.proto.v1.ProduceResult;
@@ -24,6 +25,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** More comes in than the partition takes: its loop runs only when the test lets it. */
 final class ProduceSessionTest {
@@ -115,10 +119,8 @@ final class ProduceSessionTest {
     }
 
     @Test
-    void streamsThatEndWhileTheyWaitAreServedAndLeaveNothingBehind() {
-        List<Writer> writers = flood(ADMITTED + QUEUED);
-        writers.get(ADMITTED).client.onCancel.run();
-        Writer ending = writers.getLast();
+    void aStreamThatEndsWhileItWaitsIsServed() {
+        Writer ending = flood(ADMITTED + 1).getLast();
         ending.session.onCompleted();
         assertThat(ending.client.isCompleted).isFalse();
 
@@ -126,7 +128,39 @@ final class ProduceSessionTest {
 
         assertThat(ending.results()).hasSize(2);
         assertThat(ending.client.isCompleted).isTrue();
-        assertThat(flood(ADMITTED)).allMatch(Writer::isAsked);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ACKS_ALL, 0", "ACKS_NONE, 1"})
+    void aCancelledStreamsWaitingBatchIsDroppedUnlessItIsNeverSentAgain(Acks acks, int appended) {
+        long endBefore = logEnd();
+        flood(ADMITTED);
+        Writer gone = new Writer();
+        gone.acks = acks;
+        gone.send(BATCH, BATCH);
+        gone.client.onCancel.run();
+
+        work();
+
+        assertThat(logEnd() - endBefore).isEqualTo(2L * (ADMITTED + appended));
+        assertThat(flood(ADMITTED)).as("all room is free again").allMatch(Writer::isAsked);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ACKS_ALL", "ACKS_LEADER", "ACKS_NONE"})
+    void aBatchWhoseWriteFailsIsAnswered(Acks acks) {
+        Writer writer = new Writer();
+        writer.acks = acks;
+        writer.send(BATCH);
+        broker.failDisk();
+
+        work();
+
+        assertThat(writer.results()).singleElement().matches(ProduceResult::hasFailure);
+    }
+
+    private long logEnd() {
+        return broker.registry().find(FuzzedBroker.LED).orElseThrow().log().logEndOffset();
     }
 
     private List<Writer> flood(int count) {
@@ -144,6 +178,7 @@ final class ProduceSessionTest {
     private final class Writer {
         final RecordingClient<ProduceResponse> client = new RecordingClient<>();
         final StreamObserver<ProduceRequest> session = new ProduceSession(client, environment, 0);
+        Acks acks = Acks.ACKS_ALL;
         private int sent;
 
         void send(ByteString... batches) {
@@ -151,6 +186,7 @@ final class ProduceSessionTest {
             for (ByteString batch : batches) {
                 request.addBatchesBuilder()
                         .setTopicId(WireBytes.topicId(FuzzedBroker.TOPIC))
+                        .setAcks(acks)
                         .setCurrentLeaderEpoch(FuzzedBroker.LEADER_EPOCH)
                         .setRecords(ByteString.copyFrom(batch.toByteArray()));
             }
