@@ -69,6 +69,7 @@ final class FrontArchitectureTest {
             MESSAGES,
             GRPC,
             PROTOBUF,
+            "org.slf4j",
             LOCK_NOTES);
 
     @ArchTest
