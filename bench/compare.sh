@@ -159,6 +159,9 @@ for wire in ${WIRES:-plaintext}; do
       set_case $settings
       run_case
     done 3<<< "$cases"
+    # Each goes first in turn: memory that a deleted topic has just freed is cheaper to write to than other.
+    read -r first_system other_systems <<< "$systems"
+    systems=${other_systems:+$other_systems }$first_system
   done
   stop_all
 done
