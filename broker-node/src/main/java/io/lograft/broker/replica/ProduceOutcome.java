@@ -34,5 +34,10 @@ public sealed interface ProduceOutcome {
      * @param leaderEpoch epoch of that leader
      */
     record Refused(ErrorCode code, String message, Optional<BrokerId> leader, int leaderEpoch)
-            implements ProduceOutcome {}
+            implements ProduceOutcome {
+        /** A refusal that names no leader. */
+        public Refused(ErrorCode code, String message) {
+            this(code, message, Optional.empty(), -1);
+        }
+    }
 }

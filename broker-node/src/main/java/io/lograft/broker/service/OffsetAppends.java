@@ -103,7 +103,8 @@ public final class OffsetAppends {
                     (outcome, appendTimeMs) -> replies.take(outcome),
                     () -> {});
             if (!partition.produce(work)) {
-                replies.take(refusal(ErrorCode.BUSY, "the loop of " + partition.name() + " has too much to do"));
+                replies.take(new ProduceOutcome.Refused(
+                        ErrorCode.BUSY, "the loop of " + partition.name() + " has too much to do"));
             }
         }
     }
@@ -137,11 +138,7 @@ public final class OffsetAppends {
     }
 
     private static Outcome stopped(ErrorCode code, String message) {
-        return new Stopped(refusal(code, message));
-    }
-
-    private static ProduceOutcome.Refused refusal(ErrorCode code, String message) {
-        return new ProduceOutcome.Refused(code, message, Optional.empty(), -1);
+        return new Stopped(new ProduceOutcome.Refused(code, message));
     }
 
     /** Waits for the outcomes of all batches of a request. */

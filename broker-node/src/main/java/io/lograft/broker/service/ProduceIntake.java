@@ -184,6 +184,6 @@ public final class ProduceIntake {
     }
 
     private static void refuse(ProduceWork.Reply reply, ErrorCode code, String message) {
-        reply.complete(new ProduceOutcome.Refused(code, message, Optional.empty(), -1), -1);
+        reply.complete(new ProduceOutcome.Refused(code, message), -1);
     }
 }

@@ -4,7 +4,8 @@ package io.lograft.broker.service;
  * The limits of produce streams.
  *
  * @param batchBytesMax greatest size of one batch ({@code message.max.bytes})
- * @param inFlightBytesMax how many bytes of one stream may wait for their answer before no more is read from it
+ * @param inFlightBytesMax how many bytes of one stream may wait for their answer before no more is read from it;
+ *     fewer on a small heap
  * @param timeoutMsDefault for batches that name no time-out
  * @param timeoutMsMax a longer time-out is cut to this
  */

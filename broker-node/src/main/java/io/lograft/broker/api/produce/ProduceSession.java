@@ -131,7 +131,7 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
         } catch (RuntimeException failed) {
             // Nothing that a client sends may keep the room, or end a loop that others share.
             LOG.error("a produced batch could not be checked", failed);
-            reply.complete(refusal(ErrorCode.INTERNAL, failed.toString()), -1);
+            reply.complete(new ProduceOutcome.Refused(ErrorCode.INTERNAL, failed.toString()), -1);
         }
     }
 
@@ -165,13 +165,9 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
         try {
             return Optional.of(new PartitionId(WireBytes.topicId(request.getTopicId()), request.getPartition()));
         } catch (IllegalArgumentException malformed) {
-            reply.complete(refusal(ErrorCode.INVALID_REQUEST, malformed.getMessage()), -1);
+            reply.complete(new ProduceOutcome.Refused(ErrorCode.INVALID_REQUEST, malformed.getMessage()), -1);
             return Optional.empty();
         }
-    }
-
-    private static ProduceOutcome refusal(ErrorCode code, String message) {
-        return new ProduceOutcome.Refused(code, message, Optional.empty(), -1);
     }
 
     private static RequiredAcks acks(ProduceBatch request) {

@@ -8,7 +8,6 @@ import io.lograft.model.ErrorCode;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -116,7 +115,7 @@ final class OpenRequests {
     }
 
     private void refuse(ProduceWork work, ErrorCode code, String message) {
-        work.reply().complete(new ProduceOutcome.Refused(code, message, Optional.empty(), -1), -1);
+        work.reply().complete(new ProduceOutcome.Refused(code, message), -1);
         partition.turns().touched(work.stream());
     }
 
