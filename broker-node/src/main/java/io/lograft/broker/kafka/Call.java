@@ -84,7 +84,8 @@ final class Call {
             throw new UnreadableRequestException("a request of an unknown kind, " + key);
         }
         ApiKeys api = ApiKeys.forId(key);
-        if (!api.isVersionSupported(version) || !api.isVersionEnabled(version, false)) {
+        boolean isAddressed = api == ApiKeys.API_VERSIONS && version == AddressedVersionsRequest.VERSION;
+        if (!isAddressed && (!api.isVersionSupported(version) || !api.isVersionEnabled(version, false))) {
             if (api == ApiKeys.API_VERSIONS) {
                 RequestHeaderData header =
                         new RequestHeaderData().setCorrelationId(frame.getInt(frame.position() + CORRELATION_ID_AT));
@@ -96,6 +97,10 @@ final class Call {
         try {
             RequestReader fields = new RequestReader(frame);
             RequestHeaderData header = new RequestHeaderData(fields, api.requestHeaderVersion(version));
+            if (isAddressed) {
+                ApiMessage request = new AddressedVersionsRequest(fields);
+                return new Call(api, AddressedVersionsRequest.ANSWER_VERSION, header, request, frameBytes, connection);
+            }
             ApiMessage request = api.messageType.newRequest();
             request.read(fields, version);
             return new Call(api, version, header, request, frameBytes, connection);

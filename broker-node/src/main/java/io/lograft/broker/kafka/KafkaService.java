@@ -125,7 +125,7 @@ public final class KafkaService {
         addGroups(parts.groups());
         addAdministration(parts);
         addSecurity();
-        handlers.put(ApiKeys.API_VERSIONS, new ApiVersionsHandler(Set.copyOf(served())));
+        handlers.put(ApiKeys.API_VERSIONS, new ApiVersionsHandler(cluster, Set.copyOf(served())));
     }
 
     private void addGroups(GroupCoordination groups) {

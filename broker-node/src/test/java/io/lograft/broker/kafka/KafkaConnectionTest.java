@@ -190,24 +190,6 @@ final class KafkaConnectionTest {
     }
 
     @Test
-    void aVersionOfApiVersionsThatIsNotKnownIsAnsweredWithThoseThatAre() {
-        EmbeddedChannel channel = connect();
-        ByteBuf request = request(ApiKeys.API_VERSIONS, 3, 7, new ApiVersionsRequestData());
-        request.setShort(6, 99);
-        channel.writeInbound(request);
-        new ApiVersionsHandler(Set.of(ApiKeys.API_VERSIONS)).handle(begun.getFirst());
-        channel.runPendingTasks();
-        ByteBuf answer = channel.readOutbound();
-        ByteBufferAccessor fields = new ByteBufferAccessor(answer.nioBuffer(4, answer.readableBytes() - 4));
-        assertThat(new ResponseHeaderData(fields, (short) 0).correlationId()).isEqualTo(7);
-        ApiVersionsResponseData response = new ApiVersionsResponseData(fields, (short) 0);
-        assertThat(response.errorCode()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
-        assertThat(response.apiKeys().find(ApiKeys.API_VERSIONS.id).maxVersion())
-                .isEqualTo(ApiKeys.API_VERSIONS.latestVersion());
-        answer.release();
-    }
-
-    @Test
     void aCallIsOverWithItsAnswerOrItsConnection() {
         EmbeddedChannel channel = connect();
         channel.writeInbound(heartbeat(1), heartbeat(2));

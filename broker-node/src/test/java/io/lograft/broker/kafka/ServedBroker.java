@@ -172,18 +172,19 @@ final class ServedBroker implements AutoCloseable {
 
     ApiMessage ask(EmbeddedChannel client, ApiKeys api, ApiMessage request) {
         send(client, SampleRequests.frame(api, api.latestVersion(false), request));
-        return answer(client, api);
+        return answer(client, api, api.latestVersion(false));
     }
 
-    private static ApiMessage answer(EmbeddedChannel client, ApiKeys api) {
+    /** What the client has got, read as an answer of this version. */
+    static ApiMessage answer(EmbeddedChannel client, ApiKeys api, short version) {
         List<ByteBuf> parts = Stream.generate(() -> (ByteBuf) client.readOutbound())
                 .takeWhile(part -> part != null)
                 .toList();
         ByteBuf answer = Unpooled.wrappedBuffer(parts.toArray(ByteBuf[]::new));
         ByteBufferAccessor fields = new ByteBufferAccessor(answer.nioBuffer(4, answer.readableBytes() - 4));
-        new ResponseHeaderData(fields, api.responseHeaderVersion(api.latestVersion(false)));
+        new ResponseHeaderData(fields, api.responseHeaderVersion(version));
         ApiMessage response = api.messageType.newResponse();
-        response.read(fields, api.latestVersion(false));
+        response.read(fields, version);
         return response;
     }
 
