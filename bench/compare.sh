@@ -4,6 +4,7 @@
 #
 #   KAFKA_PEER  directory of a Kafka harness (setup.sh, cluster.sh); without it only Lograft runs, with its own client
 #   RUNS        rounds through all cases (3)
+#   READS       how often each topic is read from memory in a round (3)
 #   CASES       regular expression for the names of the cases below that run (all)
 #   SYSTEMS     ("Kafka Lograft SDK"): "Lograft" has Kafka's client, "SDK" its own
 #   WIRES       "plaintext", the default, "TLS" or both
@@ -108,7 +109,8 @@ set_case() {
 run_case() {
   local first=${tests%%,*} others=() entered=() test_name
   for test_name in ${tests//,/ }; do
-    if [[ $test_name == consume ]]; then others+=(consume consume consume); elif [[ $test_name != "$first" ]]; then others+=("$test_name"); fi
+    [[ $test_name == "$first" ]] || others+=("$test_name")
+    [[ $test_name != consume ]] || for _ in $(seq 2 "${READS:-3}"); do others+=(consume); done
   done
   ((++topics))
   for system in $systems; do
@@ -119,7 +121,9 @@ run_case() {
     if ((${#others[@]})); then entered+=("$system"); else delete_topic; fi
   done
   for test in "${others[@]}"; do
+    ((${#entered[@]})) || break
     for system in "${entered[@]}"; do topic=bench-$topics-$system "$test"; done
+    entered=("${entered[@]:1}" "${entered[0]}")
   done
   for system in "${entered[@]}"; do topic=bench-$topics-$system delete_topic; done
 }
