@@ -6,6 +6,7 @@ mkdir -p "$dir"
 dir=$(cd -P "$dir" && pwd)
 port=
 
+now_ms() { date +%s%3N; }
 note() { printf '%s\n' "$*" >&2; }
 lograft() { "$home/bin/lograft" --bootstrap "127.0.0.1:$port" "$@"; }
 is_free() { ! (exec 3<> "/dev/tcp/127.0.0.1/$1") 2> /dev/null; }
@@ -46,12 +47,15 @@ table() {
         END { flush() }'
 }
 
-# start_three DIRECTORY: three new brokers, which are stopped and deleted by stop_three or when the benchmark ends. Sets `brokers_pids`.
+# start_three DIRECTORY: three new brokers, which are stopped and deleted by stop_three or when the benchmark ends. Sets `brokers_pids`
+# and `three_started_ms`.
 start_three() {
   three=$1
   trap stop_three EXIT
   find_ports
   rm -rf "$three"
+  # shellcheck disable=SC2034  # for the benchmarks
+  three_started_ms=$(now_ms)
   lograft local start --brokers 3 --dir "$three" --port "$port" >&2
   brokers_pids=$(cut -d' ' -f1 "$three"/broker-?/process)
 }
@@ -62,8 +66,10 @@ stop_three() {
   port=
 }
 
-# greatest_mib VmRSS|VmHWM: the resident memory of the largest of the three, now or at its peak.
-greatest_mib() {
+# memory_mib VmRSS|VmHWM: the resident memory of each of the three, now or at its peak.
+memory_mib() {
   local pid
-  for pid in $brokers_pids; do awk -v key="$1:" '$1 == key { print int($2 / 1024) }' "/proc/$pid/status"; done | sort -n | tail -n 1
+  for pid in $brokers_pids; do awk -v key="$1:" '$1 == key { print int($2 / 1024) }' "/proc/$pid/status"; done
 }
+
+greatest_mib() { memory_mib "$1" | sort -n | tail -n 1; }

@@ -21,7 +21,7 @@ results=$dir/results-$(date +%Y%m%d-%H%M%S).tsv
 trap stop_all EXIT
 
 # Name | how it differs from `usual`. The first test of each fills the topic that the others read.
-usual='size=1024 count=300000 batch=131072 partitions=6 replicas=3 codec=none keyed= rate= warm=0 tests=produce only=Kafka,SDK'
+usual='size=1024 count=300000 batch=131072 partitions=6 replicas=3 codec=none keyed= rate= warm=0 pinned= tests=produce only=Kafka,SDK'
 readonly everyone=only=Kafka,Lograft,SDK
 cases="100 B | size=100 count=4000000 tests=produce,consume
 200 B | size=200 count=3000000 tests=produce,consume $everyone
@@ -37,6 +37,7 @@ cases="100 B | size=100 count=4000000 tests=produce,consume
 1 KiB, 100 partitions | partitions=100
 1 KiB, 1,000 partitions | partitions=1000
 1 KiB, 1 replica | replicas=1
+1 KiB, 1 core | count=800000 pinned=yes tests=produce,consume
 1 KiB, 2,000 a second | rate=2000 warm=10000 count=16000 tests=latency
 1 KiB, 10,000 a second | rate=10000 warm=50000 count=80000 tests=latency"
 
@@ -53,7 +54,9 @@ measure() {
   # What Kafka has left in the page cache would else be written during this test.
   sync
   before=$(brokers_cpu_seconds)
+  [[ -z $pinned ]] || run_on "${all_cores%%[,-]*}"
   read -r records per_second client_cpu p50 p99 p999 <<< "$("$1")"
+  [[ -z $pinned ]] || run_on "$all_cores"
   if [[ ! $records =~ ^[0-9]+$ ]] || ((records < count)); then
     note "error: $system: $test of $name got ${records:-none} of $count records through; see $dir/tools.log"
     exit 1

@@ -14,17 +14,8 @@ done
 browser=$home/it-tests/src/test/console
 npm --prefix "$browser" ci --ignore-scripts --no-audit --no-fund >&2
 
-data=$dir/console-data
-stop() {
-  lograft local stop --dir "$data" --port "$port" > /dev/null
-  rm -rf "$data"
-}
-
 "$home/bin/lograft" --version >&2
-rm -rf "$data"
-find_ports
-trap stop EXIT
-lograft local start --brokers 3 --dir "$data" --port "$port" >&2
+start_three "$dir/console-data"
 "$("$home/bin/lograft" --build-tools)/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
   -cp "$home/broker-node/target/dist/lib/*" "$home/bench/ConsoleTimes.java" "$port" "${COUNT:-10000}" "${RUNS:-21}"
 node "$browser/times.js" "http://localhost:$((port + 2))" "${RUNS:-21}"

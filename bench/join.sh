@@ -12,15 +12,6 @@ set -euo pipefail
 # shellcheck source-path=SCRIPTDIR
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 runs=${RUNS:-20}
-data=$dir/join-data
-
-stop() {
-  [[ -n $port ]] || return 0
-  lograft local stop --dir "$data" --port "$port" > /dev/null 2>&1 || true
-  rm -rf "$data"
-  port=
-}
-trap stop EXIT
 
 if [[ -n ${KAFKA_PEER:-} ]]; then
   note "Kafka …"
@@ -29,7 +20,5 @@ if [[ -n ${KAFKA_PEER:-} ]]; then
 fi
 
 "$home/bin/lograft" --version >&2
-rm -rf "$data"
-find_ports
-lograft local start --brokers 3 --dir "$data" --port "$port" >&2
+start_three "$dir/join-data"
 lograft perf join --runs "$runs"

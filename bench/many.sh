@@ -29,7 +29,6 @@ lib=${BENCH_CLASSPATH:-$home/broker-node/target/dist/lib/*}
 tick_hz=$(getconf CLK_TCK)
 
 lograft() { "${BENCH_COMMAND:-$home/bin/lograft}" "$@"; }
-now_ms() { date +%s%3N; }
 
 # field NAME: the number after that name in "name number name number …" on stdin.
 field() { awk -v name="$1" '{ for (i = 1; i < NF; i++) if ($i == name) print $(i + 1) }'; }

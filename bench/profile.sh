@@ -12,16 +12,8 @@ set -euo pipefail
 
 # shellcheck source-path=SCRIPTDIR
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
-data=$dir/profile-data
 graphs=$dir/profile
 jdk=$("$home/bin/lograft" --build-tools)
-
-stop() {
-  [[ -n $port ]] || return 0
-  lograft local stop --dir "$data" --port "$port" > /dev/null 2>&1 || true
-  rm -rf "$data"
-}
-trap stop EXIT
 
 fetch_profiler() {
   local platform=linux-x64
@@ -56,12 +48,11 @@ sampled() {
   printf '\n== %s: %s\n%s\n\n%s\n\n' "$1" "$graphs/$1.html" "$(shares thread "$graphs/$1.txt")" "$(shares function "$graphs/$1.txt")"
 }
 
-rm -rf "$data" "$graphs"
+rm -rf "$graphs"
 mkdir -p "$graphs"
 fetch_profiler
-find_ports
-lograft local start --brokers 3 --dir "$data" --port "$port" > /dev/null
-broker=$(pgrep -n -f "BrokerMain.*$data/")
+start_three "$dir/profile-data"
+broker=${brokers_pids##*$'\n'}
 for ((i = 0; i < ${WARM:-3}; i++)); do
   { produce && consume && lograft topic delete load; } > /dev/null
 done

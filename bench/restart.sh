@@ -23,10 +23,9 @@ gigabytes=${GIGABYTES:-50}
 rate=${RATE:-5000}
 load=${LOAD_S:-15}
 data=$dir/restart-data
+results=$dir/restart-$(date +%Y%m%d-%H%M%S).tsv
 segment=$((8 << 20))
 broker_pid=
-
-now_ms() { date +%s%3N; }
 
 broker() {
   lograft broker "$@" --set broker.id=1 --set "log.dirs=$data/logs" --set "metadata.dir=$data/metadata" \
@@ -56,28 +55,19 @@ finish() {
 trap finish EXIT
 trap 'exit 130' INT TERM
 
-# summary NAME VALUE…: a row of the table.
-summary() {
-  local name=$1
-  shift
-  printf '%s\n' "$@" | sort -n | awk -v name="$name" '
-    { v[NR] = $1 }
-    END { m = NR % 2 ? v[(NR + 1) / 2] : (v[NR / 2] + v[NR / 2 + 1]) / 2; printf "| %s | %s | %s | %s | %d |\n", name, m, v[1], v[NR], NR }'
-}
-
 # What the broker itself says that the opening of its logs took, in its last start.
 opened_ms() { grep -h -o 'logs are recovered.*after [0-9]* ms' "$data"/logs/*.log "$data"/*.log "$data"/logs/*.out 2> /dev/null | tail -1 | grep -o '[0-9]* ms$' | cut -d' ' -f1; }
 
 # served WHAT: starts the broker, writes a record to every partition, and notes the times.
 served() {
-  local from
+  local from ready opened what="$gigabytes GB in $partitions partitions, $1"
   from=$(now_ms)
   start
   ready=$(($(now_ms) - from))
   lograft perf produce many --keyed --records "$((partitions * 4))" --size 100 > /dev/null 2>&1
-  written=$(($(now_ms) - from))
-  opened=$(opened_ms || true)
-  note "$1: ready after $ready ms (logs opened in ${opened:-?} ms), $((partitions * 4)) records acknowledged after $written ms"
+  row Lograft "$what" "process start to $((partitions * 4)) records acknowledged, by a second command, ms" $(($(now_ms) - from))
+  row Lograft "$what" "process start to ready, ms" "$ready"
+  if opened=$(opened_ms); then row Lograft "$what" "of which opening the logs, ms" "$opened"; fi
 }
 
 fill() {
@@ -115,11 +105,9 @@ mkdir -p "$data"
 find_ports
 fill
 start
-orderly_ready=() orderly_written=() killed_ready=() killed_written=() orderly_opened=() killed_opened=()
 for ((run = 1; run <= runs; run++)); do
   stop
   served "after an orderly stop"
-  orderly_ready+=("$ready") orderly_written+=("$written") orderly_opened+=("${opened:-0}")
   lograft perf produce many --keyed --rate "$rate" --records "$((rate * load * 2))" --size 1000 > /dev/null 2>&1 &
   load_pid=$!
   sleep "$load"
@@ -131,12 +119,5 @@ for ((run = 1; run <= runs; run++)); do
   kill "$load_pid" 2> /dev/null || true
   wait "$load_pid" 2> /dev/null || true
   served "after kill -9"
-  killed_ready+=("$ready") killed_written+=("$written") killed_opened+=("${opened:-0}")
 done
-printf '| Restart of a broker with %s GB in %s partitions | Median | Min | Max | Runs |\n|---|---:|---:|---:|---:|\n' "$gigabytes" "$partitions"
-summary "orderly stop: process start to ready, ms" "${orderly_ready[@]}"
-summary "orderly stop: … of which opening the logs, ms" "${orderly_opened[@]}"
-summary "orderly stop: … to $((partitions * 4)) records in all partitions acknowledged, by a second command, ms" "${orderly_written[@]}"
-summary "kill -9: process start to ready, ms" "${killed_ready[@]}"
-summary "kill -9: … of which opening the logs, ms" "${killed_opened[@]}"
-summary "kill -9: … to $((partitions * 4)) records in all partitions acknowledged, by a second command, ms" "${killed_written[@]}"
+table

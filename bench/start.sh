@@ -13,52 +13,26 @@ runs=${RUNS:-5}
 idle=${IDLE_S:-30}
 data=$dir/start-data
 
-now_ms() { date +%s%3N; }
-
-stop() {
-  [[ -n $port ]] || return 0
-  lograft local stop --dir "$data" --port "$port" > /dev/null 2>&1 || true
-  rm -rf "$data"
-  port=
-}
-trap stop EXIT
-
-# summary NAME VALUE…: a row of the table.
-summary() {
-  local name=$1
-  shift
-  printf '%s\n' "$@" | sort -n | awk -v name="$name" '
-    { v[NR] = $1 }
-    END { m = NR % 2 ? v[(NR + 1) / 2] : (v[NR / 2] + v[NR / 2 + 1]) / 2; printf "| %s | %s | %s | %s | %d |\n", name, m, v[1], v[NR], NR }'
-}
+results=$dir/start-$(date +%Y%m%d-%H%M%S).tsv
 
 "$home/bin/lograft" --version >&2
-ready=() first=() version=() list=() memory=()
 for ((run = 1; run <= runs; run++)); do
-  rm -rf "$data"
-  find_ports
-  from=$(now_ms)
-  lograft local start --brokers 3 --dir "$data" --port "$port" > /dev/null
-  ready+=($(($(now_ms) - from)))
+  start_three "$data"
+  from=$three_started_ms
+  row Lograft "local start, three brokers, empty disks" "to all ready, ms" $(($(now_ms) - from))
   lograft perf produce first --create -p 6 -r 3 --records 1 --size 200 > /dev/null 2>&1
-  first+=($(($(now_ms) - from)))
-  from=$(now_ms)
-  lograft --version > /dev/null
-  version+=($(($(now_ms) - from)))
-  from=$(now_ms)
-  lograft topic list > /dev/null
-  list+=($(($(now_ms) - from)))
+  row Lograft "local start, three brokers, empty disks" "to a second command's acknowledged record, ms" $(($(now_ms) - from))
+  for command in --version "topic list"; do
+    from=$(now_ms)
+    # shellcheck disable=SC2086  # a word for each argument
+    lograft $command > /dev/null
+    row Lograft "lograft $command" ms $(($(now_ms) - from))
+  done
   if ((run == runs)); then
     sleep "$idle"
-    while read -r bytes; do memory+=($((bytes >> 20))); done < <(lograft --output json local status --dir "$data" --port "$port" \
-      | grep -o '"memoryBytes":[0-9]*' | cut -d: -f2)
+    for mib in $(memory_mib VmRSS); do row Lograft "an idle broker" "resident memory, MiB" "$mib"; done
   fi
-  stop
+  stop_three
   sleep 1
 done
-printf '| What | Median | Min | Max | Runs |\n|---|---:|---:|---:|---:|\n'
-summary "local start, three brokers, empty disks: to all ready, ms" "${ready[@]}"
-summary "… to the first acknowledged record, by a second command, ms" "${first[@]}"
-summary "lograft --version, ms" "${version[@]}"
-summary "lograft topic list, ms" "${list[@]}"
-if ((${#memory[@]})); then summary "resident memory of an idle broker, MiB" "${memory[@]}"; fi
+table

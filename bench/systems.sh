@@ -6,6 +6,7 @@ peer=${KAFKA_PEER:-}
 export PEER_HOME=${PEER_HOME:-$dir/kafka}
 systems=SDK
 [[ -z $peer ]] || systems=${SYSTEMS:-Kafka Lograft SDK}
+all_cores=$(taskset -cp $$ | sed 's/.* //')
 declare -A address pids directory
 
 # With TLS both use certificates of one authority, with clients and between brokers, and check every request's rights.
@@ -53,6 +54,15 @@ brokers_cpu_seconds() {
   local pid
   for pid in ${pids[$system]}; do sed 's/.*) //' "/proc/$pid/stat"; done \
     | awk -v hz="$(getconf CLK_TCK)" '{ ticks += $12 + $13 } END { print ticks / hz }'
+}
+
+# run_on CORES: for the brokers, and for the clients that are started from now on.
+run_on() {
+  local pid
+  for pid in ${pids[$system]} $$; do
+    # Twice, as taskset gives up at a thread that ends meanwhile.
+    taskset -acp "$1" "$pid" &> /dev/null || taskset -acp "$1" "$pid" > /dev/null
+  done
 }
 
 forget_cached_segments() {
