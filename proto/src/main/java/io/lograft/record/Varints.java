@@ -59,6 +59,10 @@ final class Varints {
     }
 
     private static int sizeOfRaw(long raw) {
-        return (70 - Long.numberOfLeadingZeros(raw | 1)) / 7;
+        // Nearly all numbers of a record are this small, and only the optimising compiler counts zeros quickly.
+        if (raw >>> 14 == 0) {
+            return raw < 0x80 ? 1 : 2;
+        }
+        return (70 - Long.numberOfLeadingZeros(raw)) / 7;
     }
 }

@@ -1,6 +1,7 @@
 package io.lograft.cli.perf;
 
 import java.nio.ByteBuffer;
+import java.nio.LongBuffer;
 import java.util.zip.CRC32C;
 
 /**
@@ -18,23 +19,30 @@ final class PerfPayload {
 
     private final CRC32C crc = new CRC32C();
     private long[] words = {};
+    /** Views of the array that was written last, as a run writes the same again and again. */
+    private ByteBuffer bytes = ByteBuffer.allocate(0);
+
+    private LongBuffer fillOfBytes;
 
     /** Fills the whole array, which has at least {@link #SIZE_BYTES_MIN} bytes. */
+    @SuppressWarnings({"ByteBufferBackingArray", "ReferenceEquality"}) // Only the array's identity is asked for.
     void write(int runId, long sequence, byte[] value) {
-        ByteBuffer bytes = ByteBuffer.wrap(value);
         int crcAt = value.length - CRC_BYTES;
+        if (bytes.array() != value) {
+            bytes = ByteBuffer.wrap(value);
+            fillOfBytes = bytes.position(FILL_AT).asLongBuffer();
+            words = new long[(crcAt - FILL_AT) / Long.BYTES];
+        }
         bytes.putInt(0, runId).putLong(SEQUENCE_AT, sequence);
         long state = seed(runId, sequence);
-        int count = (crcAt - FILL_AT) / Long.BYTES;
-        long[] fill = words.length == count ? words : new long[count];
+        long[] fill = words;
         for (int i = 0; i < fill.length; i++) {
             state = next(state);
             fill[i] = state;
         }
-        words = fill;
         // All at once: without the optimising compiler, each putLong costs more than the SDK spends on its bytes.
-        bytes.position(FILL_AT).asLongBuffer().put(fill);
-        int at = FILL_AT + count * Long.BYTES;
+        fillOfBytes.put(0, fill);
+        int at = FILL_AT + fill.length * Long.BYTES;
         state = next(state);
         for (; at < crcAt; at++) {
             bytes.put(at, (byte) state);

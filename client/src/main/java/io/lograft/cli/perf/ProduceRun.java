@@ -1,6 +1,9 @@
 package io.lograft.cli.perf;
 
+import io.lograft.client.LograftException;
 import io.lograft.client.ProducerRecord;
+import io.lograft.client.RecordMetadata;
+import io.lograft.client.SendCallback;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.locks.LockSupport;
@@ -64,13 +67,19 @@ final class ProduceRun {
     private void send(long number, byte[] value, long dueNs) {
         byte[] key = keys == null ? null : keys[(int) (number & (KEY_COUNT - 1))];
         bytes += value.length + (key == null ? 0 : key.length);
-        sink.send(ProducerRecord.of(topic, key, value), (written, failure) -> {
+        sink.send(ProducerRecord.of(topic, key, value), new Sent(tally, dueNs));
+    }
+
+    /** Not a lambda, which the quick compiler allocates by a call into the JVM. */
+    private record Sent(ProduceTally tally, long dueNs) implements SendCallback {
+        @Override
+        public void onCompletion(RecordMetadata written, LograftException failure) {
             if (failure == null) {
                 tally.acknowledged(written, dueNs);
             } else {
                 tally.failed(failure);
             }
-        });
+        }
     }
 
     /** Waits until a time, the last bit of it busily, since a parked thread wakes up late; returns the time then. */
