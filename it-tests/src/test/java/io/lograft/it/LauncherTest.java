@@ -157,7 +157,7 @@ class LauncherTest {
         assertThat(Shell.inRoot()
                         .run(TIMEOUT, "sh", "-c", line, cores, memoryMib)
                         .orFail())
-                .isEqualTo("-Xms64m " + expected + "\n");
+                .isEqualTo("-Xms32m " + expected + "\n");
     }
 
     @Test
