@@ -99,7 +99,7 @@ bench:
 	bench/compare.sh
 
 bench-kafka:
-	RUNS=$(or $(RUNS),6) READS=$(or $(READS),4) SYSTEMS='Kafka Lograft' CASES='^(200 B|1 KiB)(, batches.*)?$$' bench/compare.sh
+	RUNS=$(or $(RUNS),6) SYSTEMS='Kafka Lograft' CASES='^(200 B|1 KiB)(, batches.*)?$$' bench/compare.sh
 
 bench-overload:
 	bench/overload.sh

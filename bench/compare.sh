@@ -74,6 +74,9 @@ rate_and_costs() {
 produce() { measure write_records; rate_and_costs; }
 consume() { measure read_records; rate_and_costs; }
 
+# Some machines drop clean pages after seconds without use, and Lograft's are clean as soon as they are acknowledged.
+read_into_memory() { measure read_records; }
+
 consume_cold() {
   forget_cached_segments
   consume
@@ -112,6 +115,7 @@ set_case() {
 run_case() {
   local first=${tests%%,*} others=() entered=() test_name
   for test_name in ${tests//,/ }; do
+    [[ $test_name != consume ]] || others+=(read_into_memory)
     [[ $test_name == "$first" ]] || others+=("$test_name")
     [[ $test_name != consume ]] || for _ in $(seq 2 "${READS:-3}"); do others+=(consume); done
   done
