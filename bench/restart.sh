@@ -56,7 +56,7 @@ trap finish EXIT
 trap 'exit 130' INT TERM
 
 # What the broker itself says that the opening of its logs took, in its last start.
-opened_ms() { grep -h -o 'logs are recovered.*after [0-9]* ms' "$data"/logs/*.log "$data"/*.log "$data"/logs/*.out 2> /dev/null | tail -1 | grep -o '[0-9]* ms$' | cut -d' ' -f1; }
+opened_ms() { grep -rho --include='*.out' 'logs are recovered.*after [0-9]* ms' "$data" | tail -1 | awk '{ print $(NF - 1) }'; }
 
 # served WHAT: starts the broker, writes a record to every partition, and notes the times.
 served() {
@@ -67,7 +67,8 @@ served() {
   lograft perf produce many --keyed --records "$((partitions * 4))" --size 100 > /dev/null 2>&1
   row Lograft "$what" "process start to $((partitions * 4)) records acknowledged, by a second command, ms" $(($(now_ms) - from))
   row Lograft "$what" "process start to ready, ms" "$ready"
-  if opened=$(opened_ms); then row Lograft "$what" "of which opening the logs, ms" "$opened"; fi
+  opened=$(opened_ms)
+  row Lograft "$what" "of which opening the logs, ms" "$opened"
 }
 
 fill() {
