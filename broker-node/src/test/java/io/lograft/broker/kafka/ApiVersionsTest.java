@@ -28,8 +28,11 @@ final class ApiVersionsTest {
 
     @Test
     void aVersionThatIsNotKnownIsAnsweredWithThoseThatAre() {
-        ApiVersionsResponseData answer = answer(broker.send(request(99, null, -1)), 0);
+        EmbeddedChannel client = broker.send(request(99, null, -1));
+        int correlationId = ((ByteBuf) client.outboundMessages().peek()).getInt(4);
+        ApiVersionsResponseData answer = answer(client, 0);
 
+        assertThat(correlationId).isEqualTo(7);
         assertThat(answer.errorCode()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
         assertThat(answer.apiKeys().find(ApiKeys.API_VERSIONS.id).maxVersion()).isEqualTo((short) 5);
     }
