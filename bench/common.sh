@@ -9,6 +9,8 @@ port=
 now_ms() { date +%s%3N; }
 note() { printf '%s\n' "$*" >&2; }
 lograft() { "$home/bin/lograft" --bootstrap "127.0.0.1:$port" "$@"; }
+# json_number FIELD JSON
+json_number() { sed -n "s/.*\"$1\":\([0-9.E]*\).*/\1/p" <<< "$2"; }
 is_free() { ! (exec 3<> "/dev/tcp/127.0.0.1/$1") 2> /dev/null; }
 
 # Sets `port` to the first of 30 ports that nothing listens at.

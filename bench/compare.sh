@@ -4,7 +4,6 @@
 #
 #   KAFKA_PEER  directory of a Kafka harness (setup.sh, cluster.sh); without it only Lograft runs, with its own client
 #   RUNS        rounds through all cases (3)
-#   READS       how often each topic is read from memory in a round (3)
 #   CASES       regular expression for the names of the cases below that run (all)
 #   SYSTEMS     ("Kafka Lograft SDK"): "Lograft" has Kafka's client, "SDK" its own
 #   WIRES       "plaintext", the default, "TLS" or both
@@ -115,9 +114,11 @@ set_case() {
 run_case() {
   local first=${tests%%,*} others=() entered=() test_name
   for test_name in ${tests//,/ }; do
-    [[ $test_name != consume ]] || others+=(read_into_memory)
-    [[ $test_name == "$first" ]] || others+=("$test_name")
-    [[ $test_name != consume ]] || for _ in $(seq 2 "${READS:-3}"); do others+=(consume); done
+    case $test_name in
+      consume) others+=(read_into_memory consume consume consume) ;;
+      "$first") ;;
+      *) others+=("$test_name") ;;
+    esac
   done
   ((++topics))
   for system in $systems; do

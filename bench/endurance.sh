@@ -18,9 +18,10 @@ SECONDS=0
 while ((SECONDS < seconds)); do
   third="third $((1 + SECONDS * 3 / seconds))"
   json=$(lograft --output json perf produce long --records 3000000 --size 1024 --batch-bytes 131072 2>> "$dir/tools.log")
-  row Lograft "$third" "records/s" "$(sed 's/.*"recordsPerSecond":\([0-9]*\).*/\1/' <<< "$json")"
+  rate=$(json_number recordsPerSecond "$json")
+  row Lograft "$third" "records/s" "${rate%.*}"
   # The client is new each time and does the same work, so a slower host shows in its time, and an aged broker does not.
-  row Lograft "$third" "the client's CPU seconds" "$(sed 's/.*"client":\([0-9.]*\).*/\1/' <<< "$json")"
+  row Lograft "$third" "the client's CPU seconds" "$(json_number client "$json")"
   row Lograft "$third" "a broker's memory, MiB" "$(greatest_mib VmRSS)"
   # Segments go while they are counted.
   row Lograft "$third" "disk of all brokers, MiB" "$({ du -sm "$data" 2> /dev/null || true; } | cut -f1)"

@@ -119,7 +119,7 @@ sdk_perf() {
   json=$(LOGRAFT_JAVA_OPTS="${LOGRAFT_JAVA_OPTS:-} -Xmx512m" lograft --security "$security" --output json \
     perf "$1" "$topic" --records "$count" "${@:2}" 2>> "$dir/tools.log")
   for field in records recordsPerSecond client p50 p99 p999; do
-    sed -n "s/.*\"$field\":\([0-9.E]*\).*/\1/p" <<< "$json"
+    json_number "$field" "$json"
   done | paste -sd ' '
 }
 
