@@ -10,6 +10,7 @@ import io.lograft.client.transport.Http2Tuning;
 import io.lograft.model.BrokerId;
 import io.lograft.wire.CallHeaders;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandler;
@@ -52,6 +53,9 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
 
     /** Tokens that name many groups are long. */
     private static final int HEADER_BYTES_MAX = 64 << 10;
+
+    /** gRPC's own pool frees a chunk of 2 MiB when it is empty, so each burst of batches would make and clear one anew. */
+    private static final ByteBufAllocator BUFFERS = ByteBufAllocator.DEFAULT;
 
     private final Optional<BrokerTls> tls;
     private final UnaryOperator<NettyChannelBuilder> dialling;
@@ -97,6 +101,7 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
         tls.ifPresent(present -> builder.protocolNegotiator(present.forGrpc()));
         return builder.bossEventLoopGroup(eventLoops)
                 .workerEventLoopGroup(eventLoops)
+                .withChildOption(ChannelOption.ALLOCATOR, BUFFERS)
                 .directExecutor()
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .maxInboundMetadataSize(HEADER_BYTES_MAX)
@@ -129,6 +134,7 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
     public ManagedChannel channel(String host, int port) {
         return dialling.apply(Http2Tuning.applyTo(NettyChannelBuilder.forAddress(host, port), sockets))
                 .eventLoopGroup(eventLoops)
+                .withOption(ChannelOption.ALLOCATOR, BUFFERS)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
                 .directExecutor()
                 .disableRetry()
