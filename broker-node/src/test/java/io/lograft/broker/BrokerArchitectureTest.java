@@ -184,6 +184,8 @@ final class BrokerArchitectureTest {
             RECORD,
             MESSAGES,
             GRPC,
+            "io.netty.buffer",
+            "io.netty.util",
             PROTOBUF,
             LOCK_NOTES,
             LOGGER);

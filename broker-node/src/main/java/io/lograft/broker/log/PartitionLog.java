@@ -93,7 +93,7 @@ public final class PartitionLog {
 
     /**
      * Appends one or more whole batches as the leader sent them, with offsets and epochs in place. Refuses all of them
-     * unless they continue the log without a gap and their checksums hold. Takes the buffer over, as above. If the disk
+     * unless they continue the log without a gap and their checksums hold. Keeps none of the bytes in memory. If the disk
      * is full the first of them may have been appended.
      */
     public AppendResult appendAsFollower(ByteBuffer batches, long nowMs) throws IOException {

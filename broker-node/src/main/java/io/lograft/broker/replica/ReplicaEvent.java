@@ -210,8 +210,8 @@ public sealed interface ReplicaEvent {
      *
      * @param fromOffset the follower's log end before the batches
      * @param nextOffset offset after the last batch; {@code fromOffset} where there are none
-     * @param payload the batches, opaque to the core; handed back in {@link ReplicaEffect.AppendReplicated} or dropped.
-     *     Null where there are none
+     * @param payload the batches, opaque to the core; handed back in {@link ReplicaEffect.AppendReplicated} or dropped,
+     *     but not kept: their memory is used again. Null where there are none
      */
     record AppendReceived(
             long streamId,

@@ -73,6 +73,15 @@ final class PartitionLogTest {
         assertThat(harness.log.appendAsFollower(placed(2, 4), 900)).isInstanceOf(AppendResult.Appended.class);
     }
 
+    @Test
+    void aFollowerKeepsNothingOfTheMemoryInWhichItsBatchesCame() throws IOException {
+        LogHarness harness = harness(LogHarness.SMALL);
+        ByteBuffer pushed = placed(0, 4);
+        harness.log.appendAsFollower(pushed, 900);
+        pushed.put(0, new byte[pushed.limit()]);
+        assertThat(harness.readFrom(0, 5_000)).isEqualTo(Batches.bytes(placed(0, 4)));
+    }
+
     /** A follower far behind gets megabytes at once; compaction and retention see closed segments only. */
     @Test
     void whatALeaderSendsAtOnceIsPartedIntoSegments() throws IOException {

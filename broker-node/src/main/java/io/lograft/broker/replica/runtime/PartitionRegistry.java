@@ -36,12 +36,13 @@ public final class PartitionRegistry implements ReplicaInbox {
     }
 
     @Override
-    public boolean deliver(PartitionId partition, ReplicaEvent event) {
+    public boolean deliver(PartitionId partition, ReplicaEvent event, Runnable afterwards) {
         PartitionRuntime runtime = runtimes.get(partition);
         if (runtime == null) {
+            afterwards.run();
             return false;
         }
-        runtime.deliver(event);
+        runtime.deliver(event, afterwards);
         return true;
     }
 

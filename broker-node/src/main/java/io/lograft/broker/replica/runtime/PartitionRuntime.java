@@ -175,6 +175,14 @@ public final class PartitionRuntime {
         context.loop().execute(() -> on(event));
     }
 
+    /** The same, with a task for the loop once the event's effects are executed. */
+    void deliver(ReplicaEvent event, Runnable afterwards) {
+        context.loop().execute(() -> {
+            on(event);
+            afterwards.run();
+        });
+    }
+
     /** Takes a batch; false where the loop has too much to do, the work is not kept then. Any thread. */
     public boolean produce(ProduceWork work) {
         return context.loop().tryExecute(() -> requests.produce(work));

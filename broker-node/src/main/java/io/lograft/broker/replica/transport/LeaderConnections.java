@@ -13,9 +13,7 @@ import io.lograft.broker.transport.PeerChannels;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.ReplicateRequest;
-import io.lograft.proto.v1.ReplicateResponse;
-import io.lograft.proto.v1.ReplicationServiceGrpc;
-import io.lograft.wire.SharedAnswers;
+import io.netty.buffer.ByteBufAllocator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,8 +34,8 @@ import org.slf4j.LoggerFactory;
  * is owned by the loop given to it; the public methods may be called by any thread.
  */
 public final class LeaderConnections implements AutoCloseable {
-    private static final MethodDescriptor<ReplicateRequest, ReplicateResponse> REPLICATE =
-            SharedAnswers.of(ReplicationServiceGrpc.getReplicateMethod(), ReplicateResponse.parser());
+    private static final MethodDescriptor<ReplicateRequest, LeaderMessage> REPLICATE =
+            LeaderMessage.method(ByteBufAllocator.DEFAULT);
     private static final Logger LOG = LoggerFactory.getLogger(LeaderConnections.class);
     private static final long RETRY_MS_MIN = 50;
     private static final long RETRY_MS_MAX = 1_000;
@@ -254,7 +252,7 @@ public final class LeaderConnections implements AutoCloseable {
     }
 
     /** Callbacks of one call; they come one at a time on a network thread. */
-    private final class Responses implements ClientResponseObserver<ReplicateRequest, ReplicateResponse> {
+    private final class Responses implements ClientResponseObserver<ReplicateRequest, LeaderMessage> {
         private final Link link;
         private final LeaderStream stream;
         private boolean isAccepted;
@@ -270,13 +268,14 @@ public final class LeaderConnections implements AutoCloseable {
         }
 
         @Override
-        public void onNext(ReplicateResponse response) {
+        public void onNext(LeaderMessage message) {
             if (!isAccepted) {
                 isAccepted = true;
+                message.discard();
                 loop.execute(() -> link.opened(stream));
                 return;
             }
-            StreamMessages.deliver(response, stream.id(), inbox);
+            message.deliver(stream.id(), inbox);
         }
 
         @Override

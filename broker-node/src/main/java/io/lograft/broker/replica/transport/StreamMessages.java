@@ -11,6 +11,7 @@ import io.lograft.record.BatchHeader;
 import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.WireBytes;
 import java.nio.ByteBuffer;
+import java.util.function.BiConsumer;
 
 /** Turns a leader's messages into events of the replicas that they are about. */
 final class StreamMessages {
@@ -24,12 +25,12 @@ final class StreamMessages {
     }
 
     /** Throws IllegalArgumentException, which ends the stream, at a message that no leader sends. */
-    static void deliver(ReplicateResponse response, long streamId, ReplicaInbox inbox) {
+    static void deliver(ReplicateResponse response, long streamId, BiConsumer<PartitionId, ReplicaEvent> replicas) {
         for (Following following : response.getFollowingsList()) {
-            deliver(following, streamId, inbox);
+            deliver(following, streamId, replicas);
         }
         for (FollowRefused refusal : response.getRefusalsList()) {
-            inbox.deliver(
+            replicas.accept(
                     new PartitionId(WireBytes.topicId(refusal.getTopicId()), refusal.getPartition()),
                     new ReplicaEvent.FollowRefusedReceived(
                             streamId,
@@ -38,17 +39,17 @@ final class StreamMessages {
                             refusal.getFailure().getMessage()));
         }
         for (ReplicaAppend append : response.getAppendsList()) {
-            deliver(append, streamId, inbox);
+            deliver(append, streamId, replicas);
         }
     }
 
-    private static void deliver(Following following, long streamId, ReplicaInbox inbox) {
+    private static void deliver(Following following, long streamId, BiConsumer<PartitionId, ReplicaEvent> replicas) {
         PartitionId partition = new PartitionId(WireBytes.topicId(following.getTopicId()), following.getPartition());
         if (following.getTruncateTo() < 0) {
             throw new IllegalArgumentException(
                     "the leader of " + partition + " has it go on at offset " + following.getTruncateTo());
         }
-        inbox.deliver(
+        replicas.accept(
                 partition,
                 new ReplicaEvent.FollowingReceived(
                         streamId,
@@ -61,10 +62,10 @@ final class StreamMessages {
                         following.getTombstonesGoneBelow()));
     }
 
-    private static void deliver(ReplicaAppend append, long streamId, ReplicaInbox inbox) {
+    private static void deliver(ReplicaAppend append, long streamId, BiConsumer<PartitionId, ReplicaEvent> replicas) {
         ByteBuffer batches = append.getRecords().isEmpty() ? null : WireBytes.take(append.getRecords());
         long nextOffset = batches == null ? append.getFromOffset() : nextOffset(batches);
-        inbox.deliver(
+        replicas.accept(
                 new PartitionId(WireBytes.topicId(append.getTopicId()), append.getPartition()),
                 new ReplicaEvent.AppendReceived(
                         streamId,

@@ -48,7 +48,7 @@ public final class ReplicationResponseFuzz {
 
     private static boolean deliver(byte[] message, FuzzedBroker broker) {
         try {
-            StreamMessages.deliver(repaired(ReplicateResponse.parseFrom(message)), STREAM, broker.registry());
+            StreamMessages.deliver(repaired(ReplicateResponse.parseFrom(message)), STREAM, broker.registry()::deliver);
             return true;
         } catch (InvalidProtocolBufferException | IllegalArgumentException malformed) {
             return false;

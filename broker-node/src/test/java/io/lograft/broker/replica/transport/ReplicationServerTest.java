@@ -25,7 +25,7 @@ final class ReplicationServerTest {
     private final List<ReplicaEvent> events = new ArrayList<>();
     private final ReplicationServer server = new ReplicationServer(() -> "cluster", this::deliver);
 
-    private boolean deliver(PartitionId partition, ReplicaEvent event) {
+    private boolean deliver(PartitionId partition, ReplicaEvent event, Runnable afterwards) {
         events.add(event);
         return true;
     }

@@ -16,9 +16,8 @@ import org.junit.jupiter.api.Test;
 final class StreamMessagesTest {
     private final List<ReplicaEvent> events = new ArrayList<>();
 
-    private boolean take(PartitionId partition, ReplicaEvent event) {
+    private void take(PartitionId partition, ReplicaEvent event) {
         events.add(event);
-        return true;
     }
 
     /** A follower outside the in-sync set would make itself a log that starts there. */

@@ -1,0 +1,85 @@
+package io.lograft.broker.replica.transport;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.UnsafeByteOperations;
+import io.grpc.KnownLength;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.lograft.proto.v1.ReplicateRequest;
+import io.lograft.proto.v1.ReplicateResponse;
+import io.lograft.proto.v1.ReplicationServiceGrpc;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.io.InputStream;
+
+/**
+ * A leader's message as a follower gets it, with its batches in pooled memory: a new array for each message has to be
+ * cleared, and is in no cache of the processor. The next message may overwrite the memory once all replicas have handled
+ * their events, so they must keep none of its bytes.
+ */
+final class LeaderMessage {
+    private final ReplicateResponse fields;
+    private final ByteBuf memory;
+
+    private LeaderMessage(ReplicateResponse fields, ByteBuf memory) {
+        this.fields = fields;
+        this.memory = memory;
+    }
+
+    /** The call whose answers are such messages. */
+    static MethodDescriptor<ReplicateRequest, LeaderMessage> method(ByteBufAllocator pool) {
+        MethodDescriptor<ReplicateRequest, ReplicateResponse> usual = ReplicationServiceGrpc.getReplicateMethod();
+        return usual.toBuilder(usual.getRequestMarshaller(), new Reader(pool)).build();
+    }
+
+    /** Hands its events to the replicas; once. Throws as {@link StreamMessages#deliver} does. */
+    void deliver(long streamId, ReplicaInbox inbox) {
+        try {
+            StreamMessages.deliver(fields, streamId, (partition, event) -> {
+                memory.retain();
+                inbox.deliver(partition, event, memory::release);
+            });
+        } finally {
+            memory.release();
+        }
+    }
+
+    /** In the place of {@link #deliver}. */
+    void discard() {
+        memory.release();
+    }
+
+    private record Reader(ByteBufAllocator pool) implements MethodDescriptor.Marshaller<LeaderMessage> {
+        @Override
+        public InputStream stream(LeaderMessage message) {
+            throw new IllegalStateException("leaders send plain responses");
+        }
+
+        @Override
+        public LeaderMessage parse(InputStream message) {
+            ByteBuf memory = Unpooled.EMPTY_BUFFER;
+            try {
+                if (message instanceof KnownLength) {
+                    int size = message.available();
+                    memory = pool.heapBuffer(size);
+                    memory.writerIndex(message.readNBytes(memory.array(), memory.arrayOffset(), size));
+                } else {
+                    memory = Unpooled.wrappedBuffer(message.readAllBytes());
+                }
+                CodedInputStream fields = UnsafeByteOperations.unsafeWrap(
+                                memory.array(), memory.arrayOffset(), memory.readableBytes())
+                        .newCodedInput();
+                fields.enableAliasing(true);
+                return new LeaderMessage(ReplicateResponse.parseFrom(fields), memory);
+            } catch (IOException invalid) {
+                memory.release();
+                throw Status.INTERNAL
+                        .withDescription("the leader's message is no valid protobuf message")
+                        .withCause(invalid)
+                        .asRuntimeException();
+            }
+        }
+    }
+}

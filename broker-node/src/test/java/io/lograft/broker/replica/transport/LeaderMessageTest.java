@@ -1,0 +1,97 @@
+package io.lograft.broker.replica.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.grpc.KnownLength;
+import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.proto.v1.ReplicaAppend;
+import io.lograft.proto.v1.ReplicateResponse;
+import io.lograft.wire.WireBytes;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class LeaderMessageTest {
+    private final UnpooledByteBufAllocator pool = new UnpooledByteBufAllocator(false);
+    private final List<String> batches = new ArrayList<>();
+    private final List<Runnable> unhandled = new ArrayList<>();
+
+    private static final class Received extends ByteArrayInputStream implements KnownLength {
+        Received(byte[] message) {
+            super(message);
+        }
+    }
+
+    private static ReplicaAppend append(String records) {
+        return ReplicaAppend.newBuilder()
+                .setTopicId(WireBytes.topicId(new TopicId(1, 2)))
+                .setRecords(ByteString.copyFromUtf8(records))
+                .build();
+    }
+
+    private static byte[] message(ReplicaAppend... appends) {
+        return ReplicateResponse.newBuilder()
+                .addAllAppends(List.of(appends))
+                .build()
+                .toByteArray();
+    }
+
+    private LeaderMessage read(InputStream message) {
+        return LeaderMessage.method(pool).parseResponse(message);
+    }
+
+    private boolean take(PartitionId partition, ReplicaEvent event, Runnable afterwards) {
+        ByteBuffer payload = (ByteBuffer) ((ReplicaEvent.AppendReceived) event).payload();
+        batches.add(StandardCharsets.UTF_8.decode(payload).toString());
+        unhandled.add(afterwards);
+        return true;
+    }
+
+    private long lentBytes() {
+        return pool.metric().usedHeapMemory();
+    }
+
+    @Test
+    void theMemoryGoesBackWhenTheLastReplicaHasHandledItsEvent() {
+        read(new Received(message(append("first"), append("second")))).deliver(1, this::take);
+        assertThat(batches).containsExactly("first", "second");
+
+        unhandled.getLast().run();
+        assertThat(lentBytes()).isPositive();
+        unhandled.getFirst().run();
+        assertThat(lentBytes()).isZero();
+    }
+
+    @Test
+    void aMessageThatEndsItsStreamKeepsNoMemory() {
+        LeaderMessage message = read(new Received(message(append("first"), ReplicaAppend.getDefaultInstance())));
+        assertThatIllegalArgumentException().isThrownBy(() -> message.deliver(1, this::take));
+        assertThat(lentBytes()).isPositive();
+        unhandled.getFirst().run();
+        assertThat(lentBytes()).isZero();
+    }
+
+    @Test
+    void aCutMessageFailsTheCallAndKeepsNoMemory() {
+        Received cut = new Received(Arrays.copyOf(message(append("first")), 5));
+        assertThatThrownBy(() -> read(cut)).hasMessageContaining("INTERNAL");
+        assertThat(lentBytes()).isZero();
+    }
+
+    @Test
+    void aCompressedMessageHasNoKnownLength() {
+        read(new ByteArrayInputStream(message(append("first")))).deliver(1, this::take);
+        assertThat(batches).containsExactly("first");
+    }
+}
