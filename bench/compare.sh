@@ -5,6 +5,7 @@
 #   KAFKA_PEER  directory of a Kafka harness (setup.sh, cluster.sh); without it only Lograft runs, with its own client
 #   RUNS        rounds through all cases (3)
 #   CASES       regular expression for the names of the cases below that run (all)
+#   TESTS       the same for the tests of a case, but for its first, which always runs (all)
 #   SYSTEMS     ("Kafka Lograft SDK"): "Lograft" has Kafka's client, "SDK" its own
 #   WIRES       "plaintext", the default, "TLS" or both
 #   SCALE       percent of the records of each case (100)
@@ -114,6 +115,7 @@ set_case() {
 run_case() {
   local first=${tests%%,*} others=() entered=() test_name
   for test_name in ${tests//,/ }; do
+    [[ $test_name =~ ${TESTS:-.} ]] || continue
     case $test_name in
       consume) others+=(read_into_memory consume consume consume) ;;
       "$first") ;;
