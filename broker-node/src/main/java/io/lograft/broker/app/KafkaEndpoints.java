@@ -74,6 +74,7 @@ final class KafkaEndpoints implements AutoCloseable {
                         parts.registry(),
                         services.intakes(),
                         services.limits(),
+                        new KafkaService.Gather(kafka.gatherMax(), CoreLoad.ofThisMachine()::areBusy),
                         services.producerIds(),
                         services.judge(),
                         services.offsets(),

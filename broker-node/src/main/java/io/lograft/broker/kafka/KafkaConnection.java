@@ -16,6 +16,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -27,7 +28,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The calls of one connection. Clients expect their answers in the order of their requests, and most expect that one
  * request takes effect before the next; so a call begins when those before it are answered. Produced batches alone
- * overlap: they begin in their order, and many wait for the same fsync.
+ * overlap: they begin in their order, and many wait for the same fsync; on busy cores they wait for one another, too
+ * ({@link Gathering}).
  *
  * <p>Owned by: the connection's network loop.
  */
@@ -42,6 +44,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
     private final FrameDecoder decoder;
     private final int listener;
     private final SignIn signIn;
+    private final Gathering gathering;
+    private final long gatherMsMax;
     private final ArrayDeque<Call> calls = new ArrayDeque<>();
     private final AtomicBoolean isWriteQueued = new AtomicBoolean();
     private final IncrementalFetch fetchSession = new IncrementalFetch(SESSION_PARTITIONS_MAX);
@@ -56,8 +60,18 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
     private boolean isMuted;
 
     private ProduceIntake intake;
+    /** Null while no request is held. */
+    private Future<?> gatherTimer;
 
-    KafkaConnection(RequestHandler handler, FrameMemory memory, FrameDecoder decoder, int listener, SignIn signIn) {
+    KafkaConnection(
+            RequestHandler handler,
+            FrameMemory memory,
+            FrameDecoder decoder,
+            int listener,
+            SignIn signIn,
+            KafkaService.Gather gather) {
+        this.gathering = new Gathering(gather.areCoresBusy());
+        this.gatherMsMax = gather.waitMax().toMillis();
         this.signIn = signIn;
         this.handler = handler;
         this.memory = memory;
@@ -133,8 +147,35 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
             return;
         }
         callBytes += frameBytes;
+        gather(calls.getLast());
         holdBackOrRead();
         begin();
+    }
+
+    private void gather(Call newest) {
+        if (newest.api() == ApiKeys.PRODUCE && gatherMsMax > 0) {
+            gathering.produceArrived(newest.frameBytes(), calls.size());
+        } else {
+            gathering.release();
+        }
+        if (gathering.heldCount() == 0) {
+            stopGatherTimer();
+        } else if (gatherTimer == null) {
+            gatherTimer = context.executor().schedule(this::gatherTimedOut, gatherMsMax, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void gatherTimedOut() {
+        gatherTimer = null;
+        gathering.timedOut();
+        begin();
+    }
+
+    private void stopGatherTimer() {
+        if (gatherTimer != null) {
+            gatherTimer.cancel(false);
+            gatherTimer = null;
+        }
     }
 
     private void holdBackOrRead() {
@@ -194,7 +235,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
 
     /** Null where the next one, if there is any, has to wait. */
     private Call nextToBegin() {
-        if (begun == calls.size() || !context.channel().isWritable()) {
+        if (begun == calls.size() - gathering.heldCount() || !context.channel().isWritable()) {
             return null;
         }
         Iterator<Call> inOrder = calls.iterator();
@@ -281,6 +322,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
         List<Call> unbegun = unanswered.subList(begun, unanswered.size());
         calls.clear();
         begun = 0;
+        gathering.release();
+        stopGatherTimer();
         try {
             unbegun.stream().filter(call -> !RequestCosts.isUnpaidWrite(call)).forEach(handler::handle);
         } catch (RuntimeException failed) {

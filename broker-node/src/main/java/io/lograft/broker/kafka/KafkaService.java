@@ -26,6 +26,7 @@ import io.lograft.broker.transport.BrokerTls;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.image.BrokerImage;
 import io.netty.channel.Channel;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -48,6 +50,7 @@ public final class KafkaService {
     private final int frameBytesMax;
     private final KafkaCluster cluster;
     private final Security security;
+    private final Gather gather;
 
     /** The changes of topics that clients may ask for. */
     public record Topics(TopicChanges changes, boolean areMadeWhenUsed) {}
@@ -68,6 +71,13 @@ public final class KafkaService {
     /** The services for sign-ins and for changes of rights. */
     public record Security(Logins logins, Optional<BrokerTls> tls, AccessChanges changes) {}
 
+    /**
+     * When produce requests may wait for the next ones of their connection.
+     *
+     * @param waitMax zero for never
+     */
+    public record Gather(Duration waitMax, BooleanSupplier areCoresBusy) {}
+
     /** The parts of the broker that serve, whatever the protocol. */
     public record Parts(
             ClusterState state,
@@ -76,6 +86,7 @@ public final class KafkaService {
             PartitionRegistry partitions,
             ProduceIntake.Environment intakes,
             ProduceLimits limits,
+            Gather gather,
             ProducerIds producerIds,
             ReadJudge judge,
             LeaderOffsets offsets,
@@ -103,6 +114,7 @@ public final class KafkaService {
         this.memory = new FrameMemory(memoryBytes);
         this.frameBytesMax = (int) Math.min(FRAME_BYTES_MAX, memoryBytes / 2);
         this.security = parts.security();
+        this.gather = parts.gather();
         this.cluster = new KafkaCluster(parts.state(), parts.listeners());
         TopicCreation creation =
                 new TopicCreation(parts.topics().changes(), parts.topics().areMadeWhenUsed());
@@ -207,7 +219,7 @@ public final class KafkaService {
         SignIn signIn = new SignIn(security.logins(), connection);
         FrameDecoder decoder =
                 new FrameDecoder(memory, () -> signIn.isAwaited() ? signIn.messageBytesMax() : frameBytesMax);
-        KafkaConnection calls = new KafkaConnection(this::handle, memory, decoder, listener, signIn);
+        KafkaConnection calls = new KafkaConnection(this::handle, memory, decoder, listener, signIn, gather);
         security.tls()
                 .ifPresent(tls ->
                         connection.pipeline().addLast(tls.forKafka(), new SignInWatch(calls, tls.certificates())));

@@ -11,6 +11,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -33,13 +34,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class KafkaConnectionTest {
     private static final int FRAME_BYTES_MAX = 10_000;
     private static final int SMALL_SHARE_BYTES = 2_000;
+    private static final int GATHER_MS = 50;
+    private static final KafkaService.Gather NEVER = new KafkaService.Gather(Duration.ZERO, () -> true);
 
     private final List<Call> begun = new ArrayList<>();
     private final FrameMemory memory = new FrameMemory(8 * SMALL_SHARE_BYTES);
 
     private EmbeddedChannel connect() {
         FrameDecoder decoder = new FrameDecoder(memory, () -> FRAME_BYTES_MAX);
-        return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, memory, decoder, 0, anybody()));
+        return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, memory, decoder, 0, anybody(), NEVER));
     }
 
     private static ByteBuf request(ApiKeys api, int version, int correlationId, ApiMessage request) {
@@ -68,6 +71,15 @@ final class KafkaConnectionTest {
 
     private static ByteBuf produce(int correlationId) {
         return request(ApiKeys.PRODUCE, 9, correlationId, new ProduceRequestData().setAcks((short) -1));
+    }
+
+    private static ByteBuf produce(int correlationId, int bytes) {
+        ByteBuf padded = Unpooled.buffer(4 + bytes).writeBytes(produce(correlationId));
+        return padded.setInt(0, bytes).writerIndex(padded.capacity());
+    }
+
+    private static ByteBuf bulk(int correlationId) {
+        return produce(correlationId, Gathering.BULK_BYTES_MIN);
     }
 
     /** Correlation ids of what has been sent to the client. */
@@ -226,18 +238,80 @@ final class KafkaConnectionTest {
 
     @Test
     void aProducerIsNotReadWhileManyOfItsBytesWait() {
-        FrameMemory plenty = new FrameMemory(1 << 30);
-        FrameDecoder decoder = new FrameDecoder(plenty, () -> 1 << 20);
-        EmbeddedChannel channel =
-                new EmbeddedChannel(decoder, new KafkaConnection(begun::add, plenty, decoder, 0, anybody()));
+        EmbeddedChannel channel = connectWithPlenty(NEVER);
         while (channel.config().isAutoRead()) {
-            ByteBuf padded = Unpooled.buffer(4 + (1 << 20)).writeBytes(produce(begun.size()));
-            channel.writeInbound(padded.setInt(0, 1 << 20).writerIndex(padded.capacity()));
+            channel.writeInbound(produce(begun.size(), 1 << 20));
         }
         assertThat(begun).hasSize(8);
         begun.getFirst().answer(new ProduceResponseData());
         assertThat(answered(channel)).containsExactly(0);
         assertThat(channel.config().isAutoRead()).isTrue();
+    }
+
+    @Test
+    void gatheredRequestsBeginTogetherAndInTheirOrder() {
+        EmbeddedChannel channel = connectGathering();
+        channel.writeInbound(bulk(1), bulk(2), bulk(3));
+        assertThat(begun).isEmpty();
+        channel.writeInbound(bulk(4), bulk(5));
+        assertThat(begun).extracting(Call::correlationId).containsExactly(1, 2, 3, 4);
+
+        begun.forEach(call -> call.answer(new ProduceResponseData()));
+        assertThat(answered(channel)).containsExactly(1, 2, 3, 4);
+        assertThat(begun).as("an answer does not end the next wait").hasSize(4);
+    }
+
+    @Test
+    void theTimeOfAGroupCountsFromItsFirstRequest() {
+        EmbeddedChannel channel = connectGathering();
+        channel.writeInbound(bulk(1), bulk(2), bulk(3));
+        pass(channel, GATHER_MS - 1);
+        channel.writeInbound(bulk(4), bulk(5));
+        pass(channel, GATHER_MS - 1);
+        channel.writeInbound(bulk(6));
+        assertThat(begun).hasSize(4);
+        pass(channel, 1);
+        assertThat(begun).hasSize(6);
+    }
+
+    @Test
+    void aRequestOfAnotherKindEndsTheWait() {
+        EmbeddedChannel channel = connectGathering();
+        channel.writeInbound(bulk(1), heartbeat(2));
+        assertThat(begun).extracting(Call::correlationId).containsExactly(1);
+    }
+
+    /** With acks=0 a producer closes right after its last request. */
+    @Test
+    void heldRequestsOfAClientThatWentAreServedOnce() {
+        EmbeddedChannel channel = connectGathering();
+        channel.writeInbound(bulk(1), bulk(2));
+        channel.close();
+        pass(channel, GATHER_MS);
+        assertThat(begun).extracting(Call::correlationId).containsExactly(1, 2);
+    }
+
+    /** A producer on busy cores that has shown that it sends on, and has all its answers. */
+    private EmbeddedChannel connectGathering() {
+        EmbeddedChannel channel = connectWithPlenty(new KafkaService.Gather(Duration.ofMillis(GATHER_MS), () -> true));
+        channel.freezeTime();
+        channel.writeInbound(bulk(0), bulk(0), bulk(0), bulk(0));
+        pass(channel, GATHER_MS);
+        begun.forEach(call -> call.answer(new ProduceResponseData()));
+        assertThat(answered(channel)).hasSize(4);
+        begun.clear();
+        return channel;
+    }
+
+    private EmbeddedChannel connectWithPlenty(KafkaService.Gather gather) {
+        FrameMemory plenty = new FrameMemory(1 << 30);
+        FrameDecoder decoder = new FrameDecoder(plenty, () -> 1 << 20);
+        return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, plenty, decoder, 0, anybody(), gather));
+    }
+
+    private static void pass(EmbeddedChannel channel, int ms) {
+        channel.advanceTimeBy(ms, TimeUnit.MILLISECONDS);
+        channel.runPendingTasks();
     }
 
     private static SignIn anybody() {
@@ -276,6 +350,6 @@ final class KafkaConnectionTest {
         FrameDecoder decoder = new FrameDecoder(memory, () -> FRAME_BYTES_MAX);
         SignIn signIn = new SignIn(
                 new Logins(access.gatekeeper, Optional.empty(), Runnable::run, Runnable::run), new EmbeddedChannel());
-        return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, memory, decoder, 0, signIn));
+        return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, memory, decoder, 0, signIn, NEVER));
     }
 }

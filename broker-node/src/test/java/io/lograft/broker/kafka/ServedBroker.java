@@ -35,6 +35,7 @@ import io.lograft.model.PartitionId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,6 +92,7 @@ final class ServedBroker implements AutoCloseable {
                         broker.registry(),
                         new ProduceIntake.Environment(broker.registry(), ServedBroker::leadership, broker.loops()),
                         new ProduceLimits(1 << 16, 1 << 20, 1_000, 1_000),
+                        new KafkaService.Gather(Duration.ZERO, () -> false),
                         () -> CompletableFuture.completedFuture(7L),
                         new ReadJudge(ServedBroker::leadership, barrier),
                         new LeaderOffsets(broker.registry(), ServedBroker::leadership, barrier, broker.loop()),

@@ -81,7 +81,10 @@ final class ConfigAssembly {
                             : new HostPort(reachableHost(address), address.port())));
         }
         return new KafkaConfig(
-                listeners, values.isChosen(ConfigKeys.LISTENERS), values.value(ConfigKeys.CREATES_TOPICS));
+                listeners,
+                values.isChosen(ConfigKeys.LISTENERS),
+                values.value(ConfigKeys.CREATES_TOPICS),
+                values.value(ConfigKeys.GATHER_MAX));
     }
 
     private MetadataConfig metadata(BrokerId brokerId, NetworkConfig network) throws ConfigException {

@@ -42,6 +42,7 @@ final class ConfigKeys {
             ConfigKeys::advertised);
     static final ConfigKey<Boolean> CREATES_TOPICS =
             new ConfigKey<>("auto.create.topics.enable", "true", "true or false", ConfigKeys::yesOrNo);
+    static final ConfigKey<Duration> GATHER_MAX = duration("kafka.produce.gather.ms", "50", 0, 1_000);
     static final ConfigKey<HostPort> ADVERTISED_ADDRESS =
             new ConfigKey<>("advertised.address", null, "HOST:PORT", ConfigKeys::remote);
     static final ConfigKey<List<Path>> LOG_DIRS = new ConfigKey<>(
@@ -138,6 +139,7 @@ final class ConfigKeys {
             ADVERTISED_ADDRESS,
             ADVERTISED_LISTENERS,
             CREATES_TOPICS,
+            GATHER_MAX,
             LOG_DIRS,
             METADATA_VOTERS,
             METADATA_DIR,

@@ -1,5 +1,6 @@
 package io.lograft.broker.app.config;
 
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -9,10 +10,11 @@ import java.util.List;
  * @param isAsked false where no listener is configured: then a port that is taken does not keep the broker from
  *     starting
  * @param createsTopics a topic is made when a client wants to use it
+ * @param gatherMax how long a produce request may wait for the next ones while the cores are busy
  */
-public record KafkaConfig(List<Listener> listeners, boolean isAsked, boolean createsTopics) {
+public record KafkaConfig(List<Listener> listeners, boolean isAsked, boolean createsTopics, Duration gatherMax) {
     /** A broker that speaks no such protocol. */
-    public static final KafkaConfig NONE = new KafkaConfig(List.of(), true, false);
+    public static final KafkaConfig NONE = new KafkaConfig(List.of(), true, false, Duration.ZERO);
 
     public KafkaConfig {
         listeners = List.copyOf(listeners);

@@ -1,0 +1,64 @@
+package io.lograft.broker.kafka;
+
+import java.util.function.BooleanSupplier;
+
+/**
+ * Decides which of a connection's newest requests wait for the next ones. Kafka's producers send each batch as soon as it is
+ * full, and each would cost every replica a message, an fsync and the wake-ups between them; requests that begin together
+ * share these. The wait pays only where CPU time is short, and only for a producer that sends on without its answers.
+ *
+ * <p>Owned by: the connection's network loop.
+ */
+final class Gathering {
+    /** One less than Kafka's producers leave unanswered. */
+    static final int GROUP_COUNT = 4;
+
+    static final int GROUP_BYTES_MAX = 1 << 20;
+
+    /** Half of Kafka's default batch. Smaller requests may come from threads that each wait for their answer. */
+    static final int BULK_BYTES_MIN = 8 << 10;
+
+    /** After so many vain waits in a row a producer has to show again that it sends on. */
+    static final int MISSES_MAX = 3;
+
+    private final BooleanSupplier areCoresBusy;
+    private int missesLeft;
+    private int heldCount;
+    private int heldBytes;
+
+    Gathering(BooleanSupplier areCoresBusy) {
+        this.areCoresBusy = areCoresBusy;
+    }
+
+    /** So many of the newest requests must not begin yet. */
+    int heldCount() {
+        return heldCount;
+    }
+
+    /** A produce request has come; it is one of the unanswered. */
+    void produceArrived(int bytes, int unansweredCount) {
+        boolean isBulk = bytes >= BULK_BYTES_MIN;
+        if (isBulk && unansweredCount >= GROUP_COUNT) {
+            missesLeft = MISSES_MAX;
+        }
+        if (heldCount == 0 && !(isBulk && missesLeft > 0 && areCoresBusy.getAsBoolean())) {
+            return;
+        }
+        heldCount++;
+        heldBytes += bytes;
+        if (heldCount == GROUP_COUNT || heldBytes >= GROUP_BYTES_MAX) {
+            release();
+        }
+    }
+
+    /** The group was not complete in time. */
+    void timedOut() {
+        missesLeft--;
+        release();
+    }
+
+    void release() {
+        heldCount = 0;
+        heldBytes = 0;
+    }
+}

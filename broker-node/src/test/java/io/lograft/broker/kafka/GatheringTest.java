@@ -1,0 +1,61 @@
+package io.lograft.broker.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+final class GatheringTest {
+    private static final int BULK = Gathering.BULK_BYTES_MIN;
+    private static final int DEEP = Gathering.GROUP_COUNT;
+
+    private boolean areCoresBusy = true;
+    private final Gathering gathering = new Gathering(() -> areCoresBusy);
+
+    private int heldAfter(int bytes, int unansweredCount) {
+        gathering.produceArrived(bytes, unansweredCount);
+        return gathering.heldCount();
+    }
+
+    @Test
+    void nothingWaitsOnAMachineWithTimeToSpare() {
+        areCoresBusy = false;
+        assertThat(heldAfter(BULK, DEEP)).isZero();
+        areCoresBusy = true;
+        assertThat(heldAfter(BULK, DEEP)).isOne();
+    }
+
+    @Test
+    void aProducerThatCouldNotFillAGroupNeverWaits() {
+        for (int unanswered = 1; unanswered < DEEP; unanswered++) {
+            assertThat(heldAfter(BULK, unanswered)).isZero();
+        }
+    }
+
+    @Test
+    void aSmallRequestJoinsAGroupButBeginsNone() {
+        assertThat(heldAfter(BULK - 1, DEEP)).isZero();
+        assertThat(heldAfter(BULK, 1)).as("small ones show nothing").isZero();
+        assertThat(heldAfter(BULK, DEEP)).isOne();
+        assertThat(heldAfter(1, 2)).isEqualTo(2);
+        assertThat(heldAfter(1, 3)).isEqualTo(3);
+        assertThat(heldAfter(1, 4)).isZero();
+        assertThat(heldAfter(1, 5)).isZero();
+    }
+
+    @Test
+    void largeRequestsFillAGroupSooner() {
+        assertThat(heldAfter(Gathering.GROUP_BYTES_MAX, DEEP)).isZero();
+        assertThat(heldAfter(Gathering.GROUP_BYTES_MAX / 2, DEEP)).isOne();
+        assertThat(heldAfter(Gathering.GROUP_BYTES_MAX / 2, DEEP)).isZero();
+    }
+
+    @Test
+    void aProducerThatHasSlowedDownWaitsOnlyAFewTimes() {
+        for (int miss = 0; miss < Gathering.MISSES_MAX; miss++) {
+            assertThat(heldAfter(BULK, miss == 0 ? DEEP : 1)).isOne();
+            gathering.timedOut();
+        }
+        assertThat(heldAfter(BULK, 1)).isZero();
+        assertThat(heldAfter(BULK, DEEP)).isOne();
+    }
+}
