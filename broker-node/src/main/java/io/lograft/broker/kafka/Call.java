@@ -32,6 +32,7 @@ final class Call {
     private volatile boolean isReady;
     private ApiMessage answer;
     private Caller caller;
+    private long begunMs;
     private Consumer<ApiMessage> amendments = message -> {};
 
     /** A call's view of its connection. */
@@ -143,6 +144,15 @@ final class Call {
 
     int frameBytes() {
         return frameBytes;
+    }
+
+    /** The call's turn has come. Network loop only. */
+    void begin(long nowMs) {
+        begunMs = nowMs;
+    }
+
+    long begunMs() {
+        return begunMs;
     }
 
     Connection connection() {

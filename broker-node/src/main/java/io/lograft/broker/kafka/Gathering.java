@@ -21,13 +21,31 @@ final class Gathering {
     /** After so many vain waits in a row a producer has to show again that it sends on. */
     static final int MISSES_MAX = 3;
 
+    private static final double NEWEST_ANSWER_WEIGHT = 0.1;
+
+    private final long waitMsMax;
     private final BooleanSupplier areCoresBusy;
+    private double usualAnswerMs;
     private int missesLeft;
     private int heldCount;
     private int heldBytes;
 
-    Gathering(BooleanSupplier areCoresBusy) {
+    Gathering(long waitMsMax, BooleanSupplier areCoresBusy) {
+        this.waitMsMax = waitMsMax;
         this.areCoresBusy = areCoresBusy;
+    }
+
+    /**
+     * From a group's first request to {@link #timedOut}. No longer than an answer takes: the last requests before a
+     * producer's flush fill no group, and it waits for them.
+     */
+    long waitMs() {
+        return Math.min(waitMsMax, Math.round(usualAnswerMs));
+    }
+
+    /** A produce request was answered so long after it began. */
+    void answered(long afterMs) {
+        usualAnswerMs += NEWEST_ANSWER_WEIGHT * (afterMs - usualAnswerMs);
     }
 
     /** So many of the newest requests must not begin yet. */
@@ -41,7 +59,7 @@ final class Gathering {
         if (isBulk && unansweredCount >= GROUP_COUNT) {
             missesLeft = MISSES_MAX;
         }
-        if (heldCount == 0 && !(isBulk && missesLeft > 0 && areCoresBusy.getAsBoolean())) {
+        if (heldCount == 0 && !(isBulk && missesLeft > 0 && waitMs() > 0 && areCoresBusy.getAsBoolean())) {
             return;
         }
         heldCount++;

@@ -45,7 +45,6 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
     private final int listener;
     private final SignIn signIn;
     private final Gathering gathering;
-    private final long gatherMsMax;
     private final ArrayDeque<Call> calls = new ArrayDeque<>();
     private final AtomicBoolean isWriteQueued = new AtomicBoolean();
     private final IncrementalFetch fetchSession = new IncrementalFetch(SESSION_PARTITIONS_MAX);
@@ -70,8 +69,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
             int listener,
             SignIn signIn,
             KafkaService.Gather gather) {
-        this.gathering = new Gathering(gather.areCoresBusy());
-        this.gatherMsMax = gather.waitMax().toMillis();
+        this.gathering = new Gathering(gather.waitMax().toMillis(), gather.areCoresBusy());
         this.signIn = signIn;
         this.handler = handler;
         this.memory = memory;
@@ -153,7 +151,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
     }
 
     private void gather(Call newest) {
-        if (newest.api() == ApiKeys.PRODUCE && gatherMsMax > 0) {
+        if (newest.api() == ApiKeys.PRODUCE) {
             gathering.produceArrived(newest.frameBytes(), calls.size());
         } else {
             gathering.release();
@@ -161,7 +159,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
         if (gathering.heldCount() == 0) {
             stopGatherTimer();
         } else if (gatherTimer == null) {
-            gatherTimer = context.executor().schedule(this::gatherTimedOut, gatherMsMax, TimeUnit.MILLISECONDS);
+            gatherTimer = context.executor().schedule(this::gatherTimedOut, gathering.waitMs(), TimeUnit.MILLISECONDS);
         }
     }
 
@@ -178,6 +176,10 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
         }
     }
 
+    private long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(context.executor().ticker().nanoTime());
+    }
+
     private void holdBackOrRead() {
         decoder.holdBack(
                 isPaused || calls.size() >= (signIn.isAwaited() ? 1 : CALLS_MAX) || callBytes >= CALL_BYTES_MAX);
@@ -191,6 +193,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
         try {
             for (Call next = nextToBegin(); next != null && !pausesFor(next); next = nextToBegin()) {
                 begun++;
+                next.begin(nowMs());
                 handler.handle(next);
             }
         } catch (RuntimeException failed) {
@@ -272,6 +275,9 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
                 write(call);
             } else {
                 call.over().complete(null);
+            }
+            if (call.api() == ApiKeys.PRODUCE) {
+                gathering.answered(nowMs() - call.begunMs());
             }
             // Only now: a call whose answer cannot be written ends with the connection.
             calls.removeFirst();

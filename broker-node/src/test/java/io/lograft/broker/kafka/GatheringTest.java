@@ -2,14 +2,27 @@ package io.lograft.broker.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class GatheringTest {
     private static final int BULK = Gathering.BULK_BYTES_MIN;
     private static final int DEEP = Gathering.GROUP_COUNT;
+    private static final int WAIT_MS_MAX = 50;
 
     private boolean areCoresBusy = true;
-    private final Gathering gathering = new Gathering(() -> areCoresBusy);
+    private Gathering gathering = new Gathering(WAIT_MS_MAX, () -> areCoresBusy);
+
+    @BeforeEach
+    void answersAreSlow() {
+        answersTake(200);
+    }
+
+    private void answersTake(int ms) {
+        for (int i = 0; i < 100; i++) {
+            gathering.answered(ms);
+        }
+    }
 
     private int heldAfter(int bytes, int unansweredCount) {
         gathering.produceArrived(bytes, unansweredCount);
@@ -47,6 +60,23 @@ final class GatheringTest {
         assertThat(heldAfter(Gathering.GROUP_BYTES_MAX, DEEP)).isZero();
         assertThat(heldAfter(Gathering.GROUP_BYTES_MAX / 2, DEEP)).isOne();
         assertThat(heldAfter(Gathering.GROUP_BYTES_MAX / 2, DEEP)).isZero();
+    }
+
+    /** A producer that flushes often waits for such a group each time. */
+    @Test
+    void aGroupWaitsNoLongerThanAnswersTake() {
+        assertThat(gathering.waitMs()).isEqualTo(WAIT_MS_MAX);
+        answersTake(3);
+        assertThat(gathering.waitMs()).isEqualTo(3);
+        answersTake(0);
+        assertThat(heldAfter(BULK, DEEP)).isZero();
+    }
+
+    @Test
+    void aLimitOfZeroHoldsNothing() {
+        gathering = new Gathering(0, () -> true);
+        answersAreSlow();
+        assertThat(heldAfter(BULK, DEEP)).isZero();
     }
 
     @Test

@@ -291,12 +291,12 @@ final class KafkaConnectionTest {
         assertThat(begun).extracting(Call::correlationId).containsExactly(1, 2);
     }
 
-    /** A producer on busy cores that has shown that it sends on, and has all its answers. */
+    /** A producer on busy cores that has shown that it sends on, and has all its answers, which were slow. */
     private EmbeddedChannel connectGathering() {
         EmbeddedChannel channel = connectWithPlenty(new KafkaService.Gather(Duration.ofMillis(GATHER_MS), () -> true));
         channel.freezeTime();
         channel.writeInbound(bulk(0), bulk(0), bulk(0), bulk(0));
-        pass(channel, GATHER_MS);
+        pass(channel, 10 * GATHER_MS);
         begun.forEach(call -> call.answer(new ProduceResponseData()));
         assertThat(answered(channel)).hasSize(4);
         begun.clear();
