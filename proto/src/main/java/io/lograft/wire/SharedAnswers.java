@@ -29,6 +29,14 @@ public final class SharedAnswers<A> implements MethodDescriptor.Marshaller<A> {
                 .build();
     }
 
+    /** The message in a part of an array; its bytes fields are views of the array. */
+    public static <A> A parse(Parser<A> parser, byte[] bytes, int offset, int size) throws IOException {
+        CodedInputStream fields =
+                UnsafeByteOperations.unsafeWrap(bytes, offset, size).newCodedInput();
+        fields.enableAliasing(true);
+        return parser.parseFrom(fields);
+    }
+
     @Override
     public InputStream stream(A answer) {
         return usual.stream(answer);
@@ -41,11 +49,7 @@ public final class SharedAnswers<A> implements MethodDescriptor.Marshaller<A> {
         }
         try {
             byte[] bytes = new byte[message.available()];
-            int size = message.readNBytes(bytes, 0, bytes.length);
-            CodedInputStream fields =
-                    UnsafeByteOperations.unsafeWrap(bytes, 0, size).newCodedInput();
-            fields.enableAliasing(true);
-            return parser.parseFrom(fields);
+            return parse(parser, bytes, 0, message.readNBytes(bytes, 0, bytes.length));
         } catch (IOException invalid) {
             throw Status.INTERNAL
                     .withDescription("the answer is no valid protobuf message")

@@ -1,13 +1,12 @@
 package io.lograft.broker.replica.transport;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.lograft.proto.v1.ReplicateRequest;
 import io.lograft.proto.v1.ReplicateResponse;
 import io.lograft.proto.v1.ReplicationServiceGrpc;
+import io.lograft.wire.SharedAnswers;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -68,11 +67,9 @@ final class LeaderMessage {
                 } else {
                     memory = Unpooled.wrappedBuffer(message.readAllBytes());
                 }
-                CodedInputStream fields = UnsafeByteOperations.unsafeWrap(
-                                memory.array(), memory.arrayOffset(), memory.readableBytes())
-                        .newCodedInput();
-                fields.enableAliasing(true);
-                return new LeaderMessage(ReplicateResponse.parseFrom(fields), memory);
+                ReplicateResponse fields = SharedAnswers.parse(
+                        ReplicateResponse.parser(), memory.array(), memory.arrayOffset(), memory.readableBytes());
+                return new LeaderMessage(fields, memory);
             } catch (IOException invalid) {
                 memory.release();
                 throw Status.INTERNAL
