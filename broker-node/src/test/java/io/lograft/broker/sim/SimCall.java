@@ -4,6 +4,7 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.lograft.broker.sim.world.SimWorld;
 import java.net.ConnectException;
@@ -70,10 +71,14 @@ final class SimCall<Q, R> extends ClientCall<Q, R> {
         }
         client.calls().add(this);
         server.calls().add(this);
-        up.send(() -> atServer = server.handler(method).startCall(new ServerSide(), headers));
+        up.send(() -> atServer = startServer(server.serving(method), headers));
         if (DEADLINES_MS.containsKey(name)) {
             world.after(DEADLINES_MS.get(name), () -> giveUp(Status.DEADLINE_EXCEEDED));
         }
+    }
+
+    private <A> ServerCall.Listener<Q> startServer(ServerMethodDefinition<Q, A> served, Metadata headers) {
+        return served.getServerCallHandler().startCall(new ServerSide<>(served.getMethodDescriptor()), headers);
     }
 
     @Override
@@ -132,7 +137,14 @@ final class SimCall<Q, R> extends ClientCall<Q, R> {
         down.add(() -> closeClient(Status.UNAVAILABLE, new Metadata()));
     }
 
-    private final class ServerSide extends ServerCall<Q, R> {
+    /** Answers go through the marshallers of both sides, as a follower reads its leader's in a way of its own. */
+    private final class ServerSide<A> extends ServerCall<Q, A> {
+        private final MethodDescriptor<Q, A> served;
+
+        ServerSide(MethodDescriptor<Q, A> served) {
+            this.served = served;
+        }
+
         @Override
         public void request(int messages) {}
 
@@ -140,8 +152,8 @@ final class SimCall<Q, R> extends ClientCall<Q, R> {
         public void sendHeaders(Metadata headers) {}
 
         @Override
-        public void sendMessage(R message) {
-            down.send(() -> atClient.onMessage(message));
+        public void sendMessage(A message) {
+            down.send(() -> atClient.onMessage(method.parseResponse(served.streamResponse(message))));
             isFull |= down.waiting.size() >= FULL_AT;
         }
 
@@ -162,8 +174,8 @@ final class SimCall<Q, R> extends ClientCall<Q, R> {
         }
 
         @Override
-        public MethodDescriptor<Q, R> getMethodDescriptor() {
-            return method;
+        public MethodDescriptor<Q, A> getMethodDescriptor() {
+            return served;
         }
     }
 

@@ -1,7 +1,7 @@
 package io.lograft.broker.sim;
 
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerCallHandler;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.lograft.broker.app.ClusterMember;
 import io.lograft.broker.cluster.ReplicaDefaults;
@@ -162,14 +162,13 @@ final class SimProcess implements SimThreads.Processor {
 
     // ---- its calls
 
-    @SuppressWarnings("unchecked") // Client and server have the same descriptor of a method.
-    <Q, R> ServerCallHandler<Q, R> handler(MethodDescriptor<Q, R> method) {
-        return (ServerCallHandler<Q, R>) services.stream()
+    @SuppressWarnings("unchecked") // Client and server have the same type for a method's requests.
+    <Q> ServerMethodDefinition<Q, ?> serving(MethodDescriptor<Q, ?> method) {
+        return (ServerMethodDefinition<Q, ?>) services.stream()
                 .map(service -> service.getMethod(method.getFullMethodName()))
                 .filter(Objects::nonNull)
                 .findFirst()
-                .orElseThrow()
-                .getServerCallHandler();
+                .orElseThrow();
     }
 
     /** The open calls from and to this process. */
