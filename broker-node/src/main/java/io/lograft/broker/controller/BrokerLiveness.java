@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The controller's memory of who lives. This state is not in the log; a new controller gives every broker time to
@@ -24,7 +25,7 @@ import java.util.TreeMap;
  * that drains, and whose    at once
  *   stream broke
  * at a new controller       session timeout after the election    as above; the former controller has only the grace,
- *                                                                 and is probed, as its Raft leadership timed out
+ *                                                                 and is probed, unless its voter answers
  * </pre>
  *
  * <p>Owned by: the controller's loop. Calls need no order beyond that of time, but {@link #elected} comes first; call
@@ -50,11 +51,19 @@ public final class BrokerLiveness {
         private boolean isDraining;
         private boolean hasStream;
         private long deadlineMs;
+        /** It was the controller before this one, and nothing has been heard of it since. */
+        private boolean isSuspect;
+
         private final Deque<Long> fencedAtMs = new ArrayDeque<>();
 
         private Tracked(BrokerRef ref) {
             this.ref = ref;
             this.isFenced = true;
+        }
+
+        private void dueAt(long atMs) {
+            deadlineMs = atMs;
+            isSuspect = false;
         }
     }
 
@@ -68,16 +77,31 @@ public final class BrokerLiveness {
     /**
      * This broker became the controller. Forgets everything and gives every unfenced broker its time.
      *
-     * @param formerController the broker whose Raft leadership timed out, where that is known and it is another
+     * @param formerController the broker that led the quorum before, where that is known and it is another
      */
     public void elected(
             ClusterImage image, Optional<BrokerId> formerController, long nowMs, List<LivenessEffect> effects) {
         brokers.clear();
         changed(image, nowMs);
         formerController.map(brokers::get).filter(former -> !former.isFenced).ifPresent(former -> {
-            former.deadlineMs = nowMs + settings.streamGraceMs();
+            former.dueAt(nowMs + settings.streamGraceMs());
+            former.isSuspect = true;
             effects.add(new LivenessEffect.Probe(former.ref));
         });
+    }
+
+    /**
+     * A former controller whose voter answers this one has handed over or was only slow, and gets the session timeout.
+     * On a busy machine the probe's answer may take longer than the grace, as it needs a new connection.
+     *
+     * @param hasAnswered is asked only while the grace of a former controller lasts
+     */
+    public void votersAnswered(Predicate<BrokerId> hasAnswered, long nowMs) {
+        for (Tracked tracked : brokers.values()) {
+            if (tracked.isSuspect && !tracked.isFenced && hasAnswered.test(tracked.ref.id())) {
+                tracked.dueAt(nowMs + settings.sessionTimeoutMs());
+            }
+        }
     }
 
     /** The metadata changed: follows registrations, fencing and unfencing. Cheap where no broker changed. */
@@ -97,7 +121,7 @@ public final class BrokerLiveness {
             tracked.isFenced = broker.fenced();
             tracked.isDraining = broker.draining();
             if (wasFenced && !tracked.isFenced) {
-                tracked.deadlineMs = nowMs + settings.sessionTimeoutMs();
+                tracked.dueAt(nowMs + settings.sessionTimeoutMs());
             } else if (!wasFenced && tracked.isFenced && !wasDraining) {
                 tracked.fencedAtMs.addLast(nowMs);
                 forgetOldFlaps(tracked, nowMs);
@@ -115,7 +139,7 @@ public final class BrokerLiveness {
         }
         if (tracked.ref.equals(broker)) {
             tracked.hasStream = true;
-            tracked.deadlineMs = nowMs + settings.sessionTimeoutMs();
+            tracked.dueAt(nowMs + settings.sessionTimeoutMs());
         }
     }
 
@@ -123,7 +147,7 @@ public final class BrokerLiveness {
     public void messageReceived(BrokerRef broker, long nowMs) {
         Tracked tracked = present(broker);
         if (tracked != null && tracked.hasStream) {
-            tracked.deadlineMs = nowMs + settings.sessionTimeoutMs();
+            tracked.dueAt(nowMs + settings.sessionTimeoutMs());
         }
     }
 
@@ -138,10 +162,10 @@ public final class BrokerLiveness {
             return;
         }
         if (tracked.isDraining) {
-            tracked.deadlineMs = nowMs;
+            tracked.dueAt(nowMs);
             return;
         }
-        tracked.deadlineMs = Math.min(tracked.deadlineMs, nowMs + settings.streamGraceMs());
+        tracked.dueAt(Math.min(tracked.deadlineMs, nowMs + settings.streamGraceMs()));
         effects.add(new LivenessEffect.Probe(broker));
     }
 
@@ -153,7 +177,7 @@ public final class BrokerLiveness {
     public void answered(BrokerRef broker, long brokerEpoch, long nowMs) {
         Tracked tracked = present(broker);
         if (tracked != null && !tracked.hasStream && !tracked.isFenced) {
-            tracked.deadlineMs = brokerEpoch == broker.epoch() ? nowMs + settings.sessionTimeoutMs() : nowMs;
+            tracked.dueAt(brokerEpoch == broker.epoch() ? nowMs + settings.sessionTimeoutMs() : nowMs);
         }
     }
 
@@ -161,7 +185,7 @@ public final class BrokerLiveness {
     public void absent(BrokerRef broker, long nowMs) {
         Tracked tracked = present(broker);
         if (tracked != null && !tracked.hasStream && !tracked.isFenced) {
-            tracked.deadlineMs = nowMs;
+            tracked.dueAt(nowMs);
         }
     }
 
@@ -171,7 +195,7 @@ public final class BrokerLiveness {
         for (Tracked tracked : brokers.values()) {
             if (!tracked.isFenced && tracked.deadlineMs <= nowMs) {
                 overdue.add(tracked.ref);
-                tracked.deadlineMs = nowMs + settings.fenceRetryMs();
+                tracked.dueAt(nowMs + settings.fenceRetryMs());
             }
         }
         if (!overdue.isEmpty()) {

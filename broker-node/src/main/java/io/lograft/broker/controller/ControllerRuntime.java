@@ -199,6 +199,7 @@ final class ControllerRuntime implements CommittedListener {
     private void tick() {
         if (isController) {
             List<LivenessEffect> effects = new ArrayList<>();
+            liveness.votersAnswered(this::hasVoterAnswered, loop.clock().nowMs());
             liveness.tick(loop.clock().nowMs(), effects);
             execute(effects);
             return;
@@ -210,6 +211,16 @@ final class ControllerRuntime implements CommittedListener {
                 lastOtherLeader = leader;
             }
         }
+    }
+
+    private boolean hasVoterAnswered(BrokerId broker) {
+        Quorum voting = quorum;
+        return voting != null
+                && voting.isController()
+                && voting.status()
+                        .of(broker)
+                        .filter(QuorumStatus.VoterStatus::answers)
+                        .isPresent();
     }
 
     /**

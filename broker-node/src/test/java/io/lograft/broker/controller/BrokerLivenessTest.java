@@ -56,6 +56,26 @@ final class BrokerLivenessTest {
     }
 
     @Test
+    void aFormerControllerWhoseVoterAnswersHasTheSessionTimeoutOnce() {
+        liveness.elected(image, Optional.of(TWO.id()), 1_000, effects);
+        liveness.votersAnswered(ONE.id()::equals, 1_050);
+        assertThat(liveness.nextDeadlineMs()).isEqualTo(1_300);
+
+        liveness.votersAnswered(voter -> true, 1_100);
+        liveness.votersAnswered(voter -> true, 2_000);
+        assertThat(fencedAt(3_999)).isEmpty();
+        assertThat(fencedAt(4_100)).containsExactly(ONE, TWO);
+    }
+
+    @Test
+    void aClosedPortCountsForMoreThanTheVotersLastAnswer() {
+        liveness.elected(image, Optional.of(TWO.id()), 1_000, effects);
+        liveness.absent(TWO, 1_050);
+        liveness.votersAnswered(voter -> true, 1_100);
+        assertThat(fencedAt(1_100)).containsExactly(TWO);
+    }
+
+    @Test
     void aSilentBrokerIsFencedAfterTheSessionTimeout() {
         openBoth();
         liveness.messageReceived(ONE, 2_000);
