@@ -40,6 +40,8 @@ import java.util.function.Supplier;
 final class ControllerCalls {
     private static final int CALLS_MAX = 1_024;
     private static final long RETRY_MS = 50;
+    /** How much sooner than the call a controller gives up a change of the voters. */
+    private static final long ANSWER_MS_MAX = 1_000;
 
     private final EventLoop loop;
     private final ImageKeeper keeper;
@@ -85,6 +87,10 @@ final class ControllerCalls {
             finish(isSent ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.CONTROLLER_UNAVAILABLE, message);
         }
 
+        final long leftMs() {
+            return Math.max(1, deadlineMs - loop.clock().nowMs());
+        }
+
         final void attempt() {
             retry = null;
             if (!open.contains(this)) {
@@ -96,8 +102,7 @@ final class ControllerCalls {
                 return;
             }
             isSent = true;
-            long leftMs = Math.max(1, deadlineMs - loop.clock().nowMs());
-            send(channel, leftMs);
+            send(channel, leftMs());
         }
 
         final void retryLater() {
@@ -105,7 +110,7 @@ final class ControllerCalls {
             retry = loop.schedule(RETRY_MS, this::attempt);
         }
 
-        final void failed(RemoteError failure) {
+        void failed(RemoteError failure) {
             if (isOver(failure)) {
                 finish(failure.code(), failure.message());
             } else {
@@ -243,6 +248,7 @@ final class ControllerCalls {
     private final class VoterChange extends Call {
         private final ChangeVotersRequest request;
         private final CompletableFuture<ChangeVotersResponse> outcome;
+        private boolean isRepeated;
 
         VoterChange(ChangeVotersRequest request, CompletableFuture<ChangeVotersResponse> outcome) {
             super(request.getTimeoutMs());
@@ -255,17 +261,34 @@ final class ControllerCalls {
             QuorumServiceGrpc.newStub(channel)
                     .withDeadlineAfter(leftMs, TimeUnit.MILLISECONDS)
                     .changeVoters(
-                            request.toBuilder().setTimeoutMs(workMs(leftMs)).build(), onLoop(this::answered));
+                            request.toBuilder()
+                                    .setTimeoutMs(workMs(leftMs))
+                                    .setIsRepeated(isRepeated)
+                                    .build(),
+                            onLoop(this::answered));
         }
 
         /** The controller has to give up before this call does, so that its answer says what became of the change. */
         private static int workMs(long leftMs) {
-            return (int) Math.max(1, leftMs - Math.min(1_000, leftMs / 4));
+            return (int) Math.max(1, leftMs - Math.min(ANSWER_MS_MAX, leftMs / 4));
         }
 
         private void answered(ChangeVotersResponse answer) {
             if (remove()) {
                 outcome.complete(answer);
+            }
+        }
+
+        /** A controller that gives up early was deposed, and its successor knows what became of the change. */
+        @Override
+        void failed(RemoteError failure) {
+            if (failure.code() == ErrorCode.OUTCOME_UNKNOWN && leftMs() > ANSWER_MS_MAX) {
+                isRepeated = true;
+                retryLater();
+            } else if (isRepeated && failure.code() == ErrorCode.VOTER_CHANGE_IN_PROGRESS) {
+                retryLater();
+            } else {
+                super.failed(failure);
             }
         }
 
@@ -277,7 +300,9 @@ final class ControllerCalls {
         @Override
         void end(ErrorCode error, String message) {
             // A call that broke off may have been carried out; the caller looks at the quorum before asking again.
-            boolean isUnknown = error == ErrorCode.UNAVAILABLE || error == ErrorCode.REQUEST_TIMED_OUT;
+            boolean isUnknown = error == ErrorCode.UNAVAILABLE
+                    || error == ErrorCode.REQUEST_TIMED_OUT
+                    || (isRepeated && error == ErrorCode.CONTROLLER_UNAVAILABLE);
             outcome.completeExceptionally(
                     GrpcErrors.exception(isUnknown ? ErrorCode.OUTCOME_UNKNOWN : error, message, Map.of()));
         }

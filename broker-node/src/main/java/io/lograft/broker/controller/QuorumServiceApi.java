@@ -81,9 +81,11 @@ final class QuorumServiceApi extends QuorumServiceGrpc.QuorumServiceImplBase {
 
     private void start(Quorum voting, ChangeVotersRequest request, Consumer<CommandReply> done) {
         long timeoutMs = Math.max(1, request.getTimeoutMs());
+        Consumer<CommandReply> changed =
+                request.getIsRepeated() ? reply -> done.accept(VoterRules.ofRepeatedChange(reply)) : done;
         switch (request.getChangeCase()) {
-            case ADD -> changes.add(voting, new BrokerId(request.getAdd()), timeoutMs, done);
-            case REMOVE -> changes.remove(voting, new BrokerId(request.getRemove()), timeoutMs, done);
+            case ADD -> changes.add(voting, new BrokerId(request.getAdd()), timeoutMs, changed);
+            case REMOVE -> changes.remove(voting, new BrokerId(request.getRemove()), timeoutMs, changed);
             case TRANSFER_TO -> {
                 Optional<BrokerId> to = request.getTransferTo() < 0
                         ? Optional.empty()

@@ -36,6 +36,8 @@ final class VoterChanges {
     private static final long PREPARE_MS_MAX = 15_000;
     private static final long LOOK_MS = 50;
     private static final long FIRST_ANSWERS_MS_MAX = 2_000;
+    /** A pause of the successor spoils a hand-over. The quorum takes no commands during one, so the tries are few. */
+    private static final int HAND_OVER_TRIES = 3;
 
     private final EventLoop loop;
     private final BrokerId self;
@@ -57,7 +59,7 @@ final class VoterChanges {
     /** Makes the broker a voter. */
     void add(Quorum quorum, BrokerId broker, long timeoutMs, Consumer<CommandReply> done) {
         Rule rule = status -> VoterRules.refuseAdding(broker, status, image.get());
-        begin(quorum, rule, timeoutMs, done, (status, leftMs, finish) -> {
+        begin(quorum, rule, 1, timeoutMs, done, (status, leftMs, finish) -> {
             long deadlineMs = loop.clock().nowMs() + leftMs;
             LOG.info("broker {} is to become a voter", broker);
             prepare(broker, quorum.formation(), Math.min(leftMs, PREPARE_MS_MAX), new Prepared() {
@@ -88,23 +90,25 @@ final class VoterChanges {
 
     /** Takes the broker's vote away. Where that is this one, it hands over, and its successor has to be asked. */
     void remove(Quorum quorum, BrokerId broker, long timeoutMs, Consumer<CommandReply> done) {
-        begin(
-                quorum,
-                status -> VoterRules.refuseRemoving(broker, status),
-                timeoutMs,
-                done,
-                (status, leftMs, finish) -> {
-                    if (broker.equals(self)) {
-                        leave(quorum, leftMs, finish);
-                        return;
-                    }
-                    LOG.info("broker {} is to stop being a voter", broker);
-                    VoterSet present = quorum.voters();
-                    List<Voter> wanted = present.voters().stream()
-                            .filter(voter -> !voter.address().broker().equals(broker))
-                            .toList();
-                    change(quorum, present, wanted, loop.clock().nowMs() + leftMs, finish);
-                });
+        Rule rule = status -> VoterRules.refuseRemoving(broker, status);
+        if (broker.equals(self)) {
+            begin(
+                    quorum,
+                    rule,
+                    HAND_OVER_TRIES,
+                    timeoutMs,
+                    done,
+                    (status, leftMs, finish) -> leave(quorum, leftMs, finish));
+            return;
+        }
+        begin(quorum, rule, 1, timeoutMs, done, (status, leftMs, finish) -> {
+            LOG.info("broker {} is to stop being a voter", broker);
+            VoterSet present = quorum.voters();
+            List<Voter> wanted = present.voters().stream()
+                    .filter(voter -> !voter.address().broker().equals(broker))
+                    .toList();
+            change(quorum, present, wanted, loop.clock().nowMs() + leftMs, finish);
+        });
     }
 
     private void leave(Quorum quorum, long timeoutMs, Consumer<CommandReply> finish) {
@@ -124,7 +128,7 @@ final class VoterChanges {
             return;
         }
         Rule rule = status -> to.flatMap(broker -> VoterRules.refuseTransfer(broker, status));
-        begin(quorum, rule, timeoutMs, done, (status, leftMs, finish) -> {
+        begin(quorum, rule, HAND_OVER_TRIES, timeoutMs, done, (status, leftMs, finish) -> {
             CompletableFuture<CommandReply> reply = to.isPresent()
                     ? quorum.transferTo(status.of(to.get()).orElseThrow().voter(), leftMs)
                     : quorum.handOver(leftMs).thenApply(isDone -> isDone ? CommandReply.OK : nobodyTookOver());
@@ -145,16 +149,16 @@ final class VoterChanges {
         Optional<CommandReply> refusal(QuorumStatus status);
     }
 
-    private void begin(Quorum quorum, Rule rule, long timeoutMs, Consumer<CommandReply> done, Step step) {
+    private void begin(Quorum quorum, Rule rule, int tries, long timeoutMs, Consumer<CommandReply> done, Step step) {
         long nowMs = loop.clock().nowMs();
         long patientUntilMs = nowMs + Math.min(FIRST_ANSWERS_MS_MAX, timeoutMs / 2);
-        look(new Request(quorum, rule, step, patientUntilMs, nowMs + timeoutMs), done);
+        look(new Request(quorum, rule, step, patientUntilMs, nowMs + timeoutMs), tries, done);
     }
 
     /** A refusal waits until {@code patientUntilMs} for voters that have not answered a new controller yet. */
     private record Request(Quorum quorum, Rule rule, Step step, long patientUntilMs, long deadlineMs) {}
 
-    private void look(Request request, Consumer<CommandReply> done) {
+    private void look(Request request, int tries, Consumer<CommandReply> done) {
         long nowMs = loop.clock().nowMs();
         QuorumStatus status = request.quorum().status();
         Optional<CommandReply> refusal = request.rule().refusal(status);
@@ -162,7 +166,7 @@ final class VoterChanges {
             done.accept(CommandReply.refused(
                     ErrorCode.NOT_CONTROLLER, "broker " + self + " is not the controller any more"));
         } else if (refusal.isPresent() && nowMs < request.patientUntilMs() && VoterRules.awaitsFirstAnswers(status)) {
-            loop.schedule(LOOK_MS, () -> look(request, done));
+            loop.schedule(LOOK_MS, () -> look(request, tries, done));
         } else if (refusal.isPresent()) {
             done.accept(refusal.get());
         } else if (isBusy) {
@@ -173,7 +177,12 @@ final class VoterChanges {
             request.step().run(status, Math.max(1, request.deadlineMs() - nowMs), reply -> {
                 isBusy = false;
                 LOG.info("change of the voters: {}", reply.isOk() ? "done" : reply.error() + ": " + reply.message());
-                done.accept(reply);
+                boolean hasTime = loop.clock().nowMs() < request.deadlineMs();
+                if (reply.error() == ErrorCode.VOTER_NOT_CAUGHT_UP && tries > 1 && hasTime) {
+                    look(request, tries - 1, done);
+                } else {
+                    done.accept(reply);
+                }
             });
         }
     }
@@ -181,8 +190,8 @@ final class VoterChanges {
     private void change(
             Quorum quorum, VoterSet present, List<Voter> wanted, long deadlineMs, Consumer<CommandReply> finish) {
         long leftMs = Math.max(1, deadlineMs - loop.clock().nowMs());
-        var unused =
-                quorum.setVoters(present, wanted, leftMs).thenAccept(reply -> loop.execute(() -> finish.accept(reply)));
+        var unused = quorum.setVoters(present, wanted, leftMs)
+                .thenAccept(reply -> loop.execute(() -> finish.accept(VoterRules.ofBegunChange(reply))));
     }
 
     private interface Prepared {

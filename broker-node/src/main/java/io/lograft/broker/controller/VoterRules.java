@@ -85,6 +85,19 @@ final class VoterRules {
                                 + " are allowed");
     }
 
+    /** A controller that is deposed during a change may have it in its log, and its successor may complete it. */
+    static CommandReply ofBegunChange(CommandReply reply) {
+        return reply.error() == ErrorCode.NOT_CONTROLLER
+                ? CommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "the controller was deposed during the change")
+                : reply;
+    }
+
+    /** An addition or removal that is repeated after an unknown outcome has succeeded where it finds itself made. */
+    static CommandReply ofRepeatedChange(CommandReply reply) {
+        boolean isMade = reply.error() == ErrorCode.ALREADY_A_VOTER || reply.error() == ErrorCode.UNKNOWN_VOTER;
+        return isMade ? CommandReply.OK : reply;
+    }
+
     /** True just after an election or a hand-over, while a refusal might only mean that answers are on their way. */
     static boolean awaitsFirstAnswers(QuorumStatus status) {
         return status.voters().stream().anyMatch(voter -> voter.isInContact() && !voter.answers());

@@ -28,6 +28,8 @@ final class FuzzedQuorum implements Quorum {
     private VoterSet voters = new VoterSet(1, FORMATION);
     private long matchOfThird = COMMITTED / 2;
     private boolean isController = true;
+    private int handOversToFail;
+    private boolean isDeposedByNextChange;
 
     FuzzedQuorum(FuzzedMetadata metadata) {
         this.metadata = metadata;
@@ -40,6 +42,21 @@ final class FuzzedQuorum implements Quorum {
 
     void stepDown() {
         isController = false;
+    }
+
+    void joins(int id) {
+        List<Voter> all = new ArrayList<>(voters.voters());
+        all.add(voter(id));
+        voters = new VoterSet(voters.index() + 1, all);
+    }
+
+    void failHandOvers(int count) {
+        handOversToFail = count;
+    }
+
+    /** The next change of the voters or hand-over costs this broker its leadership before it ends. */
+    void deposeDuringNextChange() {
+        isDeposedByNextChange = true;
     }
 
     private static Voter voter(int id) {
@@ -95,7 +112,9 @@ final class FuzzedQuorum implements Quorum {
     @Override
     public CompletableFuture<CommandReply> setVoters(VoterSet present, List<Voter> wanted, long timeoutMs) {
         voters = new VoterSet(present.index() + 1, wanted);
-        return CompletableFuture.completedFuture(CommandReply.OK);
+        isController &= !isDeposedByNextChange;
+        return CompletableFuture.completedFuture(
+                isController ? CommandReply.OK : CommandReply.refused(ErrorCode.NOT_CONTROLLER, "deposed"));
     }
 
     @Override
@@ -106,6 +125,7 @@ final class FuzzedQuorum implements Quorum {
 
     @Override
     public CompletableFuture<Boolean> handOver(long timeoutMs) {
-        return CompletableFuture.completedFuture(timeoutMs > 1_000);
+        isController &= !isDeposedByNextChange;
+        return CompletableFuture.completedFuture(isController && handOversToFail-- <= 0 && timeoutMs > 1_000);
     }
 }

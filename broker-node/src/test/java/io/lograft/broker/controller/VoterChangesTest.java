@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Adds broker 2, whose answer is written out, to voters that do what they are told. */
 final class VoterChangesTest {
@@ -73,6 +75,36 @@ final class VoterChangesTest {
         quorum.stepDown();
         time.pass(100);
         assertThat(replies).extracting(CommandReply::error).containsExactly(ErrorCode.NOT_CONTROLLER);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, NOT_CONTROLLER", "3, VOTER_NOT_CAUGHT_UP"})
+    void aControllerThatIsToBeRemovedTriesThriceToHandOver(int failures, ErrorCode expected) {
+        quorum.failHandOvers(failures);
+        assertThat(removeSelfOfFour().error()).isEqualTo(expected);
+    }
+
+    @Test
+    void aHandOverThatEndsInAnElectionSendsTheCallerOn() {
+        quorum.deposeDuringNextChange();
+        assertThat(removeSelfOfFour().error()).isEqualTo(ErrorCode.NOT_CONTROLLER);
+    }
+
+    private CommandReply removeSelfOfFour() {
+        quorum.joins(2);
+        ManualLoop time = new ManualLoop();
+        VoterChanges changes =
+                new VoterChanges(FuzzedBroker.SELF, time.loop(), broker -> Optional.empty(), metadata::image);
+        time.loop().execute(() -> changes.remove(quorum, FuzzedBroker.SELF, 10_000, replies::add));
+        time.pass(10);
+        assertThat(replies).hasSize(1);
+        return replies.get(0);
+    }
+
+    @Test
+    void aControllerThatIsDeposedDuringAChangeDoesNotSayThatNothingWasDone() {
+        quorum.deposeDuringNextChange();
+        assertThat(add("2@host-2:7401#" + DIRECTORY).error()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
     }
 
     private ManualLoop removalAtANewController() {

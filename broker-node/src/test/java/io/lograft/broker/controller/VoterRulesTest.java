@@ -70,6 +70,16 @@ final class VoterRulesTest {
     }
 
     @Test
+    void aRepeatedChangeSucceedsWhereItIsMadeAlready() {
+        assertThat(VoterRules.ofRepeatedChange(CommandReply.refused(ErrorCode.UNKNOWN_VOTER, "gone")))
+                .isEqualTo(CommandReply.OK);
+        assertThat(VoterRules.ofRepeatedChange(CommandReply.refused(ErrorCode.ALREADY_A_VOTER, "there")))
+                .isEqualTo(CommandReply.OK);
+        CommandReply unsafe = CommandReply.refused(ErrorCode.MAJORITY_WOULD_BE_LOST, "too few");
+        assertThat(VoterRules.ofRepeatedChange(unsafe)).isEqualTo(unsafe);
+    }
+
+    @Test
     void onlyALiveBrokerWithoutAVoteIsAdded() {
         ClusterImage live = image(false, 1, 2);
         assertThat(adding(2, live, leader())).isEqualTo(ErrorCode.NONE);

@@ -16,10 +16,23 @@ import java.util.concurrent.TimeUnit;
  */
 public final class AnsweringChannel extends ManagedChannel {
     private final byte[] answer;
+    private final StatusRuntimeException refusal;
+    private Object lastRequest;
 
     /** Answers so. */
     public AnsweringChannel(byte[] answer) {
         this.answer = answer.clone();
+        this.refusal = Status.FAILED_PRECONDITION.withDescription("refused").asRuntimeException(new Metadata());
+    }
+
+    /** Refuses so. */
+    public AnsweringChannel(StatusRuntimeException refusal) {
+        this.answer = new byte[0];
+        this.refusal = refusal;
+    }
+
+    public Object lastRequest() {
+        return lastRequest;
     }
 
     @Override
@@ -42,7 +55,7 @@ public final class AnsweringChannel extends ManagedChannel {
 
         @Override
         public void sendMessage(Q message) {
-            // Whatever it is, the answer is the same.
+            lastRequest = message;
         }
 
         @Override
@@ -53,7 +66,7 @@ public final class AnsweringChannel extends ManagedChannel {
         @Override
         public void halfClose() {
             if (answer.length == 0) {
-                listener.onClose(Status.FAILED_PRECONDITION.withDescription("refused"), new Metadata());
+                listener.onClose(refusal.getStatus(), refusal.getTrailers());
                 return;
             }
             try {
