@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /**
  * The controller's memory of who lives. This state is not in the log; a new controller gives every broker time to
@@ -90,17 +89,24 @@ public final class BrokerLiveness {
         });
     }
 
-    /**
-     * A former controller whose voter answers this one has handed over or was only slow, and gets the session timeout.
-     * On a busy machine the probe's answer may take longer than the grace, as it needs a new connection.
-     *
-     * @param hasAnswered is asked only while the grace of a former controller lasts
-     */
-    public void votersAnswered(Predicate<BrokerId> hasAnswered, long nowMs) {
+    /** The former controller, while its grace lasts and nothing has been heard of it. */
+    public Optional<BrokerId> suspect() {
         for (Tracked tracked : brokers.values()) {
-            if (tracked.isSuspect && !tracked.isFenced && hasAnswered.test(tracked.ref.id())) {
-                tracked.dueAt(nowMs + settings.sessionTimeoutMs());
+            if (tracked.isSuspect && !tracked.isFenced) {
+                return Optional.of(tracked.ref.id());
             }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * A suspect whose voter answers this controller has handed over or was only slow, and gets the session timeout. On a
+     * busy machine the probe's answer may take longer than the grace.
+     */
+    public void voterAnswered(BrokerId broker, long nowMs) {
+        Tracked tracked = brokers.get(broker);
+        if (tracked != null && tracked.isSuspect) {
+            tracked.dueAt(nowMs + settings.sessionTimeoutMs());
         }
     }
 

@@ -199,7 +199,10 @@ final class ControllerRuntime implements CommittedListener {
     private void tick() {
         if (isController) {
             List<LivenessEffect> effects = new ArrayList<>();
-            liveness.votersAnswered(this::hasVoterAnswered, loop.clock().nowMs());
+            liveness.suspect()
+                    .filter(this::hasVoterAnswered)
+                    .ifPresent(former ->
+                            liveness.voterAnswered(former, loop.clock().nowMs()));
             liveness.tick(loop.clock().nowMs(), effects);
             execute(effects);
             return;

@@ -58,11 +58,11 @@ final class BrokerLivenessTest {
     @Test
     void aFormerControllerWhoseVoterAnswersHasTheSessionTimeoutOnce() {
         liveness.elected(image, Optional.of(TWO.id()), 1_000, effects);
-        liveness.votersAnswered(ONE.id()::equals, 1_050);
-        assertThat(liveness.nextDeadlineMs()).isEqualTo(1_300);
+        assertThat(liveness.suspect()).contains(TWO.id());
 
-        liveness.votersAnswered(voter -> true, 1_100);
-        liveness.votersAnswered(voter -> true, 2_000);
+        liveness.voterAnswered(TWO.id(), 1_100);
+        liveness.voterAnswered(TWO.id(), 2_000);
+        assertThat(liveness.suspect()).isEmpty();
         assertThat(fencedAt(3_999)).isEmpty();
         assertThat(fencedAt(4_100)).containsExactly(ONE, TWO);
     }
@@ -71,7 +71,7 @@ final class BrokerLivenessTest {
     void aClosedPortCountsForMoreThanTheVotersLastAnswer() {
         liveness.elected(image, Optional.of(TWO.id()), 1_000, effects);
         liveness.absent(TWO, 1_050);
-        liveness.votersAnswered(voter -> true, 1_100);
+        liveness.voterAnswered(TWO.id(), 1_100);
         assertThat(fencedAt(1_100)).containsExactly(TWO);
     }
 
