@@ -169,17 +169,18 @@ many() {
 flushes() { curl -s "http://127.0.0.1:$((port + 2))/metrics" | awk '/^lograft_flush_seconds_count/ { print $2 }'; }
 
 spread() {
-  local width=$1 rate=$2 records=$3 answer before=0 name="write to $1 partitions"
+  local width=$1 rate=$2 records=$3 answer before=0 name="write to $1 partitions" pace="at $2/s"
   [[ $system == Kafka ]] || before=$(flushes)
   answer=$(ask spread active "$width" "$records" "$rate")
   if ((rate == 0)); then
-    row "$system" "$name" "flat out, records/s" "$(field records_s <<< "$answer")"
+    pace="flat out"
+    row "$system" "$name" "$pace, records/s" "$(field records_s <<< "$answer")"
   else
-    row "$system" "$name" "at $rate/s, p50 ms" "$(field p50_ms <<< "$answer")"
-    row "$system" "$name" "at $rate/s, p99 ms" "$(field p99_ms <<< "$answer")"
+    row "$system" "$name" "$pace, p50 ms" "$(field p50_ms <<< "$answer")"
+    row "$system" "$name" "$pace, p99 ms" "$(field p99_ms <<< "$answer")"
   fi
-  [[ $system == Kafka ]] || row "$system" "$name" "fsyncs for 1,000 records at $rate/s" \
-    "$((($(flushes) - before) * 1000 / (records + (records / 10 > width ? records / 10 : width))))"
+  [[ $system == Kafka ]] || row "$system" "$name" "$pace, fsyncs for 100,000 records" \
+    "$((($(flushes) - before) * 100000 / (records + (records / 10 > width ? records / 10 : width))))"
 }
 
 written_at_once() {
