@@ -7,12 +7,7 @@ import io.lograft.metadata.command.HandOverRequest;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.command.MetadataVersion;
-import io.lograft.metadata.control.MissingReplicas;
-import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.image.PartitionImage;
-import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.image.UncleanElection;
 import io.lograft.metadata.ratis.CommittedListener;
 import io.lograft.metadata.ratis.QuorumStatus;
@@ -46,8 +41,6 @@ final class ControllerRuntime implements CommittedListener {
     private static final long REACH_LOOK_MS = 250;
     private static final long CLOCKS_LOOK_MS = 1_000;
     private static final long HAND_OVER_MS = 5_000;
-    private static final long UPGRADE_LOOK_MS = 1_000;
-    private static final long MISSING_REPLICAS_LOOK_MS = 2_000;
 
     private final BrokerId self;
     private final EventLoop loop;
@@ -61,14 +54,13 @@ final class ControllerRuntime implements CommittedListener {
     private final Map<BrokerId, SessionPeer> sessions = new HashMap<>();
     private final ControllerWaiters waiters;
     private final ReachWatch reach;
+    private final VersionRaiser versions = new VersionRaiser(this);
     private volatile NavigableMap<BrokerId, Long> wrongClocks = new TreeMap<>();
     private Supplier<Optional<SessionResponse>> greeting = Optional::empty;
     private volatile Quorum quorum;
     private ClusterImage image = ClusterImage.empty();
     private Optional<BrokerId> lastOtherLeader = Optional.empty();
     private boolean isController;
-    private volatile boolean isFounder;
-    private boolean isUpgradeOffered;
     private long term = -1;
 
     ControllerRuntime(
@@ -97,14 +89,13 @@ final class ControllerRuntime implements CommittedListener {
         loop.scheduleEvery(TICK_MS, this::tick);
         loop.scheduleEvery(REACH_LOOK_MS, this::handOverIfUnreachable);
         loop.scheduleEvery(CLOCKS_LOOK_MS, this::compareClocks);
-        loop.scheduleEvery(settings.preferredLeadersPeriodMs(), this::returnLeadership);
-        loop.scheduleEvery(UPGRADE_LOOK_MS, this::lookAtMetadataVersion);
-        loop.scheduleEvery(MISSING_REPLICAS_LOOK_MS, this::addMissingReplicas);
+        new PartitionUpkeep(this, settings).start(loop);
+        versions.start(loop);
     }
 
     /** This process takes part in forming the quorum. Any thread. */
     void founded() {
-        isFounder = true;
+        versions.founded();
     }
 
     /** The quorum runs from now on. Any thread. */
@@ -122,8 +113,17 @@ final class ControllerRuntime implements CommittedListener {
         greeting = source;
     }
 
-    private CompletableFuture<CommandReply> submit(MetadataCommand command) {
+    CompletableFuture<CommandReply> submit(MetadataCommand command) {
         return commands.apply(command);
+    }
+
+    /** Submits a command that no caller waits for, so a refusal goes to the log. */
+    void submitOrWarn(MetadataCommand command) {
+        submit(command).thenAccept(reply -> {
+            if (!reply.isOk()) {
+                LOG.warn("a command of the controller was refused: {}: {}", reply.error(), reply.message());
+            }
+        });
     }
 
     // ---- listeners; any thread
@@ -273,7 +273,7 @@ final class ControllerRuntime implements CommittedListener {
             switch (effect) {
                 case LivenessEffect.Fence fence -> {
                     LOG.info("fencing {}", fence.brokers());
-                    submit(new MetadataCommand.FenceBrokers(fence.brokers())).thenAccept(this::warnIfRefused);
+                    submitOrWarn(new MetadataCommand.FenceBrokers(fence.brokers()));
                 }
                 case LivenessEffect.Probe wanted ->
                     probe.ask(wanted.broker().id(), finding -> probed(wanted.broker(), finding));
@@ -292,83 +292,28 @@ final class ControllerRuntime implements CommittedListener {
         tick();
     }
 
-    private void warnIfRefused(CommandReply reply) {
-        if (!reply.isOk()) {
-            LOG.warn("a command of the controller was refused: {}: {}", reply.error(), reply.message());
-        }
-    }
-
-    /**
-     * A new cluster has no former build to go back to, and takes the latest version by itself. Others wait for their
-     * operator.
-     */
-    private void lookAtMetadataVersion() {
-        if (!isController
-                || image.metadataVersion() >= MetadataVersion.LATEST
-                || upgradeObstacle(MetadataVersion.LATEST).isPresent()) {
-            return;
-        }
-        if (isFounder) {
-            upgrade(MetadataVersion.LATEST).thenAccept(this::warnIfRefused);
-        } else if (!isUpgradeOffered) {
-            isUpgradeOffered = true;
-            LOG.warn(
-                    "all brokers know metadata version {}, the cluster has {}; once no broker is to go back: lograft metadata upgrade",
-                    MetadataVersion.LATEST,
-                    image.metadataVersion());
-        }
-    }
-
     /** Raises the metadata version, or says why that is not possible. */
     CompletableFuture<CommandReply> upgrade(int version) {
         if (!isController) {
             return CompletableFuture.completedFuture(
                     CommandReply.refused(ErrorCode.NOT_CONTROLLER, "broker " + self + " is not the controller"));
         }
-        return upgradeObstacle(version)
-                .filter(why -> version > image.metadataVersion())
-                .map(why -> CompletableFuture.completedFuture(CommandReply.refused(ErrorCode.UNSUPPORTED_VERSION, why)))
-                .orElseGet(() -> submit(new MetadataCommand.RaiseMetadataVersion(version)));
+        return versions.raise(version);
     }
 
-    private Optional<String> upgradeObstacle(int version) {
+    /** Empty while the quorum does not run. */
+    List<BrokerId> voters() {
         Quorum voting = quorum;
-        List<BrokerId> voters = voting == null
+        return voting == null
                 ? List.of()
                 : voting.voters().addresses().stream().map(VoterAddress::broker).toList();
+    }
+
+    /** The last metadata version that each broker with a session knows. */
+    Map<BrokerId, Integer> knownVersions() {
         Map<BrokerId, Integer> known = new HashMap<>();
         sessions.forEach((broker, peer) -> known.put(broker, peer.metadataVersion()));
-        return MetadataUpgrade.obstacle(version, image, voters, known);
-    }
-
-    private void addMissingReplicas() {
-        if (isController && MissingReplicas.isDue(image)) {
-            submit(new MetadataCommand.AddMissingReplicas()).thenAccept(this::warnIfRefused);
-        }
-    }
-
-    private void returnLeadership() {
-        if (isController && hasDisplacedPreferredLeader()) {
-            submit(new MetadataCommand.ElectPreferredLeaders(settings.preferredLeadersMax()))
-                    .thenAccept(this::warnIfRefused);
-        }
-    }
-
-    private boolean hasDisplacedPreferredLeader() {
-        for (TopicImage topic : image.topics()) {
-            for (PartitionImage partition : topic.partitions()) {
-                BrokerId preferred = partition.replicas().get(0).broker();
-                if (partition.hasLeader()
-                        && !partition.isLedBy(preferred)
-                        && partition.isr().contains(preferred)
-                        && image.broker(preferred)
-                                .filter(BrokerImage::isAvailable)
-                                .isPresent()) {
-                    return true;
-                }
-            }
-        }
-        return false;
+        return known;
     }
 
     /** Has the answer given once this broker is the controller, or after the wait. */
@@ -429,7 +374,7 @@ final class ControllerRuntime implements CommittedListener {
         greeting.get().ifPresent(peer::send);
         peer.sendImage(image, isResumed ? knownIndex : -1);
         // At once, so that a new cluster has its version before its last broker is ready.
-        lookAtMetadataVersion();
+        versions.raiseOrOffer();
     }
 
     void messageReceived(SessionPeer peer) {
@@ -485,7 +430,7 @@ final class ControllerRuntime implements CommittedListener {
 
     void drain(SessionPeer peer) {
         LOG.info("broker {} is about to stop", peer.ref());
-        submit(new MetadataCommand.DrainBroker(peer.ref())).thenAccept(this::warnIfRefused);
+        submitOrWarn(new MetadataCommand.DrainBroker(peer.ref()));
     }
 
     /** A session's stream is gone. */

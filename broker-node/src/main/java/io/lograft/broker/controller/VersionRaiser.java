@@ -1,0 +1,68 @@
+package io.lograft.broker.controller;
+
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.model.ErrorCode;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Raises the cluster's metadata version once {@link MetadataUpgrade} allows it. A new cluster has no former build to go
+ * back to, and takes the latest version by itself. Others wait for their operator. Owned by: controller loop.
+ */
+final class VersionRaiser {
+    private static final Logger LOG = LoggerFactory.getLogger(VersionRaiser.class);
+    private static final long LOOK_MS = 1_000;
+
+    private final ControllerRuntime controller;
+    private volatile boolean isFounder;
+    private boolean isOffered;
+
+    VersionRaiser(ControllerRuntime controller) {
+        this.controller = controller;
+    }
+
+    void start(EventLoop loop) {
+        loop.scheduleEvery(LOOK_MS, this::raiseOrOffer);
+    }
+
+    /** This process takes part in forming the quorum. Any thread. */
+    void founded() {
+        isFounder = true;
+    }
+
+    /** Where all brokers know a later version, takes it in a new cluster, and tells the operator of any other once. */
+    void raiseOrOffer() {
+        int present = controller.image().metadataVersion();
+        if (!controller.isController()
+                || present >= MetadataVersion.LATEST
+                || obstacle(MetadataVersion.LATEST).isPresent()) {
+            return;
+        }
+        if (isFounder) {
+            controller.submitOrWarn(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
+        } else if (!isOffered) {
+            isOffered = true;
+            LOG.warn(
+                    "all brokers know metadata version {}, the cluster has {}; once no broker is to go back: lograft metadata upgrade",
+                    MetadataVersion.LATEST,
+                    present);
+        }
+    }
+
+    /** Carries out an operator's request, or says why that is not possible. */
+    CompletableFuture<CommandReply> raise(int version) {
+        return obstacle(version)
+                .filter(why -> version > controller.image().metadataVersion())
+                .map(why -> CompletableFuture.completedFuture(CommandReply.refused(ErrorCode.UNSUPPORTED_VERSION, why)))
+                .orElseGet(() -> controller.submit(new MetadataCommand.RaiseMetadataVersion(version)));
+    }
+
+    private Optional<String> obstacle(int version) {
+        return MetadataUpgrade.obstacle(version, controller.image(), controller.voters(), controller.knownVersions());
+    }
+}
