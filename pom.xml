@@ -81,8 +81,9 @@
     <test.forks>2</test.forks>
     <!-- Extra JVM flags of the test processes; a module may add to them. -->
     <test.jvm.flags>-Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading</test.jvm.flags>
-    <!-- Most tests end before the optimising compiler has paid for its CPU time. -->
-    <test.compiler.flags>-XX:TieredStopAtLevel=1</test.compiler.flags>
+    <!-- Most tests end before the optimising compiler has paid for its CPU time. The code cache is small without it,
+         and its default threshold would pause a test's voters for full collections. -->
+    <test.compiler.flags>-XX:TieredStopAtLevel=1 -XX:SweeperThreshold=80</test.compiler.flags>
   </properties>
 
   <dependencyManagement>

@@ -30,6 +30,12 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * printed. For one thread.
  */
 public final class ClusterProcesses implements AfterEachCallback {
+    /**
+     * Most tests end before the optimising compiler has paid for its CPU time. Without it the JVM has a small code cache,
+     * and by default collects the whole heap for each 7 MB of new code. On a busy machine that pause deposes a controller.
+     */
+    static final List<String> COMPILER_OPTIONS = List.of("-XX:TieredStopAtLevel=1", "-XX:SweeperThreshold=80");
+
     private static final Duration READY_MAX = Duration.ofMinutes(4);
     private static final Duration STOP_MAX = Duration.ofSeconds(40);
     private static final Duration THREAD_DUMP_MAX = Duration.ofSeconds(5);
@@ -260,13 +266,13 @@ public final class ClusterProcesses implements AfterEachCallback {
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
                 "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
                 "-XX:-UsePerfData",
                 "-Dio.netty.jfr.enabled=false",
                 "-Dio.netty.leakDetection.level=disabled",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-XX:MetaspaceSize=128m",
                 "-Xmx256m"));
+        command.addAll(COMPILER_OPTIONS);
         command.addAll(classes);
         command.add("io.lograft.broker.app.BrokerMain");
         command.addAll(arguments);

@@ -202,7 +202,10 @@ class InstalledCopyTest {
         broker.environment().clear();
         broker.environment().putAll(ENVIRONMENT);
         // A broker that is killed leaves its native libraries in the temporary directory.
-        broker.environment().put("LOGRAFT_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + directory);
+        broker.environment()
+                .put(
+                        "LOGRAFT_JAVA_OPTS",
+                        String.join(" ", ClusterProcesses.COMPILER_OPTIONS) + " -Djava.io.tmpdir=" + directory);
         brokers.put(id, broker.start());
     }
 

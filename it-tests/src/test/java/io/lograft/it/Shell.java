@@ -33,7 +33,7 @@ public record Shell(Path directory, Map<String, String> environment) {
 
     /** The same, where {@code bin/lograft} neither builds nor makes caches in the background. */
     public static Shell asBuilt() {
-        return inRoot().with("LOGRAFT_JAVA_OPTS", "-XX:TieredStopAtLevel=1")
+        return inRoot().with("LOGRAFT_JAVA_OPTS", String.join(" ", ClusterProcesses.COMPILER_OPTIONS))
                 .with("LOGRAFT_BUILD", "never")
                 .with("LOGRAFT_AOT", StartCaches.ARE_MADE ? "on" : "off");
     }
