@@ -54,8 +54,9 @@ class CompactedTopicTest {
     void theTableIsReadFromEachLeader() throws Exception {
         brokers.start(directory, "log.cleaner.backoff.ms=100", "offsets.topic.num.partitions=2");
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
-            cluster.admin()
-                    .createTopic(NewTopic.of(TABLE.topic())
+            ReplicatedTopics.create(
+                    cluster.admin(),
+                    NewTopic.of(TABLE.topic())
                             .withPartitions(1)
                             .withReplication(3)
                             .withConfig("cleanup.policy", "compact")

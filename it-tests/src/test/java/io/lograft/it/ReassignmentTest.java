@@ -127,7 +127,7 @@ class ReassignmentTest {
     }
 
     private void takeTheNewBrokerOut(Admin admin, RecordLoad load) {
-        admin.createTopic(NewTopic.of("wide").withPartitions(1).withReplication(4));
+        ReplicatedTopics.create(admin, NewTopic.of("wide").withPartitions(1).withReplication(4));
         assertThat(run("broker", "decommission", "4")).isEqualTo(1);
         assertThat(err)
                 .startsWith("error: UNSAFE_CHANGE: broker 4 stays as it is")

@@ -43,11 +43,9 @@ class RetentionTest {
     void oldRecordsGoFromAllBrokersAndReadersGoOnBehindThem() throws Exception {
         brokers.start(directory, "log.retention.check.interval.ms=200");
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
-            cluster.admin()
-                    .createTopic(NewTopic.of("orders")
-                            .withPartitions(1)
-                            .withReplication(3)
-                            .withConfig("segment.bytes", "8192"));
+            ReplicatedTopics.create(
+                    cluster.admin(),
+                    NewTopic.of("orders").withPartitions(1).withReplication(3).withConfig("segment.bytes", "8192"));
             produce(cluster, 3_000);
             assertThat(log(cluster).logStart()).isZero();
             assertThat(log(cluster).sizeBytes()).isGreaterThan(100_000);
@@ -81,8 +79,10 @@ class RetentionTest {
         brokers.start(directory);
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
             Admin admin = cluster.admin();
-            admin.createTopic(NewTopic.of("orders").withPartitions(1).withReplication(3));
-            admin.createTopic(
+            ReplicatedTopics.create(
+                    admin, NewTopic.of("orders").withPartitions(1).withReplication(3));
+            ReplicatedTopics.create(
+                    admin,
                     NewTopic.of("table").withPartitions(1).withReplication(3).withConfig("cleanup.policy", "compact"));
             produce(cluster, 1_000);
             assertThat(admin.deleteRecords(Map.of(ORDERS, 600L))).containsExactly(Map.entry(ORDERS, 600L));

@@ -62,7 +62,8 @@ class SmallDiskTest {
         mountAt(ClusterProcesses.logDirectory(directory, VICTIM));
         three.start(directory);
         try (Lograft cluster = Lograft.connect(three.bootstrap())) {
-            cluster.admin().createTopic(NewTopic.of(TOPIC).withPartitions(6).withReplication(3));
+            ReplicatedTopics.create(
+                    cluster.admin(), NewTopic.of(TOPIC).withPartitions(6).withReplication(3));
             produce(cluster, 100);
             Path foreign = disk.fill();
             Path more = disk.fill();
@@ -112,7 +113,8 @@ class SmallDiskTest {
         mountAt(spare);
         three.withSpareDirectories().start(directory);
         try (Lograft cluster = Lograft.connect(three.bootstrap())) {
-            cluster.admin().createTopic(NewTopic.of(TOPIC).withPartitions(6).withReplication(3));
+            ReplicatedTopics.create(
+                    cluster.admin(), NewTopic.of(TOPIC).withPartitions(6).withReplication(3));
             produce(cluster, 100);
             Eventually.holds(SOON, "all replicas are in sync", () -> isWhole(cluster));
             disk.breakDown();
@@ -137,7 +139,8 @@ class SmallDiskTest {
     void aReplicaMovesToTheOtherDirectoryWhileItIsWrittenTo() throws Exception {
         three.withSpareDirectories().start(directory);
         try (Lograft cluster = Lograft.connect(three.bootstrap())) {
-            cluster.admin().createTopic(NewTopic.of(TOPIC).withPartitions(1).withReplication(3));
+            ReplicatedTopics.create(
+                    cluster.admin(), NewTopic.of(TOPIC).withPartitions(1).withReplication(3));
             produce(cluster, 1_000);
             int leader = topic(cluster).partitions().get(0).leader();
             Path log = ClusterProcesses.logDirectory(directory, leader);

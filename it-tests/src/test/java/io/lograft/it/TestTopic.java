@@ -14,8 +14,9 @@ public final class TestTopic {
 
     /** Makes the topic, six partitions on three brokers each, whose acknowledged records are on their disks. */
     public static void create(Lograft cluster) {
-        cluster.admin()
-                .createTopic(NewTopic.of(NAME)
+        ReplicatedTopics.create(
+                cluster.admin(),
+                NewTopic.of(NAME)
                         .withPartitions(PARTITIONS)
                         .withReplication(3)
                         .withConfig("min.insync.replicas", "2")

@@ -7,6 +7,7 @@ import io.lograft.client.NewTopic;
 import io.lograft.it.ClusterProcesses;
 import io.lograft.it.CommittedEnds;
 import io.lograft.it.Eventually;
+import io.lograft.it.ReplicatedTopics;
 import io.lograft.it.load.LoadShape;
 import io.lograft.it.load.RecordLoad;
 import java.nio.file.Path;
@@ -52,8 +53,8 @@ class GroupMembersTest {
     void start() throws Exception {
         brokers.start(directory);
         cluster = Lograft.connect(brokers.bootstrap());
-        cluster.admin()
-                .createTopic(NewTopic.of(TOPIC).withPartitions(PARTITIONS).withReplication(3));
+        ReplicatedTopics.create(
+                cluster.admin(), NewTopic.of(TOPIC).withPartitions(PARTITIONS).withReplication(3));
     }
 
     @AfterEach

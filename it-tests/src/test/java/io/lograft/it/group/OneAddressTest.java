@@ -14,6 +14,7 @@ import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.RecordMetadata;
 import io.lograft.it.ClusterProcesses;
+import io.lograft.it.ReplicatedTopics;
 import io.lograft.it.hosts.Hosts;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.NewRecord;
@@ -65,8 +66,9 @@ class OneAddressTest {
         brokers.start(directory);
         hideTwo();
         try (Lograft cluster = Lograft.connect(brokers.address(1))) {
-            cluster.admin()
-                    .createTopic(NewTopic.of(TOPIC).withPartitions(PARTITIONS).withReplication(3));
+            ReplicatedTopics.create(
+                    cluster.admin(),
+                    NewTopic.of(TOPIC).withPartitions(PARTITIONS).withReplication(3));
             write(cluster);
             // Several groups, so that some are coordinated by each broker.
             for (int group = 0; group < 6; group++) {
@@ -109,8 +111,9 @@ class OneAddressTest {
         brokers.start(directory);
         hideTwo();
         try (Lograft cluster = Lograft.connect(brokers.address(1))) {
-            cluster.admin()
-                    .createTopic(NewTopic.of(TOPIC).withPartitions(PARTITIONS).withReplication(3));
+            ReplicatedTopics.create(
+                    cluster.admin(),
+                    NewTopic.of(TOPIC).withPartitions(PARTITIONS).withReplication(3));
         }
         ManagedChannel channel = ManagedChannelBuilder.forTarget(brokers.address(1))
                 .usePlaintext()

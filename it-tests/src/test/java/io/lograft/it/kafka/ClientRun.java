@@ -10,6 +10,7 @@ import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
 import io.lograft.client.OffsetReset;
 import io.lograft.it.CommittedEnds;
+import io.lograft.it.ReplicatedTopics;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -57,7 +58,8 @@ final class ClientRun implements AutoCloseable {
     /** Creates the topic, and starts the client and the member beside it. */
     static ClientRun start(ExampleClient client, int count, Lograft cluster, String kafkaAddress, Path directory)
             throws IOException {
-        cluster.admin().createTopic(NewTopic.of(client.name()).withPartitions(6).withReplication(3));
+        ReplicatedTopics.create(
+                cluster.admin(), NewTopic.of(client.name()).withPartitions(6).withReplication(3));
         List<String> command = new ArrayList<>(client.command());
         command.addAll(List.of(kafkaAddress, client.name(), Integer.toString(count), client.name() + "-readers"));
         Path output = directory.resolve(client.name() + ".out");

@@ -7,6 +7,7 @@ import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
 import io.lograft.it.CommittedEnds;
 import io.lograft.it.Eventually;
+import io.lograft.it.ReplicatedTopics;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -43,7 +44,8 @@ final class FileAndWords implements AutoCloseable {
     static FileAndWords start(Lograft cluster, String kafkaAddress, int restPort, Path directory) throws IOException {
         FileAndWords run = new FileAndWords(cluster, directory);
         for (String topic : List.of(LINES, COUNTS)) {
-            cluster.admin().createTopic(NewTopic.of(topic).withPartitions(3).withReplication(3));
+            ReplicatedTopics.create(
+                    cluster.admin(), NewTopic.of(topic).withPartitions(3).withReplication(3));
         }
         run.connect(kafkaAddress, restPort);
         run.launch(

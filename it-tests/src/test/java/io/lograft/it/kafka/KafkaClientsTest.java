@@ -11,6 +11,7 @@ import io.lograft.client.OffsetReset;
 import io.lograft.client.assign.RangeAssignor;
 import io.lograft.it.ClusterProcesses;
 import io.lograft.it.Eventually;
+import io.lograft.it.ReplicatedTopics;
 import io.lograft.model.TopicPartition;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -62,7 +63,8 @@ class KafkaClientsTest {
     void recordsAreWrittenOnceAndReadInOrderByBothKindsOfClients() throws Exception {
         brokers.start(directory);
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
-            cluster.admin().createTopic(NewTopic.of("orders").withPartitions(6).withReplication(3));
+            ReplicatedTopics.create(
+                    cluster.admin(), NewTopic.of("orders").withPartitions(6).withReplication(3));
             write();
             try (Consumer consumer = cluster.consumer()) {
                 List<TopicPartition> partitions = IntStream.range(0, 6)

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
 import io.lograft.it.CommittedEnds;
+import io.lograft.it.ReplicatedTopics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,8 +54,8 @@ public final class KafkaLoad implements AutoCloseable {
 
     /** The same with these settings of all its clients. */
     public static KafkaLoad start(Lograft cluster, Map<String, Object> settings) {
-        cluster.admin()
-                .createTopic(NewTopic.of(TOPIC).withPartitions(PARTITIONS).withReplication(3));
+        ReplicatedTopics.create(
+                cluster.admin(), NewTopic.of(TOPIC).withPartitions(PARTITIONS).withReplication(3));
         // Each attempt that a fault makes fail would be a warning.
         ((Logger) LoggerFactory.getLogger("org.apache.kafka")).setLevel(Level.ERROR);
         KafkaLoad load = new KafkaLoad(cluster);

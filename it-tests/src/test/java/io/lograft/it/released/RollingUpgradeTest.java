@@ -9,6 +9,7 @@ import io.lograft.client.TopicListing;
 import io.lograft.it.ClusterProcesses;
 import io.lograft.it.Eventually;
 import io.lograft.it.Operator;
+import io.lograft.it.ReplicatedTopics;
 import io.lograft.it.load.LoadShape;
 import io.lograft.it.load.NamedLoad;
 import io.lograft.it.load.RecordLoad;
@@ -58,18 +59,19 @@ class RollingUpgradeTest {
         brokers.start(directory, "offsets.topic.num.partitions=2");
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
             Admin admin = cluster.admin();
-            admin.createTopic(NewTopic.of(TOPIC).withPartitions(3).withReplication(3));
+            ReplicatedTopics.create(admin, NewTopic.of(TOPIC).withPartitions(3).withReplication(3));
             try (RecordLoad load = RecordLoad.start(cluster, TOPIC, LoadShape.DEFAULT.of(0, RATE));
                     NamedLoad named = NamedLoad.start(cluster, 1)) {
                 for (int id : brokers.ids()) {
                     load.awaitAcknowledged(load.acknowledgedCount() + RATE, WAIT);
                     brokers.stop(List.of(id));
-                    admin.createTopic(
+                    ReplicatedTopics.create(
+                            admin,
                             NewTopic.of("without-" + id).withPartitions(2).withReplication(2));
                     brokers.use(id, ClusterProcesses.todaysClassPath());
                     brokers.restart(List.of(id));
-                    admin.createTopic(
-                            NewTopic.of("with-" + id).withPartitions(2).withReplication(3));
+                    ReplicatedTopics.create(
+                            admin, NewTopic.of("with-" + id).withPartitions(2).withReplication(3));
                     if (id == brokers.ids().getFirst()) {
                         refusesAnImport();
                         assertThat(operator.tries("metadata upgrade -b " + brokers.address(id))
