@@ -9,8 +9,10 @@ from kafka.producer.future import FutureRecordMetadata
 
 def main(address: str, topic: str, count: int, group: str) -> None:
     brokers = address.split(",")
-    producer = KafkaProducer(bootstrap_servers=brokers, acks="all", retries=1000)
-    consumer = KafkaConsumer(topic, bootstrap_servers=brokers, group_id=group, auto_offset_reset="earliest")
+    # By default the client gives up where the first answer takes two seconds, as it may on a busy machine.
+    cluster = {"bootstrap_servers": brokers, "api_version_auto_timeout_ms": 30_000}
+    producer = KafkaProducer(**cluster, acks="all", retries=1000)
+    consumer = KafkaConsumer(topic, **cluster, group_id=group, auto_offset_reset="earliest")
     sent: list[FutureRecordMetadata] = []
     last = time.monotonic()
     while len(sent) < count or time.monotonic() - last < 10:
