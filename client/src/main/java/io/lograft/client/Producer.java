@@ -88,7 +88,8 @@ public final class Producer implements AutoCloseable {
                 SUSPECT_AFTER_MS,
                 options.isIdempotent() && isAnswered && namedId == SenderConfig.NO_NAME,
                 isAnswered,
-                namedId);
+                namedId,
+                options.lingerMin().toMillis());
         io.lograft.proto.v1.Acks acks = switch (options.acks()) {
             case ALL -> io.lograft.proto.v1.Acks.ACKS_ALL;
             case LEADER -> io.lograft.proto.v1.Acks.ACKS_LEADER;

@@ -25,7 +25,7 @@ import java.util.Objects;
  *     -1, lz4 1 to 17, zstd -131072 to 22; {@link Compression#levelDefault}, which is -1, 9 and 3
  * @param batchBytes size that a batch does not pass before compression, unless by its first record; 128 KiB
  * @param linger how long a batch that is not full waits while others of its partition are in flight; 5 ms. With none in
- *     flight it is sent at once
+ *     flight it waits for {@code lingerMin} alone
  * @param inFlightMax unacknowledged batches per partition, 1 to 5; 5
  * @param bufferBytes memory for records that wait to be acknowledged; 32 MiB
  * @param recordBytesMax greatest size of a record's key, value and headers; 8 MiB. Brokers have a limit of their own
@@ -34,6 +34,9 @@ import java.util.Objects;
  * @param deliveryTimeout after this time without acknowledgement, or without any broker, a record fails; 120 s
  * @param partitioner chooses the partitions of records that name none; by the key's hash, or one per batch
  * @param interceptor sees every record before it is sent; changes nothing
+ * @param lingerMin how long a batch that is not full waits in any case, as with Kafka's {@code linger.ms}, in whole
+ *     milliseconds; zero. Fewer batches save brokers CPU time and fsyncs, and compress better. {@code flush} and {@code
+ *     close} end the wait; a full buffer does not. It counts towards {@code deliveryTimeout}, and must be shorter
  */
 public record ProducerOptions(
         Acks acks,
@@ -48,7 +51,8 @@ public record ProducerOptions(
         Duration blockTimeout,
         Duration deliveryTimeout,
         Partitioner partitioner,
-        Interceptor interceptor) {
+        Interceptor interceptor,
+        Duration lingerMin) {
     private static final int BATCH_BYTES_MIN = 1 << 10;
     private static final int BATCH_BYTES_MAX = 8 << 20;
 
@@ -66,6 +70,43 @@ public record ProducerOptions(
         Objects.requireNonNull(partitioner, "partitioner");
         Objects.requireNonNull(interceptor, "interceptor");
         check(!deliveryTimeout.isNegative() && !deliveryTimeout.isZero(), "deliveryTimeout", deliveryTimeout);
+        check(!lingerMin.isNegative(), "lingerMin", lingerMin);
+        check(
+                lingerMin.compareTo(deliveryTimeout) < 0,
+                "with a deliveryTimeout of " + deliveryTimeout + ", lingerMin",
+                lingerMin);
+    }
+
+    /** With a {@code lingerMin} of zero. */
+    public ProducerOptions(
+            Acks acks,
+            boolean isIdempotent,
+            Compression compression,
+            int compressionLevel,
+            int batchBytes,
+            Duration linger,
+            int inFlightMax,
+            long bufferBytes,
+            int recordBytesMax,
+            Duration blockTimeout,
+            Duration deliveryTimeout,
+            Partitioner partitioner,
+            Interceptor interceptor) {
+        this(
+                acks,
+                isIdempotent,
+                compression,
+                compressionLevel,
+                batchBytes,
+                linger,
+                inFlightMax,
+                bufferBytes,
+                recordBytesMax,
+                blockTimeout,
+                deliveryTimeout,
+                partitioner,
+                interceptor,
+                Duration.ZERO);
     }
 
     /**
@@ -133,6 +174,7 @@ public record ProducerOptions(
         private Integer compressionLevel;
         private int batchBytes = 128 << 10;
         private Duration linger = Duration.ofMillis(5);
+        private Duration lingerMin = Duration.ZERO;
         private int inFlightMax = SenderConfig.IN_FLIGHT_MAX;
         private long bufferBytes = 32L << 20;
         private int recordBytesMax = 8 << 20;
@@ -170,6 +212,11 @@ public record ProducerOptions(
 
         public Builder linger(Duration value) {
             linger = value;
+            return this;
+        }
+
+        public Builder lingerMin(Duration value) {
+            lingerMin = value;
             return this;
         }
 
@@ -222,7 +269,8 @@ public record ProducerOptions(
                     blockTimeout,
                     deliveryTimeout,
                     partitioner,
-                    interceptor);
+                    interceptor,
+                    lingerMin);
         }
     }
 }

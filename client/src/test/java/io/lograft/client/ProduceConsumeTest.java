@@ -144,6 +144,31 @@ class ProduceConsumeTest {
     }
 
     @Test
+    void lingeringRecordsLeaveTogetherAtAFlushOrTheClose() {
+        fake.createTopic("spread", 4);
+        BlockingQueue<TopicPartition> batches = new LinkedBlockingQueue<>();
+        fake.faults(partition -> {
+            batches.add(partition);
+            return Fault.NONE;
+        });
+        Producer producer = cluster.producer(ProducerOptions.builder()
+                .lingerMin(Duration.ofDays(1))
+                .deliveryTimeout(Duration.ofDays(2))
+                .build());
+
+        for (Runnable end : List.<Runnable>of(producer::flush, producer::close)) {
+            for (int i = 0; i < 20; i++) {
+                producer.send(ProducerRecord.of("spread", "value-" + i));
+                producer.holdUps(); // Waits for a turn of the client loop, in which the record could leave.
+            }
+            end.run();
+        }
+
+        assertThat(producer.stats().acknowledged()).isEqualTo(40);
+        assertThat(batches).hasSize(2);
+    }
+
+    @Test
     void unknownTopicAndPartitionAndLargeRecordsAreRefused() {
         fake.createTopic("orders", 2);
         Producer producer = cluster.producer(

@@ -6,6 +6,7 @@ import io.lograft.client.Admin;
 import io.lograft.client.NewTopic;
 import io.lograft.client.ProducerOptions;
 import io.lograft.record.Compression;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -27,6 +28,12 @@ final class WriteOptions {
 
     @Option(names = "--batch-bytes", paramLabel = "B", description = "Size of a batch. Default: the SDK's.")
     private Integer batchBytes;
+
+    @Option(
+            names = "--linger-min-ms",
+            paramLabel = "MS",
+            description = "How long a batch that is not full waits in any case. Default: 0.")
+    private int lingerMinMs;
 
     @Option(names = "--create", description = "Create the topic first.")
     private boolean isCreating;
@@ -59,7 +66,8 @@ final class WriteOptions {
 
     /** The options of a producer; wrong usage of the command where they make no sense. */
     ProducerOptions producer(CommandSpec spec) {
-        ProducerOptions.Builder options = ProducerOptions.builder().acks(acks).compression(compression);
+        ProducerOptions.Builder options =
+                ProducerOptions.builder().acks(acks).compression(compression).lingerMin(Duration.ofMillis(lingerMinMs));
         try {
             return (batchBytes == null ? options : options.batchBytes(batchBytes)).build();
         } catch (IllegalArgumentException e) {
@@ -81,6 +89,7 @@ final class WriteOptions {
         all.put("idempotent", acks != Acks.NONE);
         all.put("compression", compression.label());
         all.put("batchBytes", producer(spec).batchBytes());
+        all.put("lingerMinMs", lingerMinMs);
         return all;
     }
 

@@ -169,6 +169,8 @@ class PerfLatencyCommandTest {
         refused("--warm-up must be from 0 to 2592000 s, not -1.0", "--warm-up", "-1");
         refused("--arrival-seconds must be positive and at most 2592000 s, not 0.0", "--arrival-seconds", "0");
         refused("batchBytes cannot be 1", "--batch-bytes", "1");
+        refused("lingerMin cannot be", "--linger-min-ms", "-1");
+        refused("with a deliveryTimeout of PT2M, lingerMin cannot be PT2M", "--linger-min-ms", "120000");
     }
 
     private void refused(String message, String... options) {

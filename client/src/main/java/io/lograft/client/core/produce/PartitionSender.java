@@ -26,7 +26,7 @@ import java.util.List;
  * such a batch goes in parts without gaps.
  *
  * <p>Batches are sent when nothing is in flight, or they are full, or have lingered; so they grow by themselves while
- * the brokers are busy. Owned by: client loop.
+ * the brokers are busy. A producer may ask that they linger with nothing in flight, too. Owned by: client loop.
  */
 public final class PartitionSender {
     private static final int NO_LEADER = -1;
@@ -340,7 +340,7 @@ public final class PartitionSender {
             }
         }
         while (unacknowledged.size() < inFlightMax()) {
-            ProducerBatch batch = source.take(mayTakeOpen(nowMs));
+            ProducerBatch batch = source.take(lingersUntilMs() <= nowMs);
             if (batch == null) {
                 return;
             }
@@ -354,7 +354,7 @@ public final class PartitionSender {
     /** One batch is in flight at a time. */
     private void sendNamed(long nowMs, List<SenderEffect> effects) {
         if (unacknowledged.isEmpty()) {
-            ProducerBatch next = source.take(true);
+            ProducerBatch next = source.take(lingersUntilMs() <= nowMs);
             if (next == null) {
                 return;
             }
@@ -373,9 +373,11 @@ public final class PartitionSender {
         return config.isIdempotent() || !config.isAnswered() ? config.inFlightMax() : 1;
     }
 
-    private boolean mayTakeOpen(long nowMs) {
+    /** When the oldest waiting records may leave in a batch that is not full; never while there are none. */
+    private long lingersUntilMs() {
         long oldestMs = source.oldestMs();
-        return unacknowledged.isEmpty() || (oldestMs != BatchSource.NONE && oldestMs + config.lingerMs() <= nowMs);
+        long lingerMs = Math.max(config.lingerMinMs(), unacknowledged.isEmpty() ? 0 : config.lingerMs());
+        return oldestMs == BatchSource.NONE ? Long.MAX_VALUE : oldestMs + lingerMs;
     }
 
     private void askIdentity(List<SenderEffect> effects) {
@@ -423,9 +425,11 @@ public final class PartitionSender {
             } else {
                 wakeMs = Math.min(wakeMs, silentSinceMs + config.suspectAfterMs());
             }
-            if (sourceMs != BatchSource.NONE && unacknowledged.size() < inFlightMax()) {
-                wakeMs = Math.min(wakeMs, sourceMs + config.lingerMs());
-            }
+        }
+        long dueMs = lingersUntilMs();
+        // Records that are due already wait for an answer, a leader or an identity, each of which comes as an event.
+        if (dueMs > nowMs && unacknowledged.size() < inFlightMax()) {
+            wakeMs = Math.min(wakeMs, dueMs);
         }
         if (wakeMs < armedMs) {
             armedMs = wakeMs;

@@ -12,6 +12,7 @@ package io.lograft.client.core.produce;
  * @param namedId the id of a producer with a name, which goes with the sequences that the records bring along; one
  *     batch is in flight then, because sequences with gaps cannot show that one in between got lost. {@link #NO_NAME}
  *     for others
+ * @param lingerMinMs how long an open batch waits in any case
  */
 public record SenderConfig(
         int inFlightMax,
@@ -20,7 +21,8 @@ public record SenderConfig(
         long suspectAfterMs,
         boolean isIdempotent,
         boolean isAnswered,
-        long namedId) {
+        long namedId,
+        long lingerMinMs) {
     /** As many batches per producer and partition are remembered by the brokers. */
     public static final int IN_FLIGHT_MAX = 5;
 
@@ -32,7 +34,7 @@ public record SenderConfig(
             throw new IllegalArgumentException(
                     "batches in flight must be 1 to " + IN_FLIGHT_MAX + ", not " + inFlightMax);
         }
-        if (lingerMs < 0 || deliveryTimeoutMs <= 0 || suspectAfterMs <= 0) {
+        if (lingerMs < 0 || lingerMinMs < 0 || deliveryTimeoutMs <= 0 || suspectAfterMs <= 0) {
             throw new IllegalArgumentException("times of a sender must be positive");
         }
         if (namedId != NO_NAME && (isIdempotent || !isAnswered)) {
@@ -40,7 +42,19 @@ public record SenderConfig(
         }
     }
 
-    /** For a producer without a name. */
+    /** For a producer whose batches leave at once when none is in flight. */
+    public SenderConfig(
+            int inFlightMax,
+            long lingerMs,
+            long deliveryTimeoutMs,
+            long suspectAfterMs,
+            boolean isIdempotent,
+            boolean isAnswered,
+            long namedId) {
+        this(inFlightMax, lingerMs, deliveryTimeoutMs, suspectAfterMs, isIdempotent, isAnswered, namedId, 0);
+    }
+
+    /** The same without a name. */
     public SenderConfig(
             int inFlightMax,
             long lingerMs,

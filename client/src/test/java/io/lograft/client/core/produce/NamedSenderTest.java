@@ -23,7 +23,7 @@ class NamedSenderTest {
     private static final long DELIVERY_MS = 1_000;
 
     private final PartitionAccumulator source = new PartitionAccumulator(4_096, Compression.GZIP, ID);
-    private final PartitionSender sender =
+    private PartitionSender sender =
             new PartitionSender(PARTITION, new SenderConfig(5, 0, DELIVERY_MS, 400, false, true, ID), source);
     private final List<String> outcomes = new ArrayList<>();
     private long nowMs = 100_000;
@@ -44,6 +44,19 @@ class NamedSenderTest {
         assertThat(values(second)).containsExactly("9");
         ProducerBatch third = sent(acknowledge(second, 2)).get(0);
         assertThat(header(third).baseSequence()).isEqualTo(11);
+    }
+
+    @Test
+    void aBatchLingersWhereThatIsAsked() {
+        sender = new PartitionSender(PARTITION, new SenderConfig(5, 0, DELIVERY_MS, 400, false, true, ID, 3), source);
+        assertThat(add(7)).contains(new SenderEffect.WakeAt(nowMs + 3));
+        assertThat(sent(add(8))).isEmpty();
+
+        nowMs += 3;
+
+        assertThat(sent(on(SenderEvent.Wake.INSTANCE)))
+                .extracting(ProducerBatch::recordCount)
+                .containsExactly(2);
     }
 
     @Test

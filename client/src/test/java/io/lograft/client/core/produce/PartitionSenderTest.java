@@ -20,7 +20,7 @@ class PartitionSenderTest {
     private static final long DELIVERY_MS = 1_000;
 
     private final PartitionAccumulator source = new PartitionAccumulator(4_096, Compression.NONE);
-    private final PartitionSender sender =
+    private PartitionSender sender =
             new PartitionSender(PARTITION, new SenderConfig(5, 5, DELIVERY_MS, 400, true, true), source);
     private final List<String> outcomes = new ArrayList<>();
     private long nowMs = 100_000;
@@ -64,6 +64,57 @@ class PartitionSenderTest {
         nowMs += 5;
 
         assertThat(sent(on(SenderEvent.Wake.INSTANCE))).hasSize(1);
+    }
+
+    @Test
+    void aBatchLingersWithNoneInFlightWhereThatIsAsked() {
+        startWithLingerMin(3);
+        assertThat(add("a")).containsExactly(new SenderEffect.WakeAt(nowMs + 3));
+        nowMs += 2;
+        assertThat(on(SenderEvent.Wake.INSTANCE)).isEmpty();
+        append("b");
+
+        nowMs += 1;
+
+        assertThat(sent(on(SenderEvent.Wake.INSTANCE)))
+                .extracting(ProducerBatch::recordCount)
+                .containsExactly(2);
+    }
+
+    @Test
+    void neitherAnAnswerNorAShorterLingerEndsTheLeastWait() {
+        startWithLingerMin(20);
+        ProducerBatch first = fill(1).get(0);
+        assertThat(add("a")).containsExactly(new SenderEffect.WakeAt(nowMs + 20));
+        nowMs += 19;
+        assertThat(sent(on(SenderEvent.Wake.INSTANCE))).isEmpty();
+        assertThat(sent(acknowledge(first, 0))).isEmpty();
+
+        nowMs += 1;
+
+        assertThat(sent(on(SenderEvent.Wake.INSTANCE))).hasSize(1);
+    }
+
+    @Test
+    void anAnswerShortensTheWaitToTheLeast() {
+        startWithLingerMin(2);
+        ProducerBatch first = fill(1).get(0);
+        assertThat(add("a")).containsExactly(new SenderEffect.WakeAt(nowMs + 5));
+
+        assertThat(acknowledge(first, 0)).contains(new SenderEffect.WakeAt(nowMs + 2));
+    }
+
+    @Test
+    void recordsThatAreDueButHaveNoLeaderDoNotWakeTheSenderAgainAndAgain() {
+        startWithLingerMin(3);
+        on(new SenderEvent.LeaderIs(-1, 1));
+        add("a");
+        long expiresMs = nowMs + DELIVERY_MS;
+
+        nowMs += 3;
+
+        assertThat(on(SenderEvent.Wake.INSTANCE)).containsExactly(new SenderEffect.WakeAt(expiresMs));
+        assertThat(sent(on(new SenderEvent.LeaderIs(2, 2)))).hasSize(1);
     }
 
     @Test
@@ -302,6 +353,12 @@ class PartitionSenderTest {
         on(new SenderEvent.IdentityGranted(FIRST));
     }
 
+    private void startWithLingerMin(long lingerMinMs) {
+        SenderConfig config = new SenderConfig(5, 5, DELIVERY_MS, 400, true, true, SenderConfig.NO_NAME, lingerMinMs);
+        sender = new PartitionSender(PARTITION, config, source);
+        start();
+    }
+
     /** Puts batches of one record each in flight. */
     private List<ProducerBatch> fill(int count) {
         for (int i = 0; i < count; i++) {
@@ -316,8 +373,9 @@ class PartitionSenderTest {
     private void append(String value) {
         byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
         source.grant(source.missingBytes(bytes.length + 100));
-        source.append(0, null, bytes, List.of(), new Recorded(value));
-        source.opened(nowMs);
+        if (source.append(0, null, bytes, List.of(), new Recorded(value)) != PartitionAccumulator.Appended.ADDED) {
+            source.opened(nowMs);
+        }
     }
 
     private List<SenderEffect> add(String value) {

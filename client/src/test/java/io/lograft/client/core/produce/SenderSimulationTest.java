@@ -71,8 +71,15 @@ class SenderSimulationTest {
             this.seed = seed;
             this.random = new Random(seed);
             this.deliveryMs = random.nextInt(4) == 0 ? 300 : 1_000_000;
-            SenderConfig config =
-                    new SenderConfig(1 + random.nextInt(5), random.nextInt(10), deliveryMs, 500, true, true);
+            SenderConfig config = new SenderConfig(
+                    1 + random.nextInt(5),
+                    random.nextInt(10),
+                    deliveryMs,
+                    500,
+                    true,
+                    true,
+                    SenderConfig.NO_NAME,
+                    random.nextInt(3) * 7L);
             this.sender = new PartitionSender(PARTITION, config, source);
             for (int broker = 1; broker <= 3; broker++) {
                 toBroker.put(broker, new ArrayDeque<>());
