@@ -39,7 +39,10 @@ public final class Lz4Codec implements Codec {
     /** A byte of a length counts 255 at most, so a block cannot expand to more than this many times its size. */
     private static final int RATIO_MAX = 255;
 
-    private static final XXHash32 HASH = XXHashFactory.fastestInstance().hash32();
+    /** Made at first use: the native library is unpacked into a temporary file, which a killed process leaves behind. */
+    private static final class Checksums {
+        static final XXHash32 HASH = XXHashFactory.fastestInstance().hash32();
+    }
 
     @Override
     public int levelMin() {
@@ -66,7 +69,7 @@ public final class Lz4Codec implements Codec {
                 LZ4FrameOutputStream.BLOCKSIZE.SIZE_64KB,
                 -1L,
                 compressor,
-                HASH,
+                Checksums.HASH,
                 LZ4FrameOutputStream.FLG.Bits.BLOCK_INDEPENDENCE)) {
             out.write(bytes, position, size);
         }
@@ -127,7 +130,7 @@ public final class Lz4Codec implements Codec {
             int from = at;
             at += size;
             if (hasBlockChecksums) {
-                check("block", HASH.hash(packed, from, size, 0), takeInt());
+                check("block", Checksums.HASH.hash(packed, from, size, 0), takeInt());
             }
             int plain = header < 0 ? copy(from, size) : decompress(from, size);
             if (content != null) {
@@ -172,7 +175,7 @@ public final class Lz4Codec implements Codec {
                 take(Long.BYTES);
                 contentLeft = source.getLong(at - Long.BYTES);
             }
-            int expected = HASH.hash(packed, descriptor, at - descriptor, 0) >>> 8 & 0xff;
+            int expected = Checksums.HASH.hash(packed, descriptor, at - descriptor, 0) >>> 8 & 0xff;
             int found = take(1) & 0xff;
             if (verifiesHeader) {
                 check("frame header", expected, found);
