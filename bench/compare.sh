@@ -21,7 +21,7 @@ results=$dir/results-$(date +%Y%m%d-%H%M%S).tsv
 trap stop_all EXIT
 
 # Name | how it differs from `usual`. The first test of each fills the topic that the others read.
-usual='size=1024 count=300000 batch=131072 partitions=6 replicas=3 codec=none keyed= rate= warm=0 pinned= tests=produce only=Kafka,SDK'
+usual='size=1024 count=300000 batch=131072 partitions=6 replicas=3 codec=none keyed= rate= linger=0 warm=0 pinned= tests=produce only=Kafka,SDK'
 readonly everyone=only=Kafka,Lograft,SDK
 cases="100 B | size=100 count=4000000 tests=produce,consume
 200 B | size=200 count=3000000 tests=produce,consume $everyone
@@ -39,6 +39,8 @@ cases="100 B | size=100 count=4000000 tests=produce,consume
 1 KiB, 1 replica | replicas=1
 1 KiB, 1 core | count=800000 pinned=yes tests=produce,consume
 1 KiB, 2,000 a second | rate=2000 warm=10000 count=16000 tests=latency
+1 KiB, 2,000 a second, linger 2 ms | rate=2000 linger=2 warm=10000 count=16000 tests=latency
+1 KiB, 2,000 a second, linger 5 ms | rate=2000 linger=5 warm=10000 count=16000 tests=latency
 1 KiB, 10,000 a second | rate=10000 warm=50000 count=80000 tests=latency"
 
 # figure NAME VALUE: of the test that runs; not kept during the warm-up.

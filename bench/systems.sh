@@ -108,7 +108,8 @@ write_records() { if [[ $system == SDK ]]; then sdk_write; else kafka_write; fi;
 read_records() { if [[ $system == SDK ]]; then sdk_perf consume; else kafka_read; fi; }
 
 sdk_write() {
-  local options=(--batch-bytes "$batch" --compression "$codec" --warm-up-records "$warm" ${keyed:+--keyed} ${rate:+--rate "$rate"})
+  local options=(--batch-bytes "$batch" --compression "$codec" --warm-up-records "$warm" ${keyed:+--keyed})
+  [[ -z $rate ]] || options+=(--rate "$rate" --linger-min-ms "$linger")
   if [[ $codec == none ]]; then options+=(--size "$size"); else options+=(--file "$dir/text"); fi
   sdk_perf produce "${options[@]}"
 }
@@ -134,7 +135,7 @@ kafka_write() {
   local options=(--num-records $((warm + count)) --warmup-records "$warm" --throughput "${rate:--1}")
   if [[ $codec == none ]]; then options+=(--record-size "$size"); else options+=(--payload-file "$dir/text"); fi
   timed kafka_tool ProducerPerformance "${options[@]}" ${keyed:+--key-distribution range --record-key-range 65536} \
-    --command-property "batch.size=$batch" "compression.type=$codec" ${rate:+linger.ms=0} \
+    --command-property "batch.size=$batch" "compression.type=$codec" ${rate:+"linger.ms=$linger"} \
     | awk -v warm="$warm" '{ sub(/steady state /, ""); print $2, $5, (warm ? "-" : $1), $17, $23, $26 }'
 }
 
