@@ -35,8 +35,8 @@ import java.util.Objects;
  * @param partitioner chooses the partitions of records that name none; by the key's hash, or one per batch
  * @param interceptor sees every record before it is sent; changes nothing
  * @param lingerMin how long a batch that is not full waits in any case, as with Kafka's {@code linger.ms}, in whole
- *     milliseconds; zero. Fewer batches save brokers CPU time and fsyncs, and compress better. {@code flush} and {@code
- *     close} end the wait; a full buffer does not. It counts towards {@code deliveryTimeout}, and must be shorter
+ *     milliseconds; zero. Fewer batches save brokers CPU time and fsyncs, and compress better. {@code flush}, {@code
+ *     close} and a full buffer end the wait. It counts towards {@code deliveryTimeout}, and must be shorter
  */
 public record ProducerOptions(
         Acks acks,

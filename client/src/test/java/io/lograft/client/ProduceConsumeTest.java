@@ -169,6 +169,26 @@ class ProduceConsumeTest {
     }
 
     @Test
+    void lingeringRecordsMakeRoomForOneOfAnotherPartition() {
+        fake.createTopic("first", 1);
+        fake.createTopic("second", 1);
+        Producer producer = cluster.producer(ProducerOptions.builder()
+                .lingerMin(Duration.ofDays(1))
+                .deliveryTimeout(Duration.ofDays(2))
+                .batchBytes(64 << 10)
+                .bufferBytes(64 << 10)
+                .build());
+        String value = "v".repeat(40 << 10);
+        var lingering = producer.send(ProducerRecord.of("first", value));
+
+        var next = producer.send(ProducerRecord.of("second", value));
+
+        assertThat(lingering.join().offset()).isZero();
+        producer.flush();
+        assertThat(next.join().offset()).isZero();
+    }
+
+    @Test
     void unknownTopicAndPartitionAndLargeRecordsAreRefused() {
         fake.createTopic("orders", 2);
         Producer producer = cluster.producer(

@@ -44,6 +44,7 @@ public final class ProducerRuntime {
     private final Map<String, TopicLanes> topics = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<PartitionLane> woken = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isWakeScheduled = new AtomicBoolean();
+    private final AtomicBoolean isBufferFullScheduled = new AtomicBoolean();
     private final Consumer<ClusterView> onView = this::onView;
 
     private final Map<Integer, ProduceStream> streams = new HashMap<>();
@@ -134,7 +135,16 @@ public final class ProducerRuntime {
 
     /** Waits for memory; a failure at once on the client loop, which must not wait. */
     Failure awaitMemory(int bytes) {
+        if (settings.sender().lingerMinMs() > 0 && isBufferFullScheduled.compareAndSet(false, true)) {
+            loop.execute(this::onBufferFull);
+        }
         return memory.await(bytes, loop.isInLoop() ? 0 : settings.blockMs());
+    }
+
+    private void onBufferFull() {
+        isBufferFullScheduled.set(false);
+        List.copyOf(lanes).forEach(lane -> step(lane, SenderEvent.BufferFull.INSTANCE));
+        flushStreams();
     }
 
     private TopicLanes grow(ClusterView.Topic topic, TopicLanes old, Failure left) {

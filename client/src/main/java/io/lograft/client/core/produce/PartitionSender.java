@@ -26,7 +26,8 @@ import java.util.List;
  * such a batch goes in parts without gaps.
  *
  * <p>Batches are sent when nothing is in flight, or they are full, or have lingered; so they grow by themselves while
- * the brokers are busy. A producer may ask that they linger with nothing in flight, too. Owned by: client loop.
+ * the brokers are busy. A producer may ask that they linger with nothing in flight, too, as long as its buffer has
+ * room. Owned by: client loop.
  */
 public final class PartitionSender {
     private static final int NO_LEADER = -1;
@@ -45,6 +46,7 @@ public final class PartitionSender {
     private int nextSequence;
     private int failures;
     private long throttledMs = Long.MIN_VALUE;
+    private long bufferFullMs = Long.MIN_VALUE;
     private long blockedUntilMs = Long.MIN_VALUE;
     private long armedMs = Long.MAX_VALUE;
     private long correlationCount;
@@ -73,6 +75,8 @@ public final class PartitionSender {
             onRefused(refused, nowMs, effects);
         } else if (event instanceof SenderEvent.Throttled throttled && throttled.broker() == leader) {
             throttledMs = nowMs;
+        } else if (event instanceof SenderEvent.BufferFull) {
+            bufferFullMs = nowMs;
         } else if (event instanceof SenderEvent.TakesGaps) {
             takesGaps = true;
         } else if (event instanceof SenderEvent.StreamBroken broken) {
@@ -376,7 +380,8 @@ public final class PartitionSender {
     /** When the oldest waiting records may leave in a batch that is not full; never while there are none. */
     private long lingersUntilMs() {
         long oldestMs = source.oldestMs();
-        long lingerMs = Math.max(config.lingerMinMs(), unacknowledged.isEmpty() ? 0 : config.lingerMs());
+        long lingerMinMs = oldestMs <= bufferFullMs ? 0 : config.lingerMinMs();
+        long lingerMs = Math.max(lingerMinMs, unacknowledged.isEmpty() ? 0 : config.lingerMs());
         return oldestMs == BatchSource.NONE ? Long.MAX_VALUE : oldestMs + lingerMs;
     }
 

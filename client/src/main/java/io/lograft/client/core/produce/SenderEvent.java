@@ -10,6 +10,11 @@ public sealed interface SenderEvent {
         public static final Wake INSTANCE = new Wake();
     }
 
+    /** A record found the producer's buffer full, which lingering records would keep so. */
+    record BufferFull() implements SenderEvent {
+        public static final BufferFull INSTANCE = new BufferFull();
+    }
+
     /** The partition's leader as metadata have it; broker -1 while there is none. */
     record LeaderIs(int broker, int epoch) implements SenderEvent {}
 

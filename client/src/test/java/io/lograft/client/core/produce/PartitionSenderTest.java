@@ -96,6 +96,18 @@ class PartitionSenderTest {
     }
 
     @Test
+    void aFullBufferEndsTheLeastWaitOfTheRecordsThatAreInIt() {
+        startWithLingerMin(20);
+        add("a");
+
+        ProducerBatch first = sent(on(SenderEvent.BufferFull.INSTANCE)).get(0);
+
+        acknowledge(first, 0);
+        nowMs += 1;
+        assertThat(sent(add("b"))).isEmpty();
+    }
+
+    @Test
     void anAnswerShortensTheWaitToTheLeast() {
         startWithLingerMin(2);
         ProducerBatch first = fill(1).get(0);
