@@ -10,11 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -26,6 +28,7 @@ public final class LocalCluster {
     private static final String STATE_FILE = "cluster.properties";
     private static final String KAFKA_PORT = "kafka.port";
     private static final long POLL_MS = 20;
+    private static final long READY_POLL_MS = 50;
     private static final int LAST_WORDS = 5;
     private static final int TRACE_LINES = 300;
 
@@ -314,9 +317,12 @@ public final class LocalCluster {
 
     private void awaitReady(List<Integer> brokerIds, Duration timeout) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
-        List<Integer> waiting = new ArrayList<>(brokerIds);
+        Queue<Integer> waiting = new ArrayDeque<>(brokerIds);
         while (true) {
-            waiting.removeIf(id -> ReadyProbe.isReady(layout.ports().http(id)));
+            // Each probe takes CPU time from the starting brokers, so only the first that is not ready gets one.
+            while (!waiting.isEmpty() && ReadyProbe.isReady(layout.ports().http(waiting.element()))) {
+                waiting.remove();
+            }
             if (waiting.isEmpty()) {
                 return;
             }
@@ -328,10 +334,10 @@ public final class LocalCluster {
             if (System.nanoTime() > deadline) {
                 throw new CliFailure(
                         "UNAVAILABLE",
-                        "broker " + waiting.get(0) + " is not ready after " + timeout.toSeconds()
-                                + " s; its output is in " + layout.outputFile(waiting.get(0)));
+                        "broker " + waiting.element() + " is not ready after " + timeout.toSeconds()
+                                + " s; its output is in " + layout.outputFile(waiting.element()));
             }
-            Thread.sleep(POLL_MS);
+            Thread.sleep(READY_POLL_MS);
         }
     }
 
