@@ -171,6 +171,7 @@ public final class NamedLoad implements AutoCloseable {
                     .bufferBytes(16_384L + random.nextInt(50_000))
                     .blockTimeout(Duration.ofMillis(20 + random.nextInt(1_000)))
                     .deliveryTimeout(Duration.ofSeconds(2 + random.nextInt(20)))
+                    .lingerMin(Duration.ofMillis(random.nextBoolean() ? 0 : random.nextInt(50)))
                     .build();
             try (NamedProducer producer = cluster.namedProducer(name, options)) {
                 int next = firstWithoutAnswer();

@@ -24,6 +24,9 @@ public final class RecordLoad implements AutoCloseable {
     private static final long WAIT_NS = 2_000_000;
     private static final int PACE_EVERY = 50;
 
+    /** Of every second producer, so that each fault meets both ways of sending. */
+    private static final Duration LINGER_MIN = Duration.ofMillis(5);
+
     private final Lograft cluster;
     private final String topic;
     private final LoadShape shape;
@@ -61,13 +64,13 @@ public final class RecordLoad implements AutoCloseable {
         for (int i = 0; i < shape.watchers(); i++) {
             watchers.add(Watcher.start(cluster, topic, ledger, i > 0, this::broke));
         }
-        ProducerOptions options = ProducerOptions.builder()
-                .deliveryTimeout(shape.deliveryTimeout())
-                .blockTimeout(shape.deliveryTimeout())
-                .build();
         for (int lane = 0; lane < shape.producers(); lane++) {
             int first = lane;
-            Producer producer = cluster.producer(options);
+            Producer producer = cluster.producer(ProducerOptions.builder()
+                    .deliveryTimeout(shape.deliveryTimeout())
+                    .blockTimeout(shape.deliveryTimeout())
+                    .lingerMin(lane % 2 == 0 ? Duration.ZERO : LINGER_MIN)
+                    .build());
             producers.add(producer);
             Thread writer = new Thread(() -> write(producer, first), "load-" + lane);
             writers.add(writer);
