@@ -4,6 +4,7 @@
 #
 #   RUNS       runs (5)
 #   IDLE_S     seconds of rest before memory is read, in the last run (30)
+#   BEFORE     a checkout of another version, which takes turns with this one
 #   BENCH_DIR  where data go (target/bench); they are deleted in the end
 set -euo pipefail
 
@@ -15,24 +16,32 @@ data=$dir/start-data
 
 results=$dir/start-$(date +%Y%m%d-%H%M%S).tsv
 
-"$home/bin/lograft" --version >&2
-for ((run = 1; run <= runs; run++)); do
+# measure SYSTEM CHECKOUT: one start.
+measure() {
+  local system=$1 home=$2 from command mib
   start_three "$data"
   from=$three_started_ms
-  row Lograft "local start, three brokers, empty disks" "to all ready, ms" $(($(now_ms) - from))
+  row "$system" "local start, three brokers, empty disks" "to all ready, ms" $(($(now_ms) - from))
   lograft perf produce first --create -p 6 -r 3 --records 1 --size 200 > /dev/null 2>&1
-  row Lograft "local start, three brokers, empty disks" "to a second command's acknowledged record, ms" $(($(now_ms) - from))
+  row "$system" "local start, three brokers, empty disks" "to a second command's acknowledged record, ms" $(($(now_ms) - from))
   for command in --version "topic list"; do
     from=$(now_ms)
     # shellcheck disable=SC2086  # a word for each argument
     lograft $command > /dev/null
-    row Lograft "lograft $command" ms $(($(now_ms) - from))
+    row "$system" "lograft $command" ms $(($(now_ms) - from))
   done
   if ((run == runs)); then
     sleep "$idle"
-    for mib in $(memory_mib VmRSS); do row Lograft "an idle broker" "resident memory, MiB" "$mib"; done
+    for mib in $(memory_mib VmRSS); do row "$system" "an idle broker" "resident memory, MiB" "$mib"; done
   fi
   stop_three
   sleep 1
+}
+
+"$home/bin/lograft" --version >&2
+[[ -z ${BEFORE:-} ]] || "$BEFORE/bin/lograft" --version >&2
+for ((run = 1; run <= runs; run++)); do
+  [[ -z ${BEFORE:-} ]] || measure before "$BEFORE"
+  measure Lograft "$home"
 done
 table
