@@ -143,8 +143,7 @@ public final class ProducerRuntime {
 
     private void onBufferFull() {
         isBufferFullScheduled.set(false);
-        List.copyOf(lanes).forEach(lane -> step(lane, SenderEvent.BufferFull.INSTANCE));
-        flushStreams();
+        stepAll(SenderEvent.BufferFull.INSTANCE);
     }
 
     private TopicLanes grow(ClusterView.Topic topic, TopicLanes old, Failure left) {
@@ -209,10 +208,7 @@ public final class ProducerRuntime {
                 targets.put(lane, lane.closeOpen());
             }
             flushes.add(new Flush(targets, done));
-            for (PartitionLane lane : List.copyOf(lanes)) {
-                step(lane, SenderEvent.Wake.INSTANCE);
-            }
-            flushStreams();
+            stepAll(SenderEvent.Wake.INSTANCE);
             completeFlushes();
         });
         return done;
@@ -255,10 +251,7 @@ public final class ProducerRuntime {
     }
 
     private void onView(ClusterView view) {
-        for (PartitionLane lane : List.copyOf(lanes)) {
-            step(lane, SenderEvent.Wake.INSTANCE);
-        }
-        flushStreams();
+        stepAll(SenderEvent.Wake.INSTANCE);
     }
 
     private void onIdentity(PartitionLane lane, ProducerIdentity identity) {
@@ -320,14 +313,17 @@ public final class ProducerRuntime {
 
     private void onStreamClosed(ProduceStream stream, Failure failure) {
         streams.remove(stream.broker(), stream);
-        SenderEvent broken = new SenderEvent.StreamBroken(stream.broker(), failure);
-        for (PartitionLane lane : List.copyOf(lanes)) {
-            step(lane, broken);
-        }
-        flushStreams();
+        stepAll(new SenderEvent.StreamBroken(stream.broker(), failure));
         if (finished != null && streams.isEmpty()) {
             finished.complete(null);
         }
+    }
+
+    private void stepAll(SenderEvent event) {
+        for (PartitionLane lane : List.copyOf(lanes)) {
+            step(lane, event);
+        }
+        flushStreams();
     }
 
     void flushStreams() {
