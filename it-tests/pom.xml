@@ -37,6 +37,19 @@
             <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
           </environmentVariables>
         </configuration>
+        <!-- All containers are one control group, which Linux may give no more CPU time than one busy thread beside it.
+             Next to other tests their brokers would take minutes to start, so they run afterwards, alone. -->
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration><excludedGroups>${tests.excluded},docker</excludedGroups></configuration>
+          </execution>
+          <execution>
+            <id>in-containers</id>
+            <goals><goal>test</goal></goals>
+            <configuration><groups>docker</groups><forkCount>1</forkCount></configuration>
+          </execution>
+        </executions>
       </plugin>
       <!-- The libraries of the application in ShadedSdkTest, which must stay off the class path of the tests. -->
       <plugin>

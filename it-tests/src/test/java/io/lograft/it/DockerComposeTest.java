@@ -1,6 +1,7 @@
 package io.lograft.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.lograft.testing.FreePorts;
 import java.io.IOException;
@@ -12,7 +13,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -36,6 +39,7 @@ import org.testcontainers.containers.wait.strategy.Wait;
 @Tag("prometheus")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DockerComposeTest {
+    private static final Duration START_MAX = Duration.ofMinutes(5);
     private static final Duration COMMAND_MAX = Duration.ofSeconds(90);
     private static final Path COMPOSE_FILE = Shell.ROOT.resolve("docker/docker-compose.yml");
     private static final int RECORDS = 2000;
@@ -54,15 +58,20 @@ class DockerComposeTest {
                 .withEnv("PROMETHEUS_PORT", Integer.toString(port + 4))
                 // Grafana is left out: no image of it can be made without a registry.
                 .withServices("broker-1", "broker-2", "broker-3", "prometheus");
+        Map<String, String> lastLines = new ConcurrentSkipListMap<>();
         for (int broker = 1; broker <= 3; broker++) {
+            String name = instance(broker);
+            cluster.withLogConsumer(name, line -> lastLines.put(name, line.getUtf8StringWithoutLineEnding()));
             cluster.withEnv("BROKER_" + broker + "_PORT", Integer.toString(port + 10 * (broker - 1)));
             cluster.withEnv("BROKER_" + broker + "_HTTP_PORT", Integer.toString(port + 10 * (broker - 1) + 2));
             cluster.withEnv("BROKER_" + broker + "_KAFKA_PORT", Integer.toString(port + 10 * (broker - 1) + 3));
-            cluster.waitingFor(instance(broker), Wait.forHealthcheck().withStartupTimeout(Duration.ofMinutes(3)));
+            cluster.waitingFor(name, Wait.forHealthcheck().withStartupTimeout(START_MAX));
         }
         // An address may stand before the port.
         cluster.withEnv("BROKER_3_PORT", "127.0.0.1:" + (port + 20));
-        cluster.start();
+        assertThatCode(cluster::start)
+                .as(() -> "the last lines of the brokers' logs are " + lastLines)
+                .doesNotThrowAnyException();
     }
 
     @AfterAll
