@@ -10,6 +10,7 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import java.util.List;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sets logging up: a line for each state change of a broker, on its standard output; only warnings, on standard error,
@@ -29,6 +30,11 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
 
     /** Held here, because the JDK forgets the settings of an unreferenced logger. */
     private static final java.util.logging.Logger JUL_ROOT = java.util.logging.Logger.getLogger("");
+
+    /** Those of gRPC's channels, ours and Raft's; held for the same reason. */
+    private static final List<java.util.logging.Logger> JUL_CHANNELS = List.of(
+            java.util.logging.Logger.getLogger("io.grpc.internal.ManagedChannelImpl"),
+            java.util.logging.Logger.getLogger("org.apache.ratis.thirdparty.io.grpc.internal.ManagedChannelImpl"));
 
     /** Libraries that tell more than an operator wants to know. */
     private static final List<String> QUIET = List.of("org.apache.ratis", "io.netty", "io.grpc", "org.rocksdb");
@@ -50,6 +56,9 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         System.setProperty(
                 "java.util.logging.SimpleFormatter.format", "%1$tFT%1$tT.%1$tL%1$tz %4$-7s %3$s: %5$s%6$s%n");
         JUL_ROOT.setLevel(java.util.logging.Level.WARNING);
+        UnresolvedNames names = new UnresolvedNames(
+                line -> LoggerFactory.getLogger(UnresolvedNames.class).warn(line));
+        JUL_CHANNELS.forEach(logger -> logger.setFilter(names));
     }
 
     @Override
