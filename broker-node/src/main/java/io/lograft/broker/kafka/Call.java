@@ -29,6 +29,7 @@ final class Call {
     private final Connection connection;
     private final AtomicBoolean isAnswered = new AtomicBoolean();
     private final CompletableFuture<Void> over = new CompletableFuture<>();
+    private final CompletableFuture<Void> inTheWay = new CompletableFuture<>();
     private volatile boolean isReady;
     private ApiMessage answer;
     private Caller caller;
@@ -165,6 +166,11 @@ final class Call {
      */
     CompletableFuture<Void> over() {
         return over;
+    }
+
+    /** Completes when this call, a fetch, holds up a request of another kind. */
+    CompletableFuture<Void> inTheWay() {
+        return inTheWay;
     }
 
     /** The user that was signed in when the call's turn came. First asked on the network loop. */

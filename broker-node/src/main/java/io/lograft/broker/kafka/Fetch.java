@@ -32,7 +32,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * One request for records: answered once there are as many bytes as the client wants at least, something has gone
- * wrong, or the client's time is over. Owned by: the loop that it was made for.
+ * wrong, the client's time is over, or another kind of request waits. Owned by: the loop that it was made for.
  */
 final class Fetch {
     private static final int LEADERS = 12;
@@ -56,7 +56,7 @@ final class Fetch {
     private boolean isFull;
 
     private boolean hasFailure;
-    private boolean isTimeOver;
+    private boolean isWaitOver;
     /** Null until the fetch waits. */
     private EventLoop.Timer timer;
 
@@ -117,6 +117,7 @@ final class Fetch {
                         partition);
             }
         }
+        isWaitOver = request.maxWaitMs() <= 0 || response.responses().isEmpty();
         call.over().thenRun(() -> loop.execute(this::release));
         look();
     }
@@ -202,17 +203,20 @@ final class Fetch {
             }
         }
         call.caller().chargeTime(System.nanoTime() - startNs);
-        if (bytesRead >= request.minBytes() || isFull || hasFailure || isTimeOver || request.maxWaitMs() <= 0) {
+        if (bytesRead >= request.minBytes() || isFull || hasFailure || isWaitOver) {
             answer();
         } else if (timer == null) {
             positions.forEach(position -> position.partition.watch(watcher));
-            timer = loop.schedule(request.maxWaitMs(), () -> {
-                isTimeOver = true;
-                look();
-            });
+            timer = loop.schedule(request.maxWaitMs(), this::endWait);
+            call.inTheWay().thenRun(() -> loop.execute(this::endWait));
             // Records that were committed before the watch began have not woken this fetch.
             wake();
         }
+    }
+
+    private void endWait() {
+        isWaitOver = true;
+        look();
     }
 
     private void read(Position position) {

@@ -196,10 +196,22 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
                 next.begin(nowMs());
                 handler.handle(next);
             }
+            hurryFetch();
         } catch (RuntimeException failed) {
             exceptionCaught(context, failed);
         } finally {
             isBeginning = false;
+        }
+    }
+
+    /**
+     * A fetch stops waiting for records when it holds up another kind of request. Not so for another fetch: a client that
+     * always has two under way would never rest, and Kafka's own tests expect a closing consumer to wait.
+     */
+    private void hurryFetch() {
+        boolean isFetching = begun > 0 && calls.getFirst().api() == ApiKeys.FETCH;
+        if (isFetching && calls.stream().anyMatch(call -> call.api() != ApiKeys.FETCH)) {
+            calls.getFirst().inTheWay().complete(null);
         }
     }
 

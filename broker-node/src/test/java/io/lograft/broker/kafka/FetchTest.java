@@ -7,6 +7,7 @@ import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
@@ -21,7 +22,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** How much a fetch reads, and how long the broker keeps it. */
+/** How much a fetch reads, how long it waits, and how long the broker keeps its records. */
 final class FetchTest {
     private static final int MEMORY_BYTES = 2_000;
     private static final short VERSION = ApiKeys.FETCH.latestVersion(false);
@@ -78,6 +79,39 @@ final class FetchTest {
         FetchRequestData request = request().setMinBytes(1 << 20).setMaxWaitMs(60_000);
         request.topics().getFirst().partitions().getFirst().setPartitionMaxBytes(all - 1);
         assertThat(read(request)).isBetween(1, all - 1);
+    }
+
+    @Test
+    void aFetchOfNoPartitionDoesNotWait() {
+        broker.send(client, SampleRequests.frame(ApiKeys.FETCH, VERSION, endOfSession()));
+        assertThat(answerCount()).isOne();
+    }
+
+    @Test
+    void aFetchThatWaitsDoesNotHoldUpAnotherRequest() {
+        broker.send(client, waitingFetch());
+        assertThat(answerCount()).isZero();
+        broker.send(client, SampleRequests.frame(ApiKeys.LIST_OFFSETS, ApiKeys.LIST_OFFSETS.latestVersion(false)));
+        assertThat(answerCount()).isEqualTo(2);
+    }
+
+    @Test
+    void onlyARequestOfAnotherKindEndsTheWaitOfSeveralFetches() {
+        broker.send(client, waitingFetch());
+        broker.send(client, waitingFetch());
+        assertThat(answerCount()).isZero();
+        broker.send(client, SampleRequests.frame(ApiKeys.METADATA, ApiKeys.METADATA.latestVersion(false)));
+        broker.send(client, waitingFetch());
+        assertThat(answerCount()).isEqualTo(3);
+    }
+
+    @Test
+    void aFetchThatEndsEarlyHandsOutWhatItHas() {
+        int all = read(request());
+        broker.send(client, waitingFetch());
+        broker.send(client, SampleRequests.frame(ApiKeys.METADATA, ApiKeys.METADATA.latestVersion(false)));
+        assertThat(LogSlices.bytesIn(ServedBroker.answer(client, ApiKeys.FETCH, VERSION)))
+                .isEqualTo(all);
     }
 
     @Test
@@ -141,6 +175,32 @@ final class FetchTest {
         FetchRequestData request = (FetchRequestData) SampleRequests.of(ApiKeys.FETCH, VERSION);
         request.topics().forEach(topic -> topic.setPartitions(topic.partitions().subList(0, 1)));
         return request;
+    }
+
+    /** Asks for more than the partition has. */
+    private static ByteBuf waitingFetch() {
+        return SampleRequests.frame(
+                ApiKeys.FETCH, VERSION, request().setMinBytes(1 << 20).setMaxWaitMs(60_000));
+    }
+
+    /** As Kafka's Java consumer sends it when it is closed. */
+    private static FetchRequestData endOfSession() {
+        return request().setTopics(List.of()).setSessionId(7).setMaxWaitMs(60_000);
+    }
+
+    /** The answers that the client gets without any time passing. */
+    private int answerCount() {
+        ByteBuf answers = Unpooled.buffer();
+        for (ByteBuf part = client.readOutbound(); part != null; part = client.readOutbound()) {
+            answers.writeBytes(part);
+            part.release();
+            broker.settle(client);
+        }
+        int count = 0;
+        for (; answers.isReadable(); count++) {
+            answers.skipBytes(answers.readInt());
+        }
+        return count;
     }
 
     private int read(FetchRequestData request) {

@@ -158,6 +158,11 @@ final class ServedBroker implements AutoCloseable {
 
     void send(EmbeddedChannel client, ByteBuf bytes) {
         client.writeInbound(bytes);
+        settle(client);
+    }
+
+    /** Serves the client's requests that have begun. */
+    void settle(EmbeddedChannel client) {
         broker.settle();
         client.runPendingTasks();
     }
@@ -182,7 +187,8 @@ final class ServedBroker implements AutoCloseable {
         List<ByteBuf> parts = Stream.generate(() -> (ByteBuf) client.readOutbound())
                 .takeWhile(part -> part != null)
                 .toList();
-        ByteBuf answer = Unpooled.wrappedBuffer(parts.toArray(ByteBuf[]::new));
+        ByteBuf answer = Unpooled.copiedBuffer(parts.toArray(ByteBuf[]::new));
+        parts.forEach(ByteBuf::release);
         ByteBufferAccessor fields = new ByteBufferAccessor(answer.nioBuffer(4, answer.readableBytes() - 4));
         new ResponseHeaderData(fields, api.responseHeaderVersion(version));
         ApiMessage response = api.messageType.newResponse();
