@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.common.utils.Utils;
 
 /** The brokers of one shape, which many tests use one after the other. For one thread. */
 final class RunningCluster {
@@ -29,6 +30,7 @@ final class RunningCluster {
     }
 
     private final ClusterProcesses brokers;
+    private final Path directory;
     private final Admin admin;
     private final String clusterId;
 
@@ -40,7 +42,8 @@ final class RunningCluster {
         List<String> settings = new ArrayList<>();
         shape.settings().forEach((name, value) -> settings.add(name + "=" + value));
         Path target = Files.createDirectories(Path.of("target"));
-        brokers.start(Files.createTempDirectory(target, "cluster").toAbsolutePath(), settings.toArray(String[]::new));
+        directory = Files.createTempDirectory(target, "cluster").toAbsolutePath();
+        brokers.start(directory, settings.toArray(String[]::new));
         admin = Admin.create(Map.of("bootstrap.servers", brokers.kafkaBootstrap()));
         clusterId = await(() -> admin.describeCluster().clusterId().get(30, TimeUnit.SECONDS));
     }
@@ -94,6 +97,11 @@ final class RunningCluster {
     private void end() {
         admin.close(Duration.ZERO);
         brokers.end();
+        try {
+            Utils.delete(directory.toFile());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private interface Asked<T> {
