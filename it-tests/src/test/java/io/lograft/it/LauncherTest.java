@@ -1,6 +1,7 @@
 package io.lograft.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,6 +49,16 @@ class LauncherTest {
         assertThat(result.err())
                 .isEqualTo("error: INVALID_CONFIG: LOGRAFT_JAVA_HOME=" + directory
                         + " is not a JDK of version 25 or later\n");
+    }
+
+    @Test
+    void theStartUpCacheHasNoMachineCodeWhichAnOlderProcessorCouldNotRun() throws Exception {
+        assumeTrue(StartCaches.ARE_MADE, "only packaged jars have caches");
+        String look = "-XX:AOTMode=on -XX:+AOTAdapterCaching -Xlog:aot+codecache+init";
+        assertThat(shell.with("LOGRAFT_JAVA_OPTS", look)
+                        .run(TIMEOUT, LAUNCHER, "--version")
+                        .orFail())
+                .contains("AOT Code Cache is empty");
     }
 
     @Test
