@@ -5,6 +5,7 @@
 #   RUNS       runs (5)
 #   IDLE_S     seconds of rest before memory is read, in the last run (30)
 #   BEFORE     a checkout of another version, which takes turns with this one
+#   IMAGE      an image (make docker-image), of which one container is started as well, with its start-up caches and without
 #   BENCH_DIR  where data go (target/bench); they are deleted in the end
 set -euo pipefail
 
@@ -38,10 +39,27 @@ measure() {
   sleep 1
 }
 
+# measure_container on|off: one start, with this LOGRAFT_AOT.
+measure_container() {
+  local from container system="Lograft, LOGRAFT_AOT=$1"
+  from=$(now_ms)
+  container=$(docker run -d --network none --hostname localhost -e "LOGRAFT_AOT=$1" -e LOGRAFT_SECURITY_MODE=open "$IMAGE")
+  # shellcheck disable=SC2064  # the container is known now
+  trap "docker rm -fv $container > /dev/null" EXIT
+  grep -q ' is ready$' < <(docker logs -f "$container" 2>&1) || { docker logs "$container" >&2; return 1; }
+  row "$system" "docker run, one broker" "to ready, ms" $(($(now_ms) - from))
+  from=$(now_ms)
+  docker exec "$container" lograft topic list > /dev/null
+  row "$system" "docker exec, lograft topic list" ms $(($(now_ms) - from))
+  docker rm -fv "$container" > /dev/null
+  trap - EXIT
+}
+
 "$home/bin/lograft" --version >&2
 [[ -z ${BEFORE:-} ]] || "$BEFORE/bin/lograft" --version >&2
 for ((run = 1; run <= runs; run++)); do
   [[ -z ${BEFORE:-} ]] || measure before "$BEFORE"
   measure Lograft "$home"
+  for caches in ${IMAGE:+on off}; do measure_container "$caches"; done
 done
 table

@@ -10,6 +10,8 @@
 ARG BUILDER=maven:3.9-eclipse-temurin-25
 # Has glibc, libstdc++ and a shell.
 ARG BASE=debian:13-slim
+# "off" leaves out the start-up caches.
+ARG LOGRAFT_AOT=on
 
 # Everything but Java and the jars.
 FROM ${BASE} AS common
@@ -39,6 +41,10 @@ CMD ["broker", "start"]
 # clone: a pattern may match nothing as long as another file is copied.
 FROM common AS prebuilt
 COPY LICENSE broker-node/targe[t]/dist/lib /opt/lograft/lib/
+ARG LOGRAFT_AOT
+USER root
+RUN lograft --prepare
+USER 10001:10001
 
 FROM ${BUILDER} AS build
 WORKDIR /src
@@ -51,3 +57,8 @@ RUN mvn -B -q -DskipTests package -pl broker-node -am \
 FROM common
 COPY --from=build /out/java /opt/lograft/java
 COPY --from=build /out/LICENSE /out/lib /opt/lograft/lib/
+# Start-up caches fit only the Java and the jars that they were made with.
+ARG LOGRAFT_AOT
+USER root
+RUN lograft --prepare
+USER 10001:10001

@@ -24,9 +24,12 @@ class LograftContainerTest {
     private static final Duration LONG = Duration.ofMinutes(1);
 
     @Test
-    void servesBothProtocolsToTheHost() throws Exception {
+    void servesBothProtocolsToTheHostAndUsesItsStartUpCaches() throws Exception {
         try (LograftContainer broker = new LograftContainer(TestImages.broker())) {
-            broker.withEnv("LOGRAFT_NUM_PARTITIONS", "2").start();
+            // With AOTMode=on the JVM refuses to start where it would pass over a cache that does not fit.
+            broker.withEnv("LOGRAFT_NUM_PARTITIONS", "2")
+                    .withEnv("LOGRAFT_JAVA_OPTS", "-XX:AOTMode=on")
+                    .start();
 
             try (Lograft cluster = Lograft.connect(broker.bootstrap())) {
                 cluster.admin().createTopic(NewTopic.of("orders"));
@@ -50,6 +53,12 @@ class LograftContainerTest {
                     URI.create(broker.httpUrl() + "/metrics").toURL().openStream()) {
                 assertThat(metrics).asString(StandardCharsets.UTF_8).contains("lograft_is_controller");
             }
+
+            assertThat(broker.execInContainer("cat", "/proc/1/maps").getStdout())
+                    .contains("/opt/lograft/broker.aot");
+            var command = broker.execInContainer(
+                    "sh", "-c", "LOGRAFT_JAVA_OPTS='-XX:AOTMode=on -XX:+PrintCommandLineFlags' lograft topic list");
+            assertThat(command.getStdout()).as(command.getStderr()).contains("command.aot", "orders");
         }
     }
 }

@@ -8,7 +8,7 @@ import org.testcontainers.utility.DockerImageName;
 
 /** Images made of what this machine has, on the base that docker/base-image.sh builds. Docker's cache makes a second call cheap. */
 final class TestImages {
-    private static final Duration BUILD_MAX = Duration.ofMinutes(5);
+    private static final Duration BUILD_MAX = Duration.ofMinutes(10);
 
     private TestImages() {}
 
