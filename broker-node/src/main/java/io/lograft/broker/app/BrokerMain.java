@@ -303,7 +303,8 @@ public final class BrokerMain {
                 return fail(
                         "UNAVAILABLE",
                         "the broker (process " + process.pid() + ") is not ready after " + READY_MAX.toSeconds()
-                                + " s; "
+                                + " s ("
+                                + ReadyProbe.state(local(config.network().http())) + "); "
                                 + (silent.isEmpty() ? "" : "it goes on waiting for " + silent + ", start them; ")
                                 + "its output is in " + output);
             }

@@ -332,10 +332,13 @@ public final class LocalCluster {
                 }
             }
             if (System.nanoTime() > deadline) {
+                int late = waiting.element();
+                String state =
+                        ReadyProbe.state(ReadyProbe.loopback(layout.ports().http(late)));
                 throw new CliFailure(
                         "UNAVAILABLE",
-                        "broker " + waiting.element() + " is not ready after " + timeout.toSeconds()
-                                + " s; its output is in " + layout.outputFile(waiting.element()));
+                        "broker " + late + " is not ready after " + timeout.toSeconds() + " s (" + state
+                                + "); its output is in " + layout.outputFile(late));
             }
             Thread.sleep(READY_POLL_MS);
         }

@@ -1,7 +1,6 @@
 package io.lograft.cli.local;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 public final class ReadyProbe {
     private static final int TIMEOUT_MS = 1000;
     private static final int STATUS_LINE_BYTES = 12; // "HTTP/1.1 200"
+    private static final int ANSWER_BYTES_MAX = 4096;
 
     private ReadyProbe() {}
 
@@ -41,33 +41,52 @@ public final class ReadyProbe {
         String host = address.substring(0, Math.max(0, colon)).replace("[", "").replace("]", "");
         int port = Integer.parseInt(address.substring(colon + 1));
         return host.isEmpty() || host.equals("0.0.0.0") || host.equals("::")
-                ? new InetSocketAddress(InetAddress.getLoopbackAddress(), port)
+                ? loopback(port)
                 : new InetSocketAddress(host, port);
     }
 
     /** True if the broker at this HTTP port says that it is ready; false for any other answer, or none. */
     public static boolean isReady(int httpPort) {
-        return isReady(new InetSocketAddress(InetAddress.getLoopbackAddress(), httpPort));
+        return isReady(loopback(httpPort));
     }
 
     /** The same at any address. */
     public static boolean isReady(InetSocketAddress http) {
-        try (Socket socket = connect(http)) {
-            socket.setSoTimeout(TIMEOUT_MS);
-            socket.getOutputStream()
-                    .write("GET /readyz HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"
-                            .getBytes(StandardCharsets.US_ASCII));
-            InputStream in = socket.getInputStream();
-            String status = new String(in.readNBytes(STATUS_LINE_BYTES), StandardCharsets.US_ASCII);
-            return status.endsWith(" 200");
+        try {
+            return ask(http, STATUS_LINE_BYTES).endsWith(" 200");
         } catch (IOException e) {
             return false;
         }
     }
 
+    /** What the broker says of its readiness, for a message; or why it says nothing. */
+    public static String state(InetSocketAddress http) {
+        try {
+            String answer = ask(http, ANSWER_BYTES_MAX);
+            int body = answer.indexOf("\r\n\r\n");
+            return answer.substring(Math.max(0, body))
+                    .strip()
+                    .lines()
+                    .findFirst()
+                    .orElse("its HTTP port gives no reason");
+        } catch (IOException e) {
+            return "its HTTP port does not answer: " + e.getMessage();
+        }
+    }
+
+    private static String ask(InetSocketAddress http, int bytesMax) throws IOException {
+        try (Socket socket = connect(http)) {
+            socket.setSoTimeout(TIMEOUT_MS);
+            socket.getOutputStream()
+                    .write("GET /readyz HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"
+                            .getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readNBytes(bytesMax), StandardCharsets.UTF_8);
+        }
+    }
+
     /** True if something takes connections at this port. */
     static boolean isTaken(int port) {
-        return isTaken(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        return isTaken(loopback(port));
     }
 
     /** True if something takes connections at this address. */
@@ -77,6 +96,10 @@ public final class ReadyProbe {
         } catch (IOException e) {
             return false;
         }
+    }
+
+    static InetSocketAddress loopback(int port) {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
 
     private static Socket connect(InetSocketAddress address) throws IOException {

@@ -3,12 +3,14 @@ package io.lograft.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.lograft.testing.FreePorts;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 class ReadyProbeTest {
@@ -32,6 +34,24 @@ class ReadyProbeTest {
         }
         assertThat(ReadyProbe.isReady(server.getAddress())).isFalse();
         assertThat(ReadyProbe.isTaken(server.getAddress())).isFalse();
+    }
+
+    @Test
+    void saysWhyABrokerIsNotReady() throws IOException {
+        HttpServer server = HttpServer.create(ReadyProbe.loopback(FreePorts.one()), 1);
+        byte[] reason = "fenced by the controller\n".getBytes(StandardCharsets.UTF_8);
+        server.createContext("/readyz", exchange -> {
+            exchange.sendResponseHeaders(503, reason.length);
+            exchange.getResponseBody().write(reason);
+            exchange.close();
+        });
+        server.start();
+        try {
+            assertThat(ReadyProbe.state(server.getAddress())).isEqualTo("fenced by the controller");
+        } finally {
+            server.stop(0);
+        }
+        assertThat(ReadyProbe.state(server.getAddress())).startsWith("its HTTP port does not answer: ");
     }
 
     @Test
