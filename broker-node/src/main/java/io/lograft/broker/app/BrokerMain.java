@@ -1,39 +1,26 @@
 package io.lograft.broker.app;
 
+import io.lograft.broker.app.BackgroundStart.Return;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.ConfigLoader;
 import io.lograft.broker.app.config.ConfigReading;
-import io.lograft.broker.app.config.HostPort;
 import io.lograft.broker.app.config.KafkaServerFile;
-import io.lograft.broker.app.config.MetadataConfig;
 import io.lograft.broker.app.config.OwnMachine;
 import io.lograft.broker.host.LastDirectoryException;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Json;
 import io.lograft.cli.ResultStream;
-import io.lograft.cli.local.BrokerLauncher;
 import io.lograft.cli.local.ProcessState;
-import io.lograft.cli.local.ReadyProbe;
-import io.lograft.model.AddressText;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,8 +32,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class BrokerMain {
     private static final Duration STOP_MAX = Duration.ofSeconds(60);
-    private static final Duration READY_MAX = Duration.ofSeconds(60);
-    private static final Duration WAIT_UNTOLD_MAX = Duration.ofSeconds(5);
     private static final long POLL_MS = 20;
 
     /** Starts a broker, which runs until it is closed. */
@@ -120,6 +105,8 @@ public final class BrokerMain {
             };
         } catch (ConfigException e) {
             return refuse(e);
+        } catch (CliFailure e) {
+            return fail(e.code(), e.getMessage());
         } catch (IOException e) {
             return fail("STORAGE_ERROR", StartFailure.describe(e));
         } catch (InterruptedException e) {
@@ -170,13 +157,6 @@ public final class BrokerMain {
                 Return.ONCE_OTHERS_ARE_NEEDED);
     }
 
-    /** When a command leaves a broker in the background to itself. */
-    private enum Return {
-        ONCE_READY,
-        /** Kafka's returns at once, so scripts start the brokers of a cluster one after the other. */
-        ONCE_OTHERS_ARE_NEEDED
-    }
-
     private int start(BrokerArguments arguments, ConfigReading reading, Return when)
             throws ConfigException, IOException, InterruptedException {
         BrokerConfig config = reading.config();
@@ -193,7 +173,7 @@ public final class BrokerMain {
         }
         if (arguments.isDaemon()) {
             reading.notes().forEach(note -> err.println("note: " + note));
-            return startAside(arguments, config, directories, when);
+            return new BackgroundStart(config, directories.outputFile(), when, out, err).run(arguments);
         }
         LogSettings.OF_PROCESS.use(
                 config.operations().loggingLevel(), config.operations().loggingFormat());
@@ -258,105 +238,6 @@ public final class BrokerMain {
             err.println("error: UNAVAILABLE: stopping was not orderly: " + StartFailure.describe(e));
         }
         stopped.countDown();
-    }
-
-    private int startAside(BrokerArguments arguments, BrokerConfig config, DirectoryLayout directories, Return when)
-            throws IOException, InterruptedException {
-        // A process that listens there would be asked in place of the new broker whether it is ready.
-        for (HostPort listener :
-                List.of(config.network().grpc(), config.network().http())) {
-            if (ReadyProbe.isTaken(local(listener))) {
-                return fail("PORT_TAKEN", "listener " + listener + " is taken by another program; set listeners");
-            }
-        }
-        Path output = directories.outputFile();
-        long before = Files.exists(output) ? Files.size(output) : 0;
-        Process process = BrokerLauncher.start(arguments.withoutDaemon(), output, Set.of());
-        long startNs = System.nanoTime();
-        long deadline = startNs + READY_MAX.toNanos();
-        boolean isWaitTold = false;
-        while (!ReadyProbe.isReady(local(config.network().http()))) {
-            if (process.waitFor(POLL_MS, TimeUnit.MILLISECONDS)) {
-                err.println(firstError(output, before)
-                        .orElse("error: UNAVAILABLE: the broker ended while it started; its output is in " + output));
-                return 1;
-            }
-            if (when == Return.ONCE_OTHERS_ARE_NEEDED
-                    && ReadyProbe.isTaken(local(config.network().grpc()))) {
-                String silent = silentVoters(config, ReadyProbe::isTaken);
-                if (!silent.isEmpty()) {
-                    err.println("note: the broker (process " + process.pid() + ", output in " + output + ") waits for "
-                            + silent);
-                    return 0;
-                }
-            }
-            boolean isLong = System.nanoTime() - startNs > WAIT_UNTOLD_MAX.toNanos();
-            if (when == Return.ONCE_READY && isLong && !isWaitTold) {
-                isWaitTold = true;
-                String silent = silentVoters(config, ReadyProbe::isTaken);
-                if (!silent.isEmpty()) {
-                    err.println("waiting for " + silent + "; the voters of a new cluster start together");
-                }
-            }
-            if (System.nanoTime() > deadline) {
-                String silent = silentVoters(config, ReadyProbe::isTaken);
-                return fail(
-                        "UNAVAILABLE",
-                        "the broker (process " + process.pid() + ") is not ready after " + READY_MAX.toSeconds()
-                                + " s ("
-                                + ReadyProbe.state(local(config.network().http())) + "); "
-                                + (silent.isEmpty() ? "" : "it goes on waiting for " + silent + ", start them; ")
-                                + "its output is in " + output);
-            }
-        }
-        int brokerId = config.brokerId().value();
-        String address = config.network().advertised().toString();
-        out.println(
-                arguments.isJson()
-                        ? Json.write(Json.object(
-                                "brokerId",
-                                brokerId,
-                                "address",
-                                address,
-                                "pid",
-                                process.pid(),
-                                "output",
-                                output.toString()))
-                        : "broker " + brokerId + " is ready at " + address + " (process " + process.pid()
-                                + ", output in " + output + ")");
-        return 0;
-    }
-
-    /**
-     * The other voters of the configuration that take no connections, for a message; empty for none. They are asked at
-     * their gRPC ports, as the Raft ports of all are closed until the quorum forms.
-     */
-    static String silentVoters(BrokerConfig config, Predicate<InetSocketAddress> isTaken) {
-        return config.metadata().voters().stream()
-                .filter(voter -> !voter.broker().equals(config.brokerId()))
-                .filter(voter -> !isTaken.test(new InetSocketAddress(AddressText.bare(voter.host()), voter.grpcPort())))
-                .map(voter ->
-                        (voter.broker().equals(MetadataConfig.UNKNOWN_VOTER) ? "a broker" : "voter " + voter.broker())
-                                + " at " + AddressText.of(voter.host(), voter.grpcPort()))
-                .collect(Collectors.joining(" and "));
-    }
-
-    /** The line by which a broker in the background said why it ended, in what it wrote behind a position. */
-    static Optional<String> firstError(Path output, long position) throws IOException {
-        try (InputStream in = Files.newInputStream(output)) {
-            in.skip(position); // to the end where the file is shorter
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> line.startsWith("error: "))
-                    .findFirst();
-        }
-    }
-
-    /** Where a listener is reached from this machine. */
-    private static InetSocketAddress local(HostPort listener) {
-        return listener.isAllInterfaces()
-                ? new InetSocketAddress(InetAddress.getLoopbackAddress(), listener.port())
-                : new InetSocketAddress(listener.host(), listener.port());
     }
 
     private int stop(BrokerArguments arguments, BrokerConfig config, DirectoryLayout directories)

@@ -23,7 +23,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -212,18 +211,6 @@ class BrokerMainTest {
     }
 
     @Test
-    void theVotersThatAreWaitedForAreNamed() throws Exception {
-        BrokerConfig config = ConfigLoader.load(
-                Optional.empty(), Map.of(), List.of("metadata.voters=1@localhost:7401,2@b2:7401,3@[::1]:7401"));
-        assertThat(BrokerMain.silentVoters(config, address -> false))
-                .isEqualTo("voter 2 at b2:7400 and voter 3 at [::1]:7400");
-        assertThat(BrokerMain.silentVoters(
-                        config, address -> address.getHostString().equals("b2") && address.getPort() == 7400))
-                .isEqualTo("voter 3 at [::1]:7400");
-        assertThat(BrokerMain.silentVoters(config, address -> true)).isEmpty();
-    }
-
-    @Test
     void aFileOfAnotherUserIsFoundBeforeItIsNeeded() throws IOException {
         Path store = Files.createDirectories(directory.resolve("store"));
         Path current = Files.createFile(store.resolve("CURRENT"));
@@ -255,12 +242,6 @@ class BrokerMainTest {
         assertThat(BrokerMain.lastWords(new IllegalStateException("x", new AccessDeniedException("/no/file")), print))
                 .isEqualTo(3);
         assertThat(errors()).isEqualTo("error: STORAGE_ERROR: this broker ends: permission denied: /no/file\n");
-
-        Path output = Files.writeString(directory.resolve("broker.out"), "error: OLD: last time\n");
-        long position = Files.size(output);
-        assertThat(BrokerMain.firstError(output, position)).isEmpty();
-        Files.writeString(output, "a log line\n" + errors(), StandardOpenOption.APPEND);
-        assertThat(BrokerMain.firstError(output, position)).contains(errors().strip());
     }
 
     @Test
