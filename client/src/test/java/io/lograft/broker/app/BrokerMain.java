@@ -9,7 +9,8 @@ import java.util.Properties;
 
 /**
  * Stands in for the broker in tests of the commands that start one: it reads its configuration file, answers
- * {@code /readyz}, and ends at once when its log directory holds a file "refuse".
+ * {@code /readyz}, and ends at once when its log directory holds a file "refuse". While there is a file "unready", that
+ * is its reason for not being ready.
  */
 public final class BrokerMain {
     private BrokerMain() {}
@@ -29,7 +30,13 @@ public final class BrokerMain {
         int port = Integer.parseInt(listeners.replaceAll(".*http://[^:]*:([0-9]+).*", "$1"));
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
         server.createContext("/readyz", exchange -> {
-            exchange.sendResponseHeaders(200, -1);
+            Path unready = logs.resolve("unready");
+            if (Files.exists(unready)) {
+                exchange.sendResponseHeaders(503, Files.size(unready));
+                Files.copy(unready, exchange.getResponseBody());
+            } else {
+                exchange.sendResponseHeaders(200, -1);
+            }
             exchange.close();
         });
         server.start();

@@ -95,6 +95,16 @@ class LocalClusterTest {
     }
 
     @Test
+    void aBrokerThatIsNotReadyInTimeSaysWhy() throws Exception {
+        cluster.start(TIMEOUT);
+        Files.writeString(directory.resolve("broker-2/log/unready"), "it recovers its logs\n");
+        assertThatThrownBy(() -> cluster.start(Duration.ZERO))
+                .isInstanceOf(CliFailure.class)
+                .hasMessageStartingWith("broker 2 is not ready after 0 s (it recovers its logs); its output is in "
+                        + directory.resolve("broker-2"));
+    }
+
+    @Test
     void aTakenPortIsNamed() throws Exception {
         try (ServerSocket taken = new ServerSocket(port + 10)) {
             assertThatThrownBy(() -> cluster.start(TIMEOUT))
