@@ -97,6 +97,8 @@ down() {
   ip link delete docker0 2> /dev/null || true
   restore_packet_filter
   cat "$dir/ip_forward" > /proc/sys/net/ipv4/ip_forward 2> /dev/null || true
+  # An engine mounts its data directory on itself, and one that was killed leaves it so.
+  if mountpoint -q "$dir/data"; then umount --recursive "$dir/data"; fi
   rm -rf "$dir/data"
 }
 
