@@ -10,9 +10,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's own kafka-acls and kafka-configs against {@code lograft local start --secure}. */
+@Timeout(300)
 class AccessToolsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -44,8 +46,9 @@ class AccessToolsTest {
         assertThat(lograft("security rules")).contains("Role:shop").doesNotContain("alice");
 
         tool(configs + "--entity-name alice --alter --add-config SCRAM-SHA-512=[iterations=8192,password=secret]");
-        assertThat(run(holder("alice", "secret"), "bin/lograft metadata status").err())
-                .contains("User:alice from 127.0.0.1 may not");
+        Shell.Result refused = run(holder("alice", "secret"), "bin/lograft metadata status");
+        assertThat(refused.status()).isEqualTo(1);
+        assertThat(refused.err()).contains("User:alice from 127.0.0.1 may not");
         lograft("security quota set --user * request_percentage=50");
         tool(configs
                 + "--entity-default --alter --add-config producer_byte_rate=1024 --delete-config request_percentage");
@@ -74,7 +77,7 @@ class AccessToolsTest {
     }
 
     private String lograft(String line) throws IOException, InterruptedException {
-        return run(security(), "bin/lograft " + line).orFail();
+        return allOutput(run(security(), "bin/lograft " + line));
     }
 
     private Shell.Result run(Path holder, String line) throws IOException, InterruptedException {
@@ -86,10 +89,14 @@ class AccessToolsTest {
 
     private String tool(String line) throws IOException, InterruptedException {
         String java = System.getProperty("java.home") + "/bin/java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC ";
-        return Shell.inRoot()
+        return allOutput(Shell.inRoot()
                 .with("CLASSPATH", System.getProperty("java.class.path"))
-                .run(TIMEOUT, (java + line + connection()).split(" ", -1))
-                .orFail();
+                .run(TIMEOUT, (java + line + connection()).split(" ", -1)));
+    }
+
+    /** Both streams of a program that must have succeeded, so that what must not be printed is found in either. */
+    private static String allOutput(Shell.Result result) {
+        return result.orFail() + result.err();
     }
 
     private String connection() {
