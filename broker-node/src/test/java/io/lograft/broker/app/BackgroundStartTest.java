@@ -18,6 +18,7 @@ import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +69,7 @@ class BackgroundStartTest {
     }
 
     @Test
-    void aBrokerThatIsNotReadyInTimeSaysWhy() {
+    void aBrokerThatIsNotReadyInTimeSaysWhy() throws Exception {
         answer(503, "the quorum has no leader");
         assertThatThrownBy(() -> start(Return.ONCE_READY).await(process, 0, Duration.ZERO, false))
                 .isInstanceOf(CliFailure.class)
@@ -117,8 +118,14 @@ class BackgroundStartTest {
         assertThat(BackgroundStart.silentVoters(config, address -> true)).isEmpty();
     }
 
-    private void answer(int status, String reason) {
+    private void answer(int status, String reason) throws IOException {
         http.createContext("/readyz", HttpHandlers.of(status, new Headers(), reason));
+        // A server's first answer loads classes, which on a busy machine can take longer than a probe waits.
+        try (Socket first =
+                new Socket(InetAddress.getLoopbackAddress(), http.getAddress().getPort())) {
+            first.getOutputStream().write("GET /readyz HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            assertThat(first.getInputStream().readAllBytes()).asString().endsWith(reason);
+        }
     }
 
     private BackgroundStart start(Return when) throws ConfigException {
