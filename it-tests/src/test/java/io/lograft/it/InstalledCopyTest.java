@@ -163,7 +163,7 @@ class InstalledCopyTest {
         Files.writeString(copy, Files.readString(unit).replace("ExecStart=", "ExecStart=" + packageRoot));
         Shell.Result result = Shell.inRoot().run(LONG, "systemd-analyze", "verify", copy.toString());
         // An unknown key is only a warning.
-        assertThat(result.orFail() + result.err()).doesNotContain("lograft");
+        assertThat(result.bothOrFail()).doesNotContain("lograft");
     }
 
     private Path unpack(String name) throws Exception {

@@ -24,6 +24,11 @@ public record Shell(Path directory, Map<String, String> environment) {
             }
             return out;
         }
+
+        /** The same, followed by its standard error. */
+        public String bothOrFail() {
+            return orFail() + err;
+        }
     }
 
     /** Programs run in the project's root. */

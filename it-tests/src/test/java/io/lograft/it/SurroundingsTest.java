@@ -75,7 +75,7 @@ class SurroundingsTest {
     @Test
     void standardStreamsMayBeClosedOrFull() throws Exception {
         Shell.Result produced = run("L produce t <&-");
-        assertThat(produced.orFail() + produced.err()).isEqualTo("0 records written to t\n");
+        assertThat(produced.bothOrFail()).isEqualTo("0 records written to t\n");
         for (String output : new String[] {">&-", "> /dev/full"}) {
             Shell.Result listed = run("L topic list " + output);
             assertThat(listed.status()).as(output).isEqualTo(1);

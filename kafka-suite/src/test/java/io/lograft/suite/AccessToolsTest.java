@@ -77,7 +77,7 @@ class AccessToolsTest {
     }
 
     private String lograft(String line) throws IOException, InterruptedException {
-        return allOutput(run(security(), "bin/lograft " + line));
+        return run(security(), "bin/lograft " + line).bothOrFail();
     }
 
     private Shell.Result run(Path holder, String line) throws IOException, InterruptedException {
@@ -89,14 +89,10 @@ class AccessToolsTest {
 
     private String tool(String line) throws IOException, InterruptedException {
         String java = System.getProperty("java.home") + "/bin/java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC ";
-        return allOutput(Shell.inRoot()
+        return Shell.inRoot()
                 .with("CLASSPATH", System.getProperty("java.class.path"))
-                .run(TIMEOUT, (java + line + connection()).split(" ", -1)));
-    }
-
-    /** Both streams of a program that must have succeeded, so that what must not be printed is found in either. */
-    private static String allOutput(Shell.Result result) {
-        return result.orFail() + result.err();
+                .run(TIMEOUT, (java + line + connection()).split(" ", -1))
+                .bothOrFail();
     }
 
     private String connection() {
