@@ -29,7 +29,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.testcontainers.containers.ComposeContainer;
 import org.testcontainers.containers.ContainerState;
-import org.testcontainers.containers.wait.strategy.Wait;
+import org.testcontainers.containers.wait.strategy.AbstractWaitStrategy;
 
 /**
  * The shipped image and compose file: three brokers in containers, used from the host and from inside their network, and
@@ -46,6 +46,17 @@ class DockerComposeTest {
 
     private static ComposeContainer cluster;
     private static int port;
+
+    /** Testcontainers' own wait for a health check asks the engine without a pause, and takes a core from the brokers. */
+    private static final class UntilHealthy extends AbstractWaitStrategy {
+        @Override
+        protected void waitUntilReady() {
+            Eventually.holds(
+                    START_MAX,
+                    "a broker is healthy",
+                    () -> getRateLimiter().getWhenReady(waitStrategyTarget::isHealthy));
+        }
+    }
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
@@ -65,7 +76,7 @@ class DockerComposeTest {
             cluster.withEnv("BROKER_" + broker + "_PORT", Integer.toString(port + 10 * (broker - 1)));
             cluster.withEnv("BROKER_" + broker + "_HTTP_PORT", Integer.toString(port + 10 * (broker - 1) + 2));
             cluster.withEnv("BROKER_" + broker + "_KAFKA_PORT", Integer.toString(port + 10 * (broker - 1) + 3));
-            cluster.waitingFor(name, Wait.forHealthcheck().withStartupTimeout(START_MAX));
+            cluster.waitingFor(name, new UntilHealthy());
         }
         // An address may stand before the port.
         cluster.withEnv("BROKER_3_PORT", "127.0.0.1:" + (port + 20));
