@@ -11,6 +11,8 @@
   <name>Lograft broker</name>
 
   <properties>
+    <!-- The jars whose native libraries a broker loads. -->
+    <native.artifacts>rocksdbjni,snappy-java,lz4-java,zstd-jni,netty-transport-native-epoll,netty-tcnative-boringssl-static,ratis-thirdparty-misc</native.artifacts>
     <!-- While the tests of sessions and voters wait, the simulations have the cores. -->
     <test.forks>3</test.forks>
     <!-- Simulations run long enough for the optimising compiler. -->
@@ -70,6 +72,30 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
+            </configuration>
+          </execution>
+          <!-- The native libraries for Linux with glibc. Each process would else unpack them into the temporary directory,
+               which may be read-only or mounted noexec, and leave them there when it is killed. -->
+          <execution>
+            <id>dist-native-x86_64</id><phase>package</phase><goals><goal>unpack-dependencies</goal></goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <includeArtifactIds>${native.artifacts}</includeArtifactIds>
+              <includes>*-linux64.so,**/linux/amd64/*.so,**/Linux/x86_64/*.so,META-INF/native/*_x86_64.so</includes>
+              <fileMappers><fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper"/></fileMappers>
+              <overWriteReleases>true</overWriteReleases>
+              <outputDirectory>${project.build.directory}/dist/lib/native/x86_64</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>dist-native-aarch64</id><phase>package</phase><goals><goal>unpack-dependencies</goal></goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <includeArtifactIds>${native.artifacts}</includeArtifactIds>
+              <includes>*-linux-aarch64.so,**/linux/aarch64/*.so,**/Linux/aarch64/*.so,META-INF/native/*_aarch_64.so</includes>
+              <fileMappers><fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper"/></fileMappers>
+              <overWriteReleases>true</overWriteReleases>
+              <outputDirectory>${project.build.directory}/dist/lib/native/aarch64</outputDirectory>
             </configuration>
           </execution>
         </executions>

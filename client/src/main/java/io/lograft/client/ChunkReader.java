@@ -5,6 +5,7 @@ import io.lograft.client.transport.FetchedChunk;
 import io.lograft.model.ErrorCode;
 import io.lograft.record.BatchFault;
 import io.lograft.record.BatchReader;
+import io.lograft.record.Compression;
 import io.lograft.record.RecordBatch;
 import io.lograft.record.RecordCursor;
 import java.util.List;
@@ -88,6 +89,13 @@ final class ChunkReader {
             if (batch.header().isControl()) {
                 partition.advanceTo(batch.nextOffset(), batch.leaderEpoch());
                 continue;
+            }
+            Optional<String> unusable =
+                    Compression.forBits(batch.header().codecBits()).flatMap(Compression::whyUnusable);
+            if (unusable.isPresent()) {
+                failure = new Failure(
+                        ErrorCode.UNSUPPORTED_COMPRESSION, "partition " + chunk.partition() + ": " + unusable.get());
+                return false;
             }
             cursor = batch.records();
             return true;

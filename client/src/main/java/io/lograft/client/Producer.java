@@ -71,6 +71,9 @@ public final class Producer implements AutoCloseable {
 
     /** With the id of a name, whose records bring their sequences along. */
     Producer(Session session, ProducerOptions options, long namedId) {
+        options.compression().whyUnusable().ifPresent(why -> {
+            throw new LograftException(ErrorCode.UNSUPPORTED_COMPRESSION, why);
+        });
         this.session = session;
         this.options = options;
         this.namedId = namedId;

@@ -103,6 +103,17 @@ class DockerComposeTest {
     }
 
     @Test
+    void aBrokerUnpacksNoLibraryWhichAKillWouldLeaveBehind() throws Exception {
+        assertThat(container(1)
+                        .execInContainer("sh", "-c", "cat /proc/[0-9]*/maps")
+                        .getStdout()
+                        .lines()
+                        .filter(line -> line.matches(".*(rocksdb|snappy|zstd|netty).*[.]so.*")))
+                .isNotEmpty()
+                .allMatch(line -> line.contains(" /opt/lograft/lib/native/"));
+    }
+
+    @Test
     void theHealthCheckNeedsNoJava() throws Exception {
         String check = "PATH=/bin /usr/bin/lograft ready";
         assertThat(container(1).execInContainer("sh", "-c", check).getExitCode())

@@ -201,11 +201,11 @@ class InstalledCopyTest {
                 .redirectOutput(output(id).toFile());
         broker.environment().clear();
         broker.environment().putAll(ENVIRONMENT);
-        // A broker that is killed leaves its native libraries in the temporary directory.
+        // No file can be made there, so the broker runs only if the archive has its native libraries.
         broker.environment()
                 .put(
                         "LOGRAFT_JAVA_OPTS",
-                        String.join(" ", ClusterProcesses.COMPILER_OPTIONS) + " -Djava.io.tmpdir=" + directory);
+                        String.join(" ", ClusterProcesses.COMPILER_OPTIONS) + " -Djava.io.tmpdir=/proc");
         brokers.put(id, broker.start());
     }
 

@@ -62,19 +62,6 @@ class LauncherTest {
     }
 
     @Test
-    void aContainerThatIsStartedAgainHasNoLibrariesOfTheBrokerBefore() throws Exception {
-        Path scratch = directory.resolve("lograft-broker");
-        Path left = Files.createDirectories(scratch).resolve("librocksdbjni1234.so");
-        Files.createFile(left);
-        String called = container("echo \"$@\"", "broker start").orFail();
-        assertThat(called)
-                .contains(" -Djava.io.tmpdir=" + scratch + " ")
-                .endsWith(" io.lograft.broker.app.BrokerMain start\n");
-        assertThat(left).doesNotExist();
-        assertThat(scratch).isDirectory();
-    }
-
-    @Test
     void aContainerHasUtf8AndAllStandardStreams() throws Exception {
         assertThat(container("echo \"$LC_ALL\"", "topic list").orFail()).isEqualTo("C.UTF-8\n");
         assertThat(container("readlink /proc/self/fd/0 /proc/self/fd/2", "topic list <&- 2>&-")
@@ -103,7 +90,6 @@ class LauncherTest {
         assertThat(java.toFile().setExecutable(true)).isTrue();
         return Shell.inRoot()
                 .with("PATH", bin + ":" + System.getenv("PATH"))
-                .with("TMPDIR", directory.toString())
                 .with("LC_ALL", "POSIX")
                 .run(TIMEOUT, "sh", "-c", "sh " + line);
     }

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -16,6 +17,8 @@ import java.util.List;
 final class StartCaches {
     private static final Path DIST = Shell.ROOT.resolve("broker-node/target/dist");
     private static final Path LIB = DIST.resolve("lib");
+    private static final Path NATIVE =
+            LIB.resolve("native").resolve(System.getProperty("os.arch").replace("amd64", "x86_64"));
     private static final Path BROKER = DIST.resolve("broker-" + System.getProperty("java.version") + ".aot");
 
     private static final boolean IS_PACKAGED =
@@ -50,15 +53,18 @@ final class StartCaches {
 
     /** The JVM options that say where the classes of today's broker are. */
     static List<String> brokerClasses() {
-        return ARE_MADE
-                ? List.of(
-                        "-XX:AOTCache=" + BROKER,
-                        "-XX:+UnlockDiagnosticVMOptions",
-                        "-XX:-AOTReplayTraining",
-                        "-Xlog:disable",
-                        "-Djava.library.path=" + DIST.resolve("native"),
-                        "-cp",
-                        LIB + "/*")
-                : List.of("-cp", IS_PACKAGED ? LIB + "/*" : ClusterProcesses.todaysClassPath());
+        if (!IS_PACKAGED) {
+            return List.of("-cp", ClusterProcesses.todaysClassPath());
+        }
+        List<String> options = new ArrayList<>(
+                List.of("-Djava.library.path=" + NATIVE, "-Dorg.xerial.snappy.lib.path=" + NATIVE, "-cp", LIB + "/*"));
+        if (ARE_MADE) {
+            options.addAll(List.of(
+                    "-XX:AOTCache=" + BROKER,
+                    "-XX:+UnlockDiagnosticVMOptions",
+                    "-XX:-AOTReplayTraining",
+                    "-Xlog:disable"));
+        }
+        return options;
     }
 }

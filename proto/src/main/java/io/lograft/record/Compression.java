@@ -59,6 +59,11 @@ public enum Compression {
         return level >= levelMin() && level <= levelMax();
     }
 
+    /** Why this process cannot use the codec; empty where it can. The first call loads its native library, if any. */
+    public Optional<String> whyUnusable() {
+        return codec.whyUnusable();
+    }
+
     Codec codec() {
         return codec;
     }

@@ -12,6 +12,7 @@ import io.lograft.cli.CliFailure;
 import io.lograft.cli.Json;
 import io.lograft.cli.ResultStream;
 import io.lograft.cli.local.ProcessState;
+import io.lograft.record.Compression;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -209,6 +210,13 @@ public final class BrokerMain {
     }
 
     private int startHere(ConfigReading reading, DirectoryLayout directories) throws IOException, InterruptedException {
+        // Any client may send any codec, and one that failed only then would end the partition's leaders one by one.
+        Optional<String> unusable = Arrays.stream(Compression.values())
+                .flatMap(codec -> codec.whyUnusable().stream())
+                .findFirst();
+        if (unusable.isPresent()) {
+            return cannotStart(reading.config(), unusable.get());
+        }
         AutoCloseable node;
         try {
             node = nodes.start(reading);
@@ -219,9 +227,7 @@ public final class BrokerMain {
         } catch (InterruptedException e) {
             throw e;
         } catch (Exception e) { // The top frame: whatever kept the broker from starting ends the process in one line.
-            return fail(
-                    "UNAVAILABLE",
-                    "broker " + reading.config().brokerId() + " cannot start: " + StartFailure.describe(e));
+            return cannotStart(reading.config(), StartFailure.describe(e));
         }
         directories.markRunning();
         CountDownLatch stopped = new CountDownLatch(1);
@@ -267,6 +273,10 @@ public final class BrokerMain {
                         ? Json.write(Json.object("brokerId", brokerId, "pid", process.pid(), "stopped", true))
                         : "broker " + brokerId + " has stopped (process " + process.pid() + ")");
         return 0;
+    }
+
+    private int cannotStart(BrokerConfig config, String why) {
+        return fail("UNAVAILABLE", "broker " + config.brokerId() + " cannot start: " + why);
     }
 
     /** Several faults have a line each. */

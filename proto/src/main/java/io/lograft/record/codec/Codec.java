@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.Immutable;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Optional;
 
 /** One way to compress the records of a batch. A codec without levels has level 0 only. Stateless, for any thread. */
 @Immutable
@@ -22,6 +23,11 @@ public interface Codec {
     /** The level where none is asked for. */
     default int levelDefault() {
         return 0;
+    }
+
+    /** Why this process cannot use the codec; empty where it can. The first call loads its native library, if any. */
+    default Optional<String> whyUnusable() {
+        return Optional.empty();
     }
 
     /** Writes the compressed form of {@code size} bytes from {@code position} to the end of the sink. */

@@ -39,7 +39,7 @@ public final class Lz4Codec implements Codec {
     /** A byte of a length counts 255 at most, so a block cannot expand to more than this many times its size. */
     private static final int RATIO_MAX = 255;
 
-    /** Made at first use: the native library is unpacked into a temporary file, which a killed process leaves behind. */
+    /** Made at first use, as it loads the native library. Where that fails, lz4-java falls back to Java code. */
     private static final class Checksums {
         static final XXHash32 HASH = XXHashFactory.fastestInstance().hash32();
     }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Optional;
 import org.xerial.snappy.Snappy;
 
 /**
@@ -25,6 +26,15 @@ public final class SnappyCodec implements Codec {
 
     /** No reader takes more from a whole batch, and a bare block is one. */
     private static final int PLAIN_BYTES_MAX = 64 << 20;
+
+    private static final class Library {
+        static final Optional<String> FAILURE = NativeLibrary.load("snappy", () -> Snappy.maxCompressedLength(0));
+    }
+
+    @Override
+    public Optional<String> whyUnusable() {
+        return Library.FAILURE;
+    }
 
     @Override
     public void compress(byte[] bytes, int position, int size, int level, ByteArrayOutputStream sink)

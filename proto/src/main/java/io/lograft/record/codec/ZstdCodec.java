@@ -4,11 +4,13 @@ import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
 import com.github.luben.zstd.ZstdIOException;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
+import com.github.luben.zstd.util.Native;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Optional;
 
 /**
  * Zstandard frames. A reader keeps the last bytes of a frame, as many as its header claims to need: 128 MiB at most,
@@ -19,9 +21,19 @@ public final class ZstdCodec implements Codec {
     private static final int WINDOW_BYTES_MAX = 1 << 27;
     private static final int LEVEL_DEFAULT = 3;
 
-    // Asking the library would link it at each start, which takes a tenth of a broker's.
+    // Asking the library would load and link it in programs that only name the codec.
     private static final int LEVEL_MIN = -(1 << 17);
     private static final int LEVEL_MAX = 22;
+
+    private static final class Library {
+        // Loading alone: the first call of a function links all of them, which would add a tenth to a broker's start.
+        static final Optional<String> FAILURE = NativeLibrary.load("zstd", Native::load);
+    }
+
+    @Override
+    public Optional<String> whyUnusable() {
+        return Library.FAILURE;
+    }
 
     @Override
     public int levelMin() {
