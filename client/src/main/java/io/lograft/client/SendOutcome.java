@@ -80,8 +80,9 @@ interface SendOutcome extends RecordOutcome {
         private void call(RecordMetadata written, LograftException failure) {
             try {
                 callback.onCompletion(written, failure);
-            } catch (RuntimeException e) {
-                // The application's fault must not stop the other records of the batch.
+            } catch (Throwable e) {
+                // The other records of the batch need their outcomes, also after a failed assertion, or a checked
+                // exception of a callback in Kotlin.
                 LOG.error("a send callback threw", e);
             }
         }

@@ -236,6 +236,23 @@ class ProduceConsumeTest {
     }
 
     @Test
+    void whateverACallbackThrowsTheOtherRecordsGetTheirOutcomes() throws Exception {
+        fake.createTopic("orders", 1);
+        TopicPartition partition = new TopicPartition("orders", 0);
+        fake.moveLeader(partition, -1); // So that both records are in one batch.
+        Producer producer = cluster.producer();
+        producer.send(ProducerRecord.of("orders", "first"), (written, failure) -> {
+            throw new AssertionError("of the application");
+        });
+        CompletableFuture<RecordMetadata> second = producer.send(ProducerRecord.of("orders", "second"));
+
+        fake.moveLeader(partition, 1);
+
+        assertThat(second.get(10, TimeUnit.SECONDS).offset()).isOne();
+        assertThat(fake.batchCount(partition)).isOne();
+    }
+
+    @Test
     void aFullBufferFailsWhereWaitingIsNotAllowed() {
         fake.createTopic("orders", 1);
         fake.moveLeader(new TopicPartition("orders", 0), -1);
