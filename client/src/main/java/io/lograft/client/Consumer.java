@@ -346,6 +346,7 @@ public final class Consumer implements AutoCloseable {
     /**
      * Hands the records to one subscriber, as many as it asks for, on a daemon thread of its own, which is the
      * consumer's thread from the subscription on. Cancelling closes the consumer; closing it completes the subscriber.
+     * A record at which the subscriber throws is not committed, nor are those behind it.
      */
     public Flow.Publisher<ConsumerRecord> publisher() {
         return new RecordPublisher(this);

@@ -1,7 +1,10 @@
 package io.lograft.client;
 
+import io.lograft.model.TopicPartition;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
@@ -82,9 +85,7 @@ final class RecordPublisher implements Flow.Publisher<ConsumerRecord> {
                 while (!isCancelled()) {
                     int wanted = awaitDemand();
                     List<ConsumerRecord> records = consumer.poll(POLL, wanted);
-                    for (ConsumerRecord record : records) {
-                        subscriber.onNext(record);
-                    }
+                    handOver(records);
                     served(records.size());
                 }
             } catch (RuntimeException e) {
@@ -95,6 +96,23 @@ final class RecordPublisher implements Flow.Publisher<ConsumerRecord> {
                     subscriber.onComplete();
                 } else {
                     subscriber.onError(e);
+                }
+            }
+        }
+
+        /** Where the subscriber throws, the consumer goes back to that record, as closing commits its positions. */
+        private void handOver(List<ConsumerRecord> records) {
+            int taken = 0;
+            try {
+                for (; taken < records.size(); taken++) {
+                    subscriber.onNext(records.get(taken));
+                }
+            } finally {
+                Map<TopicPartition, Long> firstLeft = new HashMap<>();
+                records.subList(taken, records.size())
+                        .forEach(left -> firstLeft.putIfAbsent(left.topicPartition(), left.offset()));
+                if (!consumer.isEnding()) {
+                    firstLeft.forEach(consumer::seek);
                 }
             }
         }

@@ -54,6 +54,7 @@ class RecordStyleTest {
         private final BlockingQueue<ConsumerRecord> records = new LinkedBlockingQueue<>();
         private final CompletableFuture<Void> end = new CompletableFuture<>();
         private Flow.Subscription subscription;
+        private long throwsAt = -1;
 
         @Override
         public void onSubscribe(Flow.Subscription given) {
@@ -62,6 +63,9 @@ class RecordStyleTest {
 
         @Override
         public void onNext(ConsumerRecord record) {
+            if (record.offset() == throwsAt) {
+                throw new ArithmeticException("of the application");
+            }
             records.add(record);
         }
 
@@ -133,6 +137,18 @@ class RecordStyleTest {
         awaitNoMember();
         assertThat(fake.groups.committed(PARTITION)).isEqualTo(35);
         assertThat(keeper.end).isNotDone();
+    }
+
+    @Test
+    void theRecordAtWhichASubscriberThrowsIsLeftToTheNextMember() {
+        Keeper keeper = new Keeper();
+        keeper.throwsAt = 7;
+        consumer.publisher().subscribe(keeper);
+
+        keeper.subscription.request(50);
+
+        assertThatThrownBy(() -> keeper.end.get(10, TimeUnit.SECONDS)).hasCauseInstanceOf(ArithmeticException.class);
+        assertThat(fake.groups.committed(PARTITION)).isEqualTo(7);
     }
 
     @Test
