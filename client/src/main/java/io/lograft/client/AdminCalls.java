@@ -32,19 +32,22 @@ final class AdminCalls {
     }
 
     <Q, R, T> CompletableFuture<T> call(Calls.Question<Q, R> question, Function<R, T> decode) {
-        CompletableFuture<T> done = new CompletableFuture<>();
-        session.calls().anyBroker(question, timeoutMs, reply -> AdminReplies.finish(done, reply, decode));
-        return done;
+        return decoded(session.calls().anyBroker(question, timeoutMs), decode);
     }
 
     /** For a request that the broker may work on for {@code timeout}. */
     <Q, R, T> CompletableFuture<T> callLongRunning(
             Calls.Question<Q, R> question, Duration timeout, Function<R, T> decode) {
-        CompletableFuture<T> done = new CompletableFuture<>();
         // The broker gives up first, so that its answer tells the outcome.
-        session.calls()
-                .anyBrokerLongRunning(
-                        question, timeout.toMillis() + timeoutMs, reply -> AdminReplies.finish(done, reply, decode));
+        return decoded(session.calls().anyBrokerLongRunning(question, timeout.toMillis() + timeoutMs), decode);
+    }
+
+    private static <R, T> CompletableFuture<T> decoded(CompletableFuture<Calls.Reply<R>> reply, Function<R, T> decode) {
+        CompletableFuture<T> done = new CompletableFuture<>();
+        reply.thenAccept(known -> AdminReplies.finish(done, known, decode)).exceptionally(unforeseen -> {
+            done.completeExceptionally(unforeseen);
+            return null;
+        });
         return done;
     }
 

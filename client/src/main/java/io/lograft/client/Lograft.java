@@ -74,6 +74,7 @@ public final class Lograft implements AutoCloseable {
     public Producer producer(ProducerOptions producerOptions) {
         checkOpen();
         Producer producer = new Producer(session, producerOptions);
+        producers.removeIf(Producer::hasEnded);
         producers.add(producer);
         return producer;
     }
@@ -96,7 +97,7 @@ public final class Lograft implements AutoCloseable {
     public NamedProducer namedProducer(String name, ProducerOptions producerOptions) {
         checkOpen();
         NamedProducer producer = new NamedProducer(session, name, producerOptions);
-        namedProducers.removeIf(NamedProducer::isClosed);
+        namedProducers.removeIf(NamedProducer::hasEnded);
         namedProducers.add(producer);
         return producer;
     }

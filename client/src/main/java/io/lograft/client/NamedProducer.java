@@ -113,8 +113,8 @@ public final class NamedProducer implements AutoCloseable {
         producer.close(timeout);
     }
 
-    boolean isClosed() {
-        return producer.isClosed();
+    boolean hasEnded() {
+        return producer.hasEnded();
     }
 
     Producer.Stats stats() {

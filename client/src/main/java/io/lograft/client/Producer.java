@@ -139,13 +139,12 @@ public final class Producer implements AutoCloseable {
     /** The same; a record that is not acknowledged within the time fails. */
     public void close(Duration timeout) {
         checkMayBlock();
-        if (!isClosed) {
-            isClosed = true;
-            runtime.flush()
-                    .completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
-            runtime.close().join();
-        }
+        // Also where another thread is closing it: this one may end the connection next.
+        isClosed = true;
+        runtime.flush()
+                .completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        runtime.close().join();
     }
 
     /** How many records were sent so far, and their outcomes. */
@@ -185,8 +184,9 @@ public final class Producer implements AutoCloseable {
         }
     }
 
-    boolean isClosed() {
-        return isClosed;
+    /** True once closing is over; until then the connection has to stay. */
+    boolean hasEnded() {
+        return runtime.hasEnded();
     }
 
     private void checkMayBlock() {

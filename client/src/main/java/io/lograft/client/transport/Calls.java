@@ -12,6 +12,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.RemoteError;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -63,13 +64,22 @@ public final class Calls {
         anyBroker(question, timeoutMs, new AttemptPolicy(ATTEMPT_MS_MAX, Calls::mayPass), done);
     }
 
+    /** The same as a future, which the client's end completes too. */
+    public <Q, R> CompletableFuture<Reply<R>> anyBroker(Question<Q, R> question, long timeoutMs) {
+        CompletableFuture<Reply<R>> done = new CompletableFuture<>();
+        anyBroker(question, timeoutMs, done::complete);
+        return loop.orClosed(done);
+    }
+
     /**
      * The same for a change that may take long: an attempt that is under way is not given up for another broker's, and
      * is made again only where nothing came of it or the connection broke. The broker asked has tried for long enough
      * itself.
      */
-    public <Q, R> void anyBrokerLongRunning(Question<Q, R> question, long timeoutMs, Consumer<Reply<R>> done) {
-        anyBroker(question, timeoutMs, new AttemptPolicy(timeoutMs, Calls::isNothingDone), done);
+    public <Q, R> CompletableFuture<Reply<R>> anyBrokerLongRunning(Question<Q, R> question, long timeoutMs) {
+        CompletableFuture<Reply<R>> done = new CompletableFuture<>();
+        anyBroker(question, timeoutMs, new AttemptPolicy(timeoutMs, Calls::isNothingDone), done::complete);
+        return loop.orClosed(done);
     }
 
     /** How long one attempt may take, and which of its failures another attempt may get over. */

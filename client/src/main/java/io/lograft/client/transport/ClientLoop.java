@@ -2,7 +2,9 @@ package io.lograft.client.transport;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.lograft.client.core.Failure;
 import io.lograft.client.core.ServerAddress;
+import io.lograft.model.ErrorCode;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelOption;
@@ -15,6 +17,9 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -27,9 +32,16 @@ public final class ClientLoop implements AutoCloseable {
     /** A stream takes about this much before it is no longer ready. */
     static final int ON_READY_THRESHOLD_BYTES = 1 << 20;
 
+    /** Of each call that the client's end cuts short. */
+    public static final Failure CLOSED = new Failure(ErrorCode.UNAVAILABLE, "the client is closed");
+
     private final EventLoopGroup group;
     private final EventLoop loop;
     private final ChannelFactory<Channel> sockets;
+    /** Each completes a future that the loop has not completed yet. */
+    private final Set<Runnable> endings = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean hasEnded;
 
     public ClientLoop() {
         boolean isEpoll = Epoll.isAvailable();
@@ -57,6 +69,25 @@ public final class ClientLoop implements AutoCloseable {
         if (!loop.isShuttingDown()) {
             loop.schedule(task, delayMs, TimeUnit.MILLISECONDS);
         }
+    }
+
+    /**
+     * Returns the future, which gets {@code atEnd} if the loop ends, or has ended, without completing it. An ended loop
+     * drops its tasks and timers, so each future that an application may wait for passes through here.
+     */
+    public <T> CompletableFuture<T> orAtEnd(CompletableFuture<T> future, T atEnd) {
+        Runnable ending = () -> future.complete(atEnd);
+        endings.add(ending);
+        future.whenComplete((result, failure) -> endings.remove(ending));
+        if (hasEnded) {
+            ending.run();
+        }
+        return future;
+    }
+
+    /** The same for a reply, which is {@link #CLOSED} then. */
+    public <R> CompletableFuture<Calls.Reply<R>> orClosed(CompletableFuture<Calls.Reply<R>> reply) {
+        return orAtEnd(reply, Calls.Reply.failed(CLOSED));
     }
 
     /** True on the loop's own thread, where nothing may block. */
@@ -88,5 +119,7 @@ public final class ClientLoop implements AutoCloseable {
         if (!isInLoop()) {
             ended.awaitUninterruptibly(500);
         }
+        hasEnded = true;
+        endings.forEach(Runnable::run);
     }
 }

@@ -39,7 +39,7 @@ public final class GroupCalls {
         metadata.start();
         ToCoordinator<Q, R> call = new ToCoordinator<>(groupId, question, ClientLoop.nowMs() + timeoutMs);
         loop.execute(call::find);
-        return call.done;
+        return loop.orClosed(call.done);
     }
 
     /** Asks every broker that is not fenced, and again all of them where one failed; their answers by their ids. */
@@ -52,7 +52,7 @@ public final class GroupCalls {
         } else {
             begin(call, null, timeoutMs);
         }
-        return call.done;
+        return loop.orClosed(call.done);
     }
 
     private <Q, R> void begin(ToAll<Q, R> call, Failure failure, long timeoutMs) {

@@ -32,7 +32,7 @@ public final class LogTransfers {
         CompletableFuture<Calls.Reply<Long>> done = new CompletableFuture<>();
         metadata.await(view -> leader(view, partition) >= 0, timeoutMs)
                 .thenAccept(known -> loop.execute(() -> send(partition, batches, timeoutMs, done)));
-        return done;
+        return loop.orClosed(done);
     }
 
     private static int leader(ClusterView view, TopicPartition partition) {

@@ -104,7 +104,7 @@ public final class Metadata {
             waiters.add(waiter);
             checkDeadline(waiter);
         });
-        return done;
+        return loop.orAtEnd(done, new Calls.Reply<>(ClusterView.EMPTY, ClientLoop.CLOSED));
     }
 
     /** Why no broker can be reached, of all that are known; empty while one can. Any thread may ask. */
@@ -171,8 +171,7 @@ public final class Metadata {
         if (other != null) {
             other.cancel("the client is closed");
         }
-        Failure closed = new Failure(ErrorCode.UNAVAILABLE, "the client is closed");
-        waiters.forEach(waiter -> waiter.done().complete(new Calls.Reply<>(view, closed)));
+        waiters.forEach(waiter -> waiter.done().complete(new Calls.Reply<>(view, ClientLoop.CLOSED)));
         waiters.clear();
     }
 

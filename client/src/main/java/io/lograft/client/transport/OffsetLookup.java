@@ -73,16 +73,18 @@ public final class OffsetLookup {
     public CompletableFuture<Calls.Reply<Map<TopicPartition, Answer>>> ask(
             Map<TopicPartition, Question> questions, long timeoutMs) {
         Lookup lookup = start(questions, timeoutMs, false);
-        return lookup.done.thenApply(answers -> answers.missing().isEmpty()
+        return loop.orClosed(lookup.done.thenApply(answers -> answers.missing().isEmpty()
                 ? new Calls.Reply<>(answers.found(), null)
-                : Calls.Reply.failed(lookup.lastFailure));
+                : Calls.Reply.failed(lookup.lastFailure)));
     }
 
     /**
      * The same, where one partition without a leader, or without a topic, is no reason to tell nothing of the others.
      */
     public CompletableFuture<Answers> askEach(Map<TopicPartition, Question> questions, long timeoutMs) {
-        return start(questions, timeoutMs, true).done;
+        Map<TopicPartition, Failure> closed = new HashMap<>();
+        questions.keySet().forEach(partition -> closed.put(partition, ClientLoop.CLOSED));
+        return loop.orAtEnd(start(questions, timeoutMs, true).done, new Answers(Map.of(), closed));
     }
 
     /** The offset of a place in the log of one partition, or the failure that stood in the way. */

@@ -46,14 +46,15 @@ public final class ProducerRuntime {
     private final AtomicBoolean isWakeScheduled = new AtomicBoolean();
     private final AtomicBoolean isBufferFullScheduled = new AtomicBoolean();
     private final Consumer<ClusterView> onView = this::onView;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     private final Map<Integer, ProduceStream> streams = new HashMap<>();
     private final List<PartitionLane> lanes = new ArrayList<>();
     private final List<Flush> flushes = new ArrayList<>();
-    private Failure closedBy;
+    /** Written by the loop, read also by the threads that make lanes. */
+    private volatile Failure closedBy;
+
     private long nextWarningMs = Long.MIN_VALUE;
-    /** Completed once the streams have ended that are to end by themselves; null while there are none. */
-    private CompletableFuture<Void> finished;
 
     /** A caller waits until each of these lanes has this many records done. */
     private record Flush(Map<PartitionLane, Long> targets, CompletableFuture<Void> done) {}
@@ -130,7 +131,7 @@ public final class ProducerRuntime {
         } else {
             loop.execute(ending);
         }
-        return first.join();
+        return loop.orAtEnd(first, ClientLoop.CLOSED).join();
     }
 
     /** Waits for memory; a failure at once on the client loop, which must not wait. */
@@ -153,6 +154,9 @@ public final class ProducerRuntime {
             PartitionLane lane = new PartitionLane(this, new TopicPartition(topic.name(), i), topic.id());
             grown.add(lane);
             loop.execute(() -> register(lane));
+            if (closedBy != null) {
+                lane.close(closedBy); // The loop may have ended, and never see the lane.
+            }
         }
         return new TopicLanes(topic.id(), grown, isSame ? old.stoppedBy() : left);
     }
@@ -160,10 +164,16 @@ public final class ProducerRuntime {
     private void register(PartitionLane lane) {
         lanes.add(lane);
         if (closedBy != null) {
-            lane.close(closedBy);
+            abort(lane);
+            return;
         }
         step(lane, SenderEvent.Wake.INSTANCE);
         flushStreams();
+    }
+
+    private void abort(PartitionLane lane) {
+        lane.close(closedBy);
+        step(lane, new SenderEvent.Aborted(closedBy));
     }
 
     /** A lane has something for the loop. From any thread. */
@@ -196,7 +206,7 @@ public final class ProducerRuntime {
             }
             found.complete(all);
         });
-        return found;
+        return loop.orAtEnd(found, Map.of());
     }
 
     /** Sends everything that was added up to now, and completes once all of it is acknowledged or failed. */
@@ -211,7 +221,7 @@ public final class ProducerRuntime {
             stepAll(SenderEvent.Wake.INSTANCE);
             completeFlushes();
         });
-        return done;
+        return loop.orAtEnd(done, null);
     }
 
     /**
@@ -219,35 +229,35 @@ public final class ProducerRuntime {
      * end of a stream tells that they have the batches, so that is waited for, for 2 s at most.
      */
     public CompletableFuture<Void> close() {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        loop.execute(() -> {
-            closedBy = new Failure(ErrorCode.UNAVAILABLE, "the producer is closed");
-            metadata.forget(onView);
-            identities.close();
-            for (PartitionLane lane : List.copyOf(lanes)) {
-                lane.close(closedBy);
-                step(lane, new SenderEvent.Aborted(closedBy));
-            }
-            completeFlushes();
-            if (settings.sender().isAnswered() || streams.isEmpty()) {
-                cancelStreams();
-                done.complete(null);
-                return;
-            }
-            finished = done;
-            List.copyOf(streams.values()).forEach(ProduceStream::finish);
-            loop.schedule(
-                    () -> {
-                        cancelStreams();
-                        done.complete(null);
-                    },
-                    FINISH_MS_MAX);
-        });
-        return done;
+        loop.execute(this::onClose);
+        return loop.orAtEnd(ended, null);
     }
 
-    private void cancelStreams() {
+    /** True once closing is over. */
+    public boolean hasEnded() {
+        return ended.isDone();
+    }
+
+    private void onClose() {
+        if (closedBy != null) {
+            return;
+        }
+        closedBy = new Failure(ErrorCode.UNAVAILABLE, "the producer is closed");
+        metadata.forget(onView);
+        identities.close();
+        List.copyOf(lanes).forEach(this::abort);
+        completeFlushes();
+        if (settings.sender().isAnswered() || streams.isEmpty()) {
+            end();
+        } else {
+            List.copyOf(streams.values()).forEach(ProduceStream::finish);
+            loop.schedule(this::end, FINISH_MS_MAX);
+        }
+    }
+
+    private void end() {
         List.copyOf(streams.values()).forEach(stream -> stream.cancel("the producer is closed"));
+        ended.complete(null);
     }
 
     private void onView(ClusterView view) {
@@ -314,8 +324,8 @@ public final class ProducerRuntime {
     private void onStreamClosed(ProduceStream stream, Failure failure) {
         streams.remove(stream.broker(), stream);
         stepAll(new SenderEvent.StreamBroken(stream.broker(), failure));
-        if (finished != null && streams.isEmpty()) {
-            finished.complete(null);
+        if (closedBy != null && streams.isEmpty()) {
+            ended.complete(null);
         }
     }
 

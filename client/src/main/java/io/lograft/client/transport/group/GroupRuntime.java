@@ -85,7 +85,7 @@ public final class GroupRuntime {
     public CompletableFuture<Void> unsubscribe() {
         CompletableFuture<Void> left = new CompletableFuture<>();
         loop.execute(() -> member.unsubscribe(() -> left.complete(null)));
-        return left;
+        return loop.orAtEnd(left, null);
     }
 
     public void gaveUp(GroupStep.Revoked step) {
@@ -120,21 +120,21 @@ public final class GroupRuntime {
     public CompletableFuture<Failure> commit(Map<PartitionId, CommitPoint> points, long timeoutMs) {
         CompletableFuture<Failure> done = new CompletableFuture<>();
         loop.execute(() -> member.commit(points, timeoutMs, done::complete));
-        return done;
+        return loop.orAtEnd(done, ClientLoop.CLOSED);
     }
 
     /** Commits for a group without members. */
     public CompletableFuture<Failure> commitFromOutside(Map<PartitionId, CommitPoint> points, long timeoutMs) {
         CompletableFuture<Failure> done = new CompletableFuture<>();
         loop.execute(() -> member.commitUnchecked(points, timeoutMs, done::complete));
-        return done;
+        return loop.orAtEnd(done, ClientLoop.CLOSED);
     }
 
     public CompletableFuture<Calls.Reply<GroupOffsets>> committed(long timeoutMs) {
         CompletableFuture<Calls.Reply<GroupOffsets>> done = new CompletableFuture<>();
         loop.execute(() ->
                 member.committed(timeoutMs, (offsets, failure) -> done.complete(new Calls.Reply<>(offsets, failure))));
-        return done;
+        return loop.orClosed(done);
     }
 
     /** Why the coordinator does not take the member, or cannot be reached; empty where all is well. */
