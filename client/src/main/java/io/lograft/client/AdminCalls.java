@@ -44,10 +44,7 @@ final class AdminCalls {
 
     private static <R, T> CompletableFuture<T> decoded(CompletableFuture<Calls.Reply<R>> reply, Function<R, T> decode) {
         CompletableFuture<T> done = new CompletableFuture<>();
-        reply.thenAccept(known -> AdminReplies.finish(done, known, decode)).exceptionally(unforeseen -> {
-            done.completeExceptionally(unforeseen);
-            return null;
-        });
+        Calls.onReply(reply, done, known -> AdminReplies.finish(done, known, decode));
         return done;
     }
 

@@ -91,26 +91,20 @@ public final class ReassignmentCalls {
                 .build();
         Calls.Question<ReassignPartitionsRequest, ReassignPartitionsResponse> question =
                 new Calls.Question<>(AdminServiceGrpc.getReassignPartitionsMethod(), request, reply -> null);
-        session.calls()
-                .anyBroker(question, timeoutMs)
-                .thenAccept(reply -> {
-                    LograftException failure = failure(reply, part.size());
-                    if (failure == null) {
-                        outcomes.addAll(outcomes(part, reply.answer().getResultsList()));
-                        askFrom(targets, options, outcomes, done);
-                    } else if (from == 0) {
-                        done.completeExceptionally(failure);
-                    } else {
-                        targets.subList(from, targets.size())
-                                .forEach(target ->
-                                        outcomes.add(new ReassignmentOutcome(partition(target), Optional.of(failure))));
-                        done.complete(List.copyOf(outcomes));
-                    }
-                })
-                .exceptionally(unforeseen -> {
-                    done.completeExceptionally(unforeseen);
-                    return null;
-                });
+        Calls.onReply(session.calls().anyBroker(question, timeoutMs), done, reply -> {
+            LograftException failure = failure(reply, part.size());
+            if (failure == null) {
+                outcomes.addAll(outcomes(part, reply.answer().getResultsList()));
+                askFrom(targets, options, outcomes, done);
+            } else if (from == 0) {
+                done.completeExceptionally(failure);
+            } else {
+                targets.subList(from, targets.size())
+                        .forEach(target ->
+                                outcomes.add(new ReassignmentOutcome(partition(target), Optional.of(failure))));
+                done.complete(List.copyOf(outcomes));
+            }
+        });
     }
 
     private static LograftException failure(Calls.Reply<ReassignPartitionsResponse> reply, int asked) {

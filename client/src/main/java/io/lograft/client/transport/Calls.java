@@ -82,6 +82,15 @@ public final class Calls {
         return loop.orClosed(done);
     }
 
+    /** Hands the reply to a step that is to complete {@code result}; whatever the step throws fails the result. */
+    public static <R> void onReply(
+            CompletableFuture<Reply<R>> reply, CompletableFuture<?> result, Consumer<Reply<R>> step) {
+        reply.thenAccept(step).exceptionally(unforeseen -> {
+            result.completeExceptionally(unforeseen);
+            return null;
+        });
+    }
+
     /** How long one attempt may take, and which of its failures another attempt may get over. */
     private record AttemptPolicy(long attemptMsMax, Predicate<ErrorCode> mayPass) {}
 
