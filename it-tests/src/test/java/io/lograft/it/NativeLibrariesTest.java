@@ -47,7 +47,8 @@ class NativeLibrariesTest {
                 .directory(Shell.ROOT.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
-        // One that works, as a library that cannot be unpacked is looked for elsewhere, and one that cannot run is not.
+        // The broker's temporary directory is writable. Snappy falls back to the library path where it cannot unpack,
+        // which would hide that it tried; under noexec it unpacks, and then fails.
         String writable = " -Djava.io.tmpdir=" + directory;
         builder.environment()
                 .putAll(HARDENED.with("LOGRAFT_JAVA_OPTS", OPTIONS + writable).environment());
