@@ -10,8 +10,10 @@ import java.util.function.BooleanSupplier;
  * <p>Owned by: the connection's network loop.
  */
 final class Gathering {
-    /** One less than Kafka's producers leave unanswered. */
-    static final int GROUP_COUNT = 4;
+    static final int GROUP_COUNT_MIN = 4;
+
+    /** Kafka's producers leave so many requests unanswered by default. */
+    static final int GROUP_COUNT_MAX = 5;
 
     static final int GROUP_BYTES_MAX = 1 << 20;
 
@@ -26,6 +28,9 @@ final class Gathering {
     private final long waitMsMax;
     private final BooleanSupplier areCoresBusy;
     private double usualAnswerMs;
+    /** The most requests that the producer has had unanswered since its last vain wait, within the bounds of a group. */
+    private int groupCount = GROUP_COUNT_MIN;
+
     private int missesLeft;
     private int heldCount;
     private int heldBytes;
@@ -56,7 +61,8 @@ final class Gathering {
     /** A produce request has come; it is one of the unanswered. */
     void produceArrived(int bytes, int unansweredCount) {
         boolean isBulk = bytes >= BULK_BYTES_MIN;
-        if (isBulk && unansweredCount >= GROUP_COUNT) {
+        if (isBulk && unansweredCount >= GROUP_COUNT_MIN) {
+            groupCount = Math.clamp(unansweredCount, groupCount, GROUP_COUNT_MAX);
             missesLeft = MISSES_MAX;
         }
         if (heldCount == 0 && !(isBulk && missesLeft > 0 && waitMs() > 0 && areCoresBusy.getAsBoolean())) {
@@ -64,7 +70,7 @@ final class Gathering {
         }
         heldCount++;
         heldBytes += bytes;
-        if (heldCount == GROUP_COUNT || heldBytes >= GROUP_BYTES_MAX) {
+        if (heldCount == groupCount || heldBytes >= GROUP_BYTES_MAX) {
             release();
         }
     }
@@ -72,6 +78,7 @@ final class Gathering {
     /** The group was not complete in time. */
     void timedOut() {
         missesLeft--;
+        groupCount = GROUP_COUNT_MIN;
         release();
     }
 

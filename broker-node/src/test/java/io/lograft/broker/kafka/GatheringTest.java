@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class GatheringTest {
     private static final int BULK = Gathering.BULK_BYTES_MIN;
-    private static final int DEEP = Gathering.GROUP_COUNT;
+    private static final int DEEP = Gathering.GROUP_COUNT_MIN;
     private static final int WAIT_MS_MAX = 50;
 
     private boolean areCoresBusy = true;
@@ -53,6 +55,30 @@ final class GatheringTest {
         assertThat(heldAfter(1, 3)).isEqualTo(3);
         assertThat(heldAfter(1, 4)).isZero();
         assertThat(heldAfter(1, 5)).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, 4", "5, 5", "100, 5"})
+    void aGroupIsAsLargeAsTheProducerHasShownThatItCanFill(int unansweredCount, int groupCount) {
+        assertThat(requestsUntilTheGroupBegins(unansweredCount)).isEqualTo(groupCount);
+        assertThat(requestsUntilTheGroupBegins(1)).as("the next group").isEqualTo(groupCount);
+    }
+
+    /** Else a producer that has gone from five threads to four would wait in vain for every group. */
+    @Test
+    void aVainWaitMakesTheNextGroupSmall() {
+        assertThat(heldAfter(BULK, Gathering.GROUP_COUNT_MAX)).isOne();
+        gathering.timedOut();
+        assertThat(requestsUntilTheGroupBegins(1)).isEqualTo(Gathering.GROUP_COUNT_MIN);
+    }
+
+    /** The first comes with so many unanswered, the others when only those of the group are. */
+    private int requestsUntilTheGroupBegins(int unansweredCount) {
+        int requests = 1;
+        for (int held = heldAfter(BULK, unansweredCount); held > 0; held = heldAfter(BULK, held + 1)) {
+            requests++;
+        }
+        return requests;
     }
 
     @Test
