@@ -1,6 +1,7 @@
 package io.lograft.broker.kafka;
 
 import io.lograft.broker.access.Caller;
+import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.service.ProduceIntake;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -49,6 +50,9 @@ final class Call {
 
         /** Takes the batches of this client; made with the first one. Network loop only. */
         ProduceIntake produceIntake(Supplier<ProduceIntake> first);
+
+        /** Serves the fetches of this client; chosen with the first one. Network loop only. */
+        EventLoop fetchLoop(Supplier<EventLoop> first);
 
         /** The connection's fetch session. For the fetch that is being served. */
         IncrementalFetch fetchSession();

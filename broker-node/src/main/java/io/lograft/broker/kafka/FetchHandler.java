@@ -9,8 +9,8 @@ import io.lograft.broker.service.ReadJudge;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Hands out committed records. Each request is served on a loop of its own, as old records may have to be read from
- * disk.
+ * Hands out committed records. Fetches are served apart from the network loops, as old records may have to be read from
+ * disk. A connection keeps its loop, so such reads delay only the consumers that share it.
  */
 final class FetchHandler implements RequestHandler {
 
@@ -25,7 +25,7 @@ final class FetchHandler implements RequestHandler {
 
     private final Environment environment;
     private final EventLoopGroup loops;
-    private final AtomicInteger turn = new AtomicInteger();
+    private final AtomicInteger connections = new AtomicInteger();
 
     FetchHandler(Environment environment, EventLoopGroup loops) {
         this.environment = environment;
@@ -34,7 +34,7 @@ final class FetchHandler implements RequestHandler {
 
     @Override
     public void handle(Call call) {
-        EventLoop loop = loops.loopFor(turn.getAndIncrement());
+        EventLoop loop = call.connection().fetchLoop(() -> loops.loopFor(connections.getAndIncrement()));
         loop.execute(() -> {
             try {
                 new Fetch(environment, call, loop).begin();

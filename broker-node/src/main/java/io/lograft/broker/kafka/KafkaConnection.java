@@ -3,6 +3,7 @@ package io.lograft.broker.kafka;
 import io.lograft.access.Quota;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.Gatekeeper;
+import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.service.ProduceIntake;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFutureListener;
@@ -59,6 +60,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
     private boolean isMuted;
 
     private ProduceIntake intake;
+    private EventLoop fetchLoop;
     /** Null while no request is held. */
     private Future<?> gatherTimer;
 
@@ -109,6 +111,14 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
             intake = first.get();
         }
         return intake;
+    }
+
+    @Override
+    public EventLoop fetchLoop(Supplier<EventLoop> first) {
+        if (fetchLoop == null) {
+            fetchLoop = first.get();
+        }
+        return fetchLoop;
     }
 
     @Override
