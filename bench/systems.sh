@@ -139,8 +139,8 @@ kafka_write() {
     | awk -v warm="$warm" '{ sub(/steady state /, ""); print $2, $5, (warm ? "-" : $1), $17, $23, $26 }'
 }
 
-# Without the time to join the group.
+# Without the time to join the group. The tool would draw one of 100,000 names for that, and find nothing to read when one recurs.
 kafka_read() {
-  timed kafka_tool ConsumerPerformance --num-records "$count" --hide-header --timeout 30000 \
+  timed kafka_tool ConsumerPerformance --num-records "$count" --group "bench-$(date +%s%N)" --hide-header --timeout 30000 \
     | awk -F', *' '{ print $5, $10, $1 + 0 }'
 }
