@@ -17,6 +17,7 @@ import java.util.Set;
  *   <tr><td>3</td><td>{@link TopicGrowth}, {@link MetadataCommand.AddMissingReplicas}, racks, settings of
  *       logging</td></tr>
  *   <tr><td>4</td><td>{@link MetadataCommand.AlterAccess}, readers of patterns in the groups' log</td></tr>
+ *   <tr><td>5</td><td>what refers to {@link #KAFKA_PARITY}</td></tr>
  * </table>
  */
 public final class MetadataVersion {
@@ -47,11 +48,14 @@ public final class MetadataVersion {
     /** From this one on the metadata have users, rights and quotas. */
     public static final int ACCESS = 4;
 
+    /** From this one on the metadata and the groups' log may hold the settings and values that Kafka accepts. */
+    public static final int KAFKA_PARITY = 5;
+
     static final Set<String> OPERATIONS_KEYS =
             Set.of(BrokerKeys.RACK, BrokerKeys.LOGGING_LEVEL, BrokerKeys.LOGGING_FORMAT);
 
     /** The last one that this build knows. */
-    public static final int LATEST = 4;
+    public static final int LATEST = 5;
 
     private MetadataVersion() {}
 }
