@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.lograft</groupId>
     <artifactId>lograft</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.3.0-SNAPSHOT</version>
   </parent>
   <artifactId>lograft-sdk</artifactId>
   <name>Lograft Java SDK with its libraries relocated</name>
