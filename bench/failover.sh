@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Measures how long clients cannot write when brokers are killed, paused, stopped, restarted or cut off: three brokers on
 # this machine, 1,000 records of 1 KiB a second on 6 partitions, replication factor 3, acks=all, flush.mode=commit.
-# Prints median, min and max of all runs. docs/measuring.md says what the figures mean.
+# Prints median, min and max of all runs. docs/guides/measuring.md says what the figures mean.
 #
 #   RUNS        runs of each event (10)
 #   CALM        seconds of load before each event, once the cluster is whole again (1.5)

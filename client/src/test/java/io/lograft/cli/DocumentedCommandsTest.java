@@ -36,7 +36,7 @@ class DocumentedCommandsTest {
     void blocksOfCommandsInTheDocumentsAreUnderstood() throws IOException {
         List<Path> pages =
                 new ArrayList<>(List.of(ROOT.resolve("README.md"), ROOT.resolve("clients-examples/README.md")));
-        try (Stream<Path> docs = Files.list(ROOT.resolve("docs"))) {
+        try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
             docs.filter(page -> page.toString().endsWith(".md")).forEach(pages::add);
         }
         int count = 0;
@@ -54,11 +54,11 @@ class DocumentedCommandsTest {
     @Test
     void thePageForUsersOfKafkaNamesCommandsThatThereAre() throws IOException {
         int count = 0;
-        for (String line : Files.readAllLines(ROOT.resolve("docs/kafka.md"))) {
+        for (String line : Files.readAllLines(ROOT.resolve("docs/reference/kafka-compatibility.md"))) {
             String[] cells = line.split(" \\| ", -1);
             Matcher code = CODE.matcher(cells[cells.length - 1]);
             while (line.startsWith("| ") && code.find()) {
-                count += assertUnderstood("docs/kafka.md", code.group(1));
+                count += assertUnderstood("docs/reference/kafka-compatibility.md", code.group(1));
             }
         }
         assertThat(count).isGreaterThan(12);

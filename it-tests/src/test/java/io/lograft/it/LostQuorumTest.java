@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster that has lost its metadata quorum comes back by the steps of docs/quorum.md, with every acknowledged record. */
+/**
+ * A cluster that has lost its metadata quorum comes back by the steps of docs/operations/quorum.md, with every
+ * acknowledged record.
+ */
 @Tag("it")
 class LostQuorumTest {
     @RegisterExtension

@@ -139,7 +139,8 @@ class PlantedTroublesTest {
             served.append(Prometheus.get("http://" + brokers.httpAddress(id) + "/metrics?detail=topic"));
         }
         assertThat(found("(?m)^(lograft_\\w+?)(_total|_count|_sum|_max)?[ {]", served.toString()))
-                .isEqualTo(found("`(lograft_\\w+)`", Files.readString(Shell.ROOT.resolve("docs/metrics.md"))));
+                .isEqualTo(found(
+                        "`(lograft_\\w+)`", Files.readString(Shell.ROOT.resolve("docs/reference/metrics.md"))));
         prometheus.finds("sum(lograft_topic_produced_records_total{topic='orders'}) == 5");
         String dashboard = Files.readString(Shell.ROOT.resolve("config/grafana/dashboards/lograft.json"));
         for (JsonElement panel :
@@ -185,7 +186,10 @@ class PlantedTroublesTest {
         operator.awaitsHealth();
     }
 
-    /** Returns once the election is on all disks. A disk that hangs during one is another trouble: see docs/quorum.md. */
+    /**
+     * Returns once the election is on all disks. A disk that hangs during one is another trouble: see
+     * docs/operations/quorum.md.
+     */
     private void makeController(int id) {
         operator.sees("metadata transfer-leader " + id, "the controller is broker " + id);
         operator.sees("topic alter orders -c retention.ms=" + id + "d", "changed topic");

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 
 /**
  * The fixed part of a record batch of format version 2, decoded. All numbers are big-endian; see
- * {@code docs/format/record-batch.md} for the layout, which is Kafka's published one.
+ * {@code docs/internals/format/record-batch.md} for the layout, which is Kafka's published one.
  *
  * @param baseOffset offset of the first record
  * @param sizeBytes size of the whole batch, the two leading fields (offset and length) included

@@ -2,7 +2,7 @@ package io.lograft.record;
 
 /**
  * The hash that gives a record with a key its partition: 32-bit MurmurHash2 with the seed of Kafka's Java client, so
- * that both clients put equal keys into equal partitions. Test vectors: {@code docs/format/record-batch.md}.
+ * that both clients put equal keys into equal partitions. Test vectors: {@code docs/internals/format/record-batch.md}.
  */
 public final class Murmur2 {
 

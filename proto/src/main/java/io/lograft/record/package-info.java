@@ -1,6 +1,7 @@
 /**
  * The record batch format, on the wire and on disk: version 2 of Kafka's published record batch layout, and the older
- * message formats 0 and 1 for reading. Broker and client share it; {@code docs/format/record-batch.md} has the grammar.
+ * message formats 0 and 1 for reading. Broker and client share it; {@code docs/internals/format/record-batch.md} has
+ * the grammar.
  *
  * <p>Writing: {@link io.lograft.record.BatchBuilder}. Reading: {@link io.lograft.record.BatchReader} walks batches,
  * {@link io.lograft.record.RecordCursor} the records of one, {@link io.lograft.record.LegacyCursor} the older formats.

@@ -12,10 +12,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The examples in {@code docs/format/record-batch.md} are true. */
+/** The examples in {@code docs/internals/format/record-batch.md} are true. */
 class RecordBatchDocumentTest {
 
-    private static final Path DOCUMENT = Path.of("../docs/format/record-batch.md");
+    private static final Path DOCUMENT = Path.of("../docs/internals/format/record-batch.md");
 
     @Test
     void theHexExampleIsTheBatchThatItDescribes() throws IOException {

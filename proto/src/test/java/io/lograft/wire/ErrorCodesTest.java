@@ -14,12 +14,12 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
- * Holds the enum of the model, the one of the .proto file and the table in {@code docs/errors.md} against each other.
- * Rewrite the table with {@code -Dlograft.rewrite=true}.
+ * Holds the enum of the model, the one of the .proto file and the table in {@code docs/reference/errors.md} against
+ * each other. Rewrite the table with {@code -Dlograft.rewrite=true}.
  */
 final class ErrorCodesTest {
     private static final Path PROTO = Path.of("src/main/proto/lograft/v1/common.proto");
-    private static final Path TABLE = Path.of("../docs/errors.md");
+    private static final Path TABLE = Path.of("../docs/reference/errors.md");
     private static final Pattern VALUE = Pattern.compile("  ERROR_CODE_([A-Z_]+) = (\\d+);");
     private static final Pattern COMMENT = Pattern.compile("  // ?(.*)");
     private static final Pattern TAGGED = Pattern.compile("\\[(retry|refresh|give up)\\] (.*)");

@@ -63,8 +63,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The rule of every Kafka request, applied to one call; {@code docs/security.md} has the same for people. A request
- * without one is refused.
+ * The rule of every Kafka request, applied to one call; {@code docs/operations/security.md} has the same for people. A
+ * request without one is refused.
  */
 record RequestRules(Call call) {
     /** The requests that a client needs in order to sign in. */

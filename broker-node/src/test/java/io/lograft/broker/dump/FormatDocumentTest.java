@@ -28,9 +28,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The bytes that {@code docs/format} shows are those that the broker writes. */
+/** The bytes that {@code docs/internals/format} shows are those that the broker writes. */
 final class FormatDocumentTest {
-    private static final Path DOCUMENTS = Path.of("../docs/format");
+    private static final Path DOCUMENTS = Path.of("../docs/internals/format");
 
     @TempDir
     private File root;

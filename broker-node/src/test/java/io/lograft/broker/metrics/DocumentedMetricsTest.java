@@ -31,13 +31,13 @@ class DocumentedMetricsTest {
         for (Field field : MetricNames.class.getFields()) {
             names.add((String) field.get(null));
         }
-        assertThat(found(METRIC, "docs/metrics.md")).isEqualTo(names);
+        assertThat(found(METRIC, "docs/reference/metrics.md")).isEqualTo(names);
     }
 
     @Test
     void eachAlertIsExplainedAndAsksForMetricsThatThereAre() throws IOException {
         String rules = "config/prometheus/lograft-rules.yml";
-        assertThat(found(ALERT, rules)).isNotEmpty().isEqualTo(found(ALERT, "docs/operations.md"));
-        assertThat(found(METRIC, "docs/metrics.md")).containsAll(found(METRIC, rules));
+        assertThat(found(ALERT, rules)).isNotEmpty().isEqualTo(found(ALERT, "docs/operations/monitoring.md"));
+        assertThat(found(METRIC, "docs/reference/metrics.md")).containsAll(found(METRIC, rules));
     }
 }

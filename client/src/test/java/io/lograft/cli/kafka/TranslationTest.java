@@ -192,7 +192,7 @@ class TranslationTest {
     @Test
     void commandsInTheDocumentsAreUnderstood() throws IOException {
         Matcher command = Pattern.compile("(?m)(?:^|[|] )bin/(kafka-(?!server)[a-z-]+)[.]sh (.*)$")
-                .matcher(Files.readString(Path.of("../docs/kafka.md")));
+                .matcher(Files.readString(Path.of("../docs/reference/kafka-compatibility.md")));
         int count = 0;
         while (command.find()) {
             assertThat(KafkaTools.translate(command.group(1), words(command.group(2)), SURROUNDINGS)

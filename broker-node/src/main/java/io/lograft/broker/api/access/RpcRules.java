@@ -43,7 +43,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The rule of every gRPC method; {@code docs/security.md} has the same for people. A method without one is refused. */
+/**
+ * The rule of every gRPC method; {@code docs/operations/security.md} has the same for people. A method without one is
+ * refused.
+ */
 final class RpcRules {
     private static final Map<String, RpcRule<?, ?>> RULES = new HashMap<>();
 

@@ -182,7 +182,7 @@ final class KafkaAddresses {
         if (!protocol.equalsIgnoreCase("PLAINTEXT")) {
             throw new IllegalArgumentException("listeners: " + name + " asks for " + protocol
                     + ", which is not set by listener here: write PLAINTEXT, and set security.dir,"
-                    + " with which every listener takes SSL and SASL_SSL alone (docs/security.md)");
+                    + " with which every listener takes SSL and SASL_SSL alone (docs/operations/security.md)");
         }
     }
 

@@ -22,7 +22,7 @@ final class KafkaSettings {
                     + " means all interfaces, and without this line only this machine can connect";
 
     private static final String NO_SECURITY =
-            "security.dir turns on TLS, SASL and rules at all listeners; see docs/security.md";
+            "security.dir turns on TLS, SASL and rules at all listeners; see docs/operations/security.md";
 
     /** Stands in an advice for the number that the setting has. */
     private static final String NUMBER = "<N>";
