@@ -51,7 +51,7 @@ WORKDIR /src
 COPY docker/java-runtime.sh docker/
 RUN docker/java-runtime.sh "$JAVA_HOME" /out/java
 COPY . .
-RUN mvn -B -q -DskipTests package -pl broker-node -am \
+RUN mvn -B -q -T 2 -Dmaven.test.skip=true package -pl broker-node -am \
     && tar -xzf "$(LOGRAFT_BUILD=never packaging/dist)" -C /out --strip-components=1
 
 FROM common

@@ -142,7 +142,9 @@ class LauncherTest {
 
     @ParameterizedTest
     @CsvSource({
-        "1, 512, -Xmx512m -XX:+UseSerialGC",
+        "0, 0, -Xmx512m -XX:+UseSerialGC",
+        "1, 512, -Xmx256m -XX:+UseSerialGC",
+        "1, 1024, -Xmx512m -XX:+UseSerialGC",
         "2, 24576, -Xmx1024m -XX:+UseSerialGC",
         "16, 8192, -Xmx1024m -XX:+UseSerialGC",
         "4, 16384, -Xmx2048m -XX:+UseG1GC",
