@@ -30,7 +30,7 @@ final class DefaultSettings {
         SortedMap<String, String> groups = new TreeMap<>();
         groups.put(
                 RuntimeSettings.GROUP_SESSION_MS,
-                Integer.toString(config.groups().settings().sessionMsDefault()));
+                Integer.toString(config.groups().settings().consumerSessionMs()));
         return new KafkaService.Defaults(topics, broker, groups);
     }
 

@@ -2,6 +2,7 @@ package io.lograft.broker.group;
 
 import io.lograft.broker.group.GroupRecord.Offset;
 import io.lograft.broker.group.GroupRequest.CommitOffsets;
+import io.lograft.broker.group.GroupRequest.CommitRules;
 import io.lograft.model.ErrorCode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -15,7 +16,8 @@ final class CommitHandler {
 
     /** {@code group} is null for a group that has offsets only, or does not exist yet. */
     static GroupReply commit(CommitOffsets request, Group group, GroupContext context) {
-        if (request.member().isOutsider()) {
+        boolean isOutsider = isOutsider(request, group);
+        if (isOutsider) {
             if (group != null && !group.isEmpty()) {
                 return new GroupReply.Refused(
                         ErrorCode.GROUP_NOT_EMPTY,
@@ -35,35 +37,59 @@ final class CommitHandler {
         List<GroupRecord> records = new ArrayList<>();
         List<GroupReply.CommitResult> results = new ArrayList<>();
         for (GroupRequest.OffsetCommit offset : request.offsets()) {
-            Optional<GroupReply.Refused> refusal = checked(offset, context)
-                    .or(() -> group == null || request.member().isOutsider()
-                            ? Optional.empty()
-                            : group.refusalToCommit(request, offset));
-            results.add(refusal.map(why -> new GroupReply.CommitResult(offset.partition(), why.code(), why.message()))
+            Optional<GroupReply.Refused> refusal = checked(offset, request.rules(), context)
+                    .or(() -> isOutsider ? Optional.empty() : group.refusalToCommit(request, offset));
+            results.add(refusal.map(why ->
+                            new GroupReply.CommitResult(offset.partition(), why.code(), why.message(), why.reason()))
                     .orElseGet(() -> new GroupReply.CommitResult(offset.partition(), ErrorCode.NONE, "")));
             if (refusal.isEmpty()) {
-                records.add(new Offset(
-                        request.groupId(),
-                        offset.partition(),
-                        Optional.of(new CommittedOffset(
-                                offset.offset(), offset.leaderEpoch(), offset.metadata(), context.wallMs()))));
+                records.add(
+                        new Offset(request.groupId(), offset.partition(), stored(offset, request.rules(), context)));
             }
         }
         context.append(records);
         return new GroupReply.Committed(results);
     }
 
-    private static Optional<GroupReply.Refused> checked(GroupRequest.OffsetCommit offset, GroupContext context) {
-        if (offset.offset() < 0) {
+    /** After {@code assign()} librdkafka commits with a member id that never joined. */
+    private static boolean isOutsider(CommitOffsets request, Group group) {
+        return request.member().isOutsider()
+                || (request.rules().areKafkas()
+                        && request.member().generation() < 0
+                        && (group == null || group.isEmpty()));
+    }
+
+    /**
+     * Older brokers would take a negative offset for a position. Until all are upgraded it removes the offset instead,
+     * which Kafka's clients read back as -1.
+     */
+    private static Optional<CommittedOffset> stored(
+            GroupRequest.OffsetCommit offset, CommitRules rules, GroupContext context) {
+        boolean isUpgraded = context.topics().hasKafkaParity();
+        if (offset.offset() < 0 && !isUpgraded) {
+            return Optional.empty();
+        }
+        return Optional.of(new CommittedOffset(
+                offset.offset(),
+                offset.leaderEpoch(),
+                offset.metadata(),
+                context.wallMs(),
+                isUpgraded ? rules.retentionMs() : 0));
+    }
+
+    private static Optional<GroupReply.Refused> checked(
+            GroupRequest.OffsetCommit offset, CommitRules rules, GroupContext context) {
+        if (offset.offset() < 0 && !rules.areKafkas()) {
             return Optional.of(
                     new GroupReply.Refused(ErrorCode.INVALID_REQUEST, "offset " + offset.offset() + " is negative"));
         }
         int metadataBytes = offset.metadata().getBytes(StandardCharsets.UTF_8).length;
         if (metadataBytes > context.settings().offsetMetadataBytesMax()) {
             return Optional.of(new GroupReply.Refused(
-                    ErrorCode.INVALID_REQUEST,
-                    "the text with the offset has " + metadataBytes + " bytes, at most "
-                            + context.settings().offsetMetadataBytesMax() + " are allowed"));
+                            ErrorCode.INVALID_REQUEST,
+                            "the text with the offset has " + metadataBytes + " bytes, at most "
+                                    + context.settings().offsetMetadataBytesMax() + " are allowed")
+                    .because(RefusalReason.METADATA_TOO_LARGE));
         }
         if (!context.topics().exists(offset.partition().topic())) {
             return Optional.of(new GroupReply.Refused(

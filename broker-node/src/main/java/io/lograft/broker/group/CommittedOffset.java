@@ -1,10 +1,26 @@
 package io.lograft.broker.group;
 
+import io.lograft.model.PartitionId;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
 /**
  * How far a group got in a partition.
  *
- * @param offset of the next record to read
+ * @param offset of the next record to read. Kafka's clients commit a negative one to give up their position
  * @param leaderEpoch of the last record read, -1 where it is not known
  * @param metadata any text of the client
+ * @param retentionMs how long after the commit the offset may expire; 0 for {@code offsets.retention.minutes}
  */
-public record CommittedOffset(long offset, int leaderEpoch, String metadata, long committedAtMs) {}
+public record CommittedOffset(long offset, int leaderEpoch, String metadata, long committedAtMs, long retentionMs) {
+    public CommittedOffset(long offset, int leaderEpoch, String metadata, long committedAtMs) {
+        this(offset, leaderEpoch, metadata, committedAtMs, 0);
+    }
+
+    /** Leaves out the negative offsets, which only Kafka's protocol shows. */
+    public static SortedMap<PartitionId, CommittedOffset> positions(SortedMap<PartitionId, CommittedOffset> offsets) {
+        SortedMap<PartitionId, CommittedOffset> positions = new TreeMap<>(offsets);
+        positions.values().removeIf(committed -> committed.offset() < 0);
+        return positions;
+    }
+}

@@ -19,7 +19,12 @@ final class CommittedOffsets {
     private final Map<String, SortedMap<PartitionId, Kept>> byGroup = new HashMap<>();
 
     /** {@code decidedMs} is monotonic, Long.MIN_VALUE for a commit that another coordinator decided. */
-    private record Kept(CommittedOffset committed, long decidedMs) {}
+    record Kept(CommittedOffset committed, long decidedMs) {
+        /** True if the commit was at these times or before, by both clocks. */
+        boolean isOlderThan(long wallBoundMs, long boundMs) {
+            return committed.committedAtMs() <= wallBoundMs && decidedMs <= boundMs;
+        }
+    }
 
     void replay(Offset record, long decidedMs) {
         if (record.committed().isPresent()) {
@@ -63,11 +68,15 @@ final class CommittedOffsets {
         return removal(groupId, (partition, kept) -> isTo.test(partition));
     }
 
-    /** The records that remove the offsets committed at this time or before, by both clocks. */
-    List<GroupRecord> removalOlderThan(String groupId, long wallBoundMs, long boundMs) {
-        return removal(
-                groupId,
-                (partition, kept) -> kept.committed().committedAtMs() <= wallBoundMs && kept.decidedMs() <= boundMs);
+    /** The records that remove the offsets for which the condition holds. */
+    List<GroupRecord> removal(String groupId, BiPredicate<PartitionId, Kept> isTo) {
+        List<GroupRecord> records = new ArrayList<>();
+        kept(groupId).forEach((partition, kept) -> {
+            if (isTo.test(partition, kept)) {
+                records.add(new Offset(groupId, partition, Optional.empty()));
+            }
+        });
+        return records;
     }
 
     /** The records that remove the offsets of such topics, of all groups. */
@@ -76,16 +85,6 @@ final class CommittedOffsets {
         for (String groupId : groups()) {
             records.addAll(removal(groupId, (partition, kept) -> isGone.test(partition.topic())));
         }
-        return records;
-    }
-
-    private List<GroupRecord> removal(String groupId, BiPredicate<PartitionId, Kept> isTo) {
-        List<GroupRecord> records = new ArrayList<>();
-        kept(groupId).forEach((partition, kept) -> {
-            if (isTo.test(partition, kept)) {
-                records.add(new Offset(groupId, partition, Optional.empty()));
-            }
-        });
         return records;
     }
 }

@@ -4,6 +4,7 @@ import io.lograft.broker.group.GroupRecord.GroupRemoved;
 import io.lograft.broker.group.GroupRecord.Offset;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -71,9 +72,7 @@ final class GroupExpiry {
         long boundMs = context.nowMs() - settings.offsetsRetentionMs();
         List<String> hadOffsets = offsets.groups();
         for (String groupId : hadOffsets) {
-            if (!groups.containsKey(groupId) || isForgotten(groupId, wallBoundMs, boundMs)) {
-                context.append(offsets.removalOlderThan(groupId, wallBoundMs, boundMs));
-            }
+            context.append(expiredOffsets(groupId, context));
         }
         for (String groupId : List.copyOf(groups.keySet())) {
             if (isForgotten(groupId, wallBoundMs, boundMs) && !offsets.hasAny(groupId)) {
@@ -84,6 +83,37 @@ final class GroupExpiry {
         hadOffsets.stream()
                 .filter(groupId -> !offsets.hasAny(groupId))
                 .forEach(groupId -> expired.add(groupId, context.nowMs()));
+    }
+
+    /**
+     * An offset expires only while no member reads its topic. In an empty group its retention time counts from when the
+     * last member left, unless the commit came with a retention time of its own.
+     */
+    private List<GroupRecord> expiredOffsets(String groupId, GroupContext context) {
+        Group group = groups.get(groupId);
+        Map<TopicId, Boolean> isUnread = new HashMap<>();
+        return offsets.removal(groupId, (partition, kept) -> {
+            long ownMs = kept.committed().retentionMs();
+            long retentionMs = ownMs > 0 ? ownMs : settings.offsetsRetentionMs();
+            long wallBoundMs = context.wallMs() - retentionMs;
+            long boundMs = context.nowMs() - retentionMs;
+            if (!kept.isOlderThan(wallBoundMs, boundMs)) {
+                return false;
+            }
+            if (group == null || group.isEmpty()) {
+                return group == null || ownMs > 0 || isForgotten(groupId, wallBoundMs, boundMs);
+            }
+            return isUnread.computeIfAbsent(partition.topic(), topic -> isUnsubscribed(groupId, topic, context));
+        });
+    }
+
+    /** A member that restarts must find its offsets again, so the group has to be at rest for a while. */
+    private boolean isUnsubscribed(String groupId, TopicId topic, GroupContext context) {
+        Group group = groups.get(groupId);
+        long restMs = Math.min(settings.offsetsRetentionMs(), FIRST_EXPIRY_MS);
+        return !group.mayRead(topic, context.topics())
+                && changedMs.getOrDefault(groupId, BEFORE_LOADING) <= context.nowMs() - restMs
+                && group.describe().isStable();
     }
 
     private boolean isForgotten(String groupId, long wallBoundMs, long boundMs) {

@@ -16,6 +16,11 @@ public record GroupOverview(
         members = List.copyOf(members);
     }
 
+    /** True if every member has its assignment. */
+    public boolean isStable() {
+        return state.equals("Stable");
+    }
+
     /** Whether it never had a member: offsets were committed for it by readers that are given their partitions. */
     public boolean hasOnlyOffsets() {
         return kind == GroupKind.CONSUMER && generation == 0 && members.isEmpty();

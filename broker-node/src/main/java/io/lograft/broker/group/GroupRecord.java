@@ -41,6 +41,29 @@ public sealed interface GroupRecord {
         public ClassicGeneration {
             members = List.copyOf(members);
         }
+
+        /** Counts only the bytes that members sent; the rest is short. */
+        public long sizeBytes() {
+            return members.stream()
+                    .mapToLong(
+                            member -> member.assignment().size() + GroupRequest.Protocol.sizeBytes(member.protocols()))
+                    .sum();
+        }
+
+        /** If the generation is larger than this, keeps only the chosen protocol of each member. */
+        public ClassicGeneration shrunkTo(int bytesMax) {
+            return sizeBytes() <= bytesMax
+                    ? this
+                    : new ClassicGeneration(
+                            protocolType,
+                            generationId,
+                            protocolName,
+                            leaderId,
+                            members.stream()
+                                    .map(member -> member.offeringOnly(protocolName))
+                                    .toList(),
+                            writtenAtMs);
+        }
     }
 
     /**
@@ -56,6 +79,17 @@ public sealed interface GroupRecord {
             long joinedAtMs) {
         public ClassicMemberState {
             protocols = List.copyOf(protocols);
+        }
+
+        private ClassicMemberState offeringOnly(String protocolName) {
+            return new ClassicMemberState(
+                    identity,
+                    timeouts,
+                    protocols.stream()
+                            .filter(protocol -> protocol.name().equals(protocolName))
+                            .toList(),
+                    assignment,
+                    joinedAtMs);
         }
     }
 

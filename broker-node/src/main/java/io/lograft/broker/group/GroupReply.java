@@ -3,6 +3,7 @@ package io.lograft.broker.group;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 
@@ -10,7 +11,21 @@ import java.util.SortedMap;
 public sealed interface GroupReply {
 
     /** Refused; nothing changed. */
-    record Refused(ErrorCode code, String message) implements GroupReply {}
+    record Refused(ErrorCode code, String message, Optional<RefusalReason> reason) implements GroupReply {
+        public Refused(ErrorCode code, String message) {
+            this(code, message, Optional.empty());
+        }
+
+        /** For a new member of a group that has no room. */
+        public static Refused groupFull(String groupId, int membersMax) {
+            return new Refused(ErrorCode.BUSY, "group '" + groupId + "' is full: group.max.size is " + membersMax)
+                    .because(RefusalReason.GROUP_FULL);
+        }
+
+        public Refused because(RefusalReason why) {
+            return new Refused(code, message, Optional.of(why));
+        }
+    }
 
     /** To Heartbeat, Leave, Delete, and to a ConsumerHeartbeat that leaves. */
     record Done() implements GroupReply {
@@ -52,7 +67,11 @@ public sealed interface GroupReply {
     }
 
     /** The outcome for one offset; {@link ErrorCode#NONE}: it is committed, or deleted. */
-    record CommitResult(PartitionId partition, ErrorCode code, String message) {}
+    record CommitResult(PartitionId partition, ErrorCode code, String message, Optional<RefusalReason> reason) {
+        public CommitResult(PartitionId partition, ErrorCode code, String message) {
+            this(partition, code, message, Optional.empty());
+        }
+    }
 
     /** To FetchOffsets. */
     record Offsets(SortedMap<PartitionId, CommittedOffset> offsets) implements GroupReply {}

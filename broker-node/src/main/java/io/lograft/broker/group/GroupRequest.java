@@ -36,7 +36,13 @@ public sealed interface GroupRequest {
     }
 
     /** A way to assign that a member of the classic protocol offers; in the order of its preference. */
-    record Protocol(String name, Bytes metadata) {}
+    record Protocol(String name, Bytes metadata) {
+        public static long sizeBytes(List<Protocol> protocols) {
+            return protocols.stream()
+                    .mapToLong(protocol -> protocol.name.length() + protocol.metadata.size())
+                    .sum();
+        }
+    }
 
     /** The classic protocol: ask for the assignment, and as the leader bring those of all. */
     record Sync(String groupId, MemberRef member, List<Assignment> assignments) implements GroupRequest {
@@ -107,9 +113,29 @@ public sealed interface GroupRequest {
     }
 
     /** How far the member got; from outside the group with {@link MemberRef#OUTSIDER}. */
-    record CommitOffsets(String groupId, MemberRef member, List<OffsetCommit> offsets) implements GroupRequest {
+    record CommitOffsets(String groupId, MemberRef member, List<OffsetCommit> offsets, CommitRules rules)
+            implements GroupRequest {
         public CommitOffsets {
             offsets = List.copyOf(offsets);
+        }
+
+        public CommitOffsets(String groupId, MemberRef member, List<OffsetCommit> offsets) {
+            this(groupId, member, offsets, CommitRules.NATIVE);
+        }
+    }
+
+    /**
+     * The rules by which a commit is judged.
+     *
+     * @param areKafkas true to accept what Kafka's clients rely on, and the native API refuses: a negative offset, ids
+     *     that come with a negative generation to an empty group, and any partition from a member with its current epoch
+     * @param retentionMs how long the offsets are kept; 0 for {@code offsets.retention.minutes}
+     */
+    record CommitRules(boolean areKafkas, long retentionMs) {
+        public static final CommitRules NATIVE = new CommitRules(false, 0);
+
+        public static CommitRules ofKafka(long retentionMs) {
+            return new CommitRules(true, Math.max(0, retentionMs));
         }
     }
 

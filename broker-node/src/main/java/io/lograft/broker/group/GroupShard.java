@@ -16,6 +16,7 @@ import io.lograft.model.PartitionId;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -189,7 +190,8 @@ public final class GroupShard {
                         ? new GroupReply.CommitResult(
                                 partition,
                                 ErrorCode.GROUP_NOT_EMPTY,
-                                "members of group '" + request.groupId() + "' read the topic: stop them first")
+                                "members of group '" + request.groupId() + "' read the topic: stop them first",
+                                Optional.of(RefusalReason.TOPIC_SUBSCRIBED))
                         : new GroupReply.CommitResult(partition, ErrorCode.NONE, ""))
                 .toList());
     }
@@ -248,10 +250,13 @@ public final class GroupShard {
         return listed.values();
     }
 
-    /** The same groups with their offsets. */
+    /** The same groups with their positions. */
     public Collection<GroupStanding> standings() {
         return list().stream()
-                .map(group -> new GroupStanding(group.groupId(), group.members().size(), offsets.of(group.groupId())))
+                .map(group -> new GroupStanding(
+                        group.groupId(),
+                        group.members().size(),
+                        CommittedOffset.positions(offsets.of(group.groupId()))))
                 .toList();
     }
 

@@ -15,6 +15,11 @@ public interface TopicCatalog {
         return true;
     }
 
+    /** True from metadata version 5 on, when every broker understands the records that came with it. */
+    default boolean hasKafkaParity() {
+        return true;
+    }
+
     Optional<Topic> find(String name);
 
     /** False where a topic was deleted, or recreated under another id. */

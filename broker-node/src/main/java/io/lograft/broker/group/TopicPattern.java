@@ -1,6 +1,5 @@
 package io.lograft.broker.group;
 
-import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import java.util.List;
@@ -14,7 +13,6 @@ import java.util.Optional;
 public final class TopicPattern {
     private static final int LENGTH_MAX = 1_000;
     private static final int EXPANDED_LENGTH_MAX = 10_000;
-    private static final Pattern REPEAT = Pattern.compile("\\{([0-9]{1,4})(?:,([0-9]{0,4}))?\\}");
 
     private TopicPattern() {}
 
@@ -24,10 +22,10 @@ public final class TopicPattern {
             return Optional.of("the topic pattern has " + pattern.length() + " characters, at most " + LENGTH_MAX
                     + " are allowed");
         }
-        long expanded = expandedLength(pattern);
+        long expanded = ExpandedLength.of(pattern, EXPANDED_LENGTH_MAX);
         if (expanded > EXPANDED_LENGTH_MAX) {
-            return Optional.of("topic pattern '" + pattern + "' repeats too much: written out it may have " + expanded
-                    + " characters, at most " + EXPANDED_LENGTH_MAX + " are allowed");
+            return Optional.of("topic pattern '" + pattern + "' repeats too much: written out it has at least "
+                    + expanded + " characters, at most " + EXPANDED_LENGTH_MAX + " are allowed");
         }
         try {
             Pattern.compile(pattern);
@@ -35,17 +33,6 @@ public final class TopicPattern {
         } catch (PatternSyntaxException bad) {
             return Optional.of("topic pattern '" + pattern + "' is no regular expression (RE2): " + bad.getMessage());
         }
-    }
-
-    /** An upper bound, as if every repeat were within all others; beyond the limit it is not exact. */
-    private static long expandedLength(String pattern) {
-        long expanded = pattern.length();
-        Matcher repeats = REPEAT.matcher(pattern);
-        while (expanded <= EXPANDED_LENGTH_MAX && repeats.find()) {
-            String most = repeats.group(2) == null || repeats.group(2).isEmpty() ? repeats.group(1) : repeats.group(2);
-            expanded *= Math.max(1, Integer.parseInt(most));
-        }
-        return expanded;
     }
 
     /** Names of topics that match as a whole; the pattern has no mistake. */

@@ -23,6 +23,7 @@ import org.apache.kafka.common.message.CreateAclsResponseData.AclCreationResult;
 import org.apache.kafka.common.message.DeleteAclsResponseData;
 import org.apache.kafka.common.message.DeleteAclsResponseData.DeleteAclsFilterResult;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.CreateAclsRequest;
@@ -62,7 +63,7 @@ record AclHandlers(KafkaCluster cluster, AccessChanges changes) {
         call.answerWith(changes.alter(call.caller(), rules, List.of()).thenApply(reply -> {
             response.results().stream()
                     .filter(result -> result.errorCode() == 0)
-                    .forEach(result -> result.setErrorCode(KafkaErrors.code(reply.error()))
+                    .forEach(result -> result.setErrorCode(KafkaErrors.code(ApiKeys.CREATE_ACLS, reply.error()))
                             .setErrorMessage(reply.isOk() ? null : reply.message()));
             return response;
         }));

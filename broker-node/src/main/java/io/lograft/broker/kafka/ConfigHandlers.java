@@ -24,6 +24,7 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Changes settings of topics, brokers and groups. */
 final class ConfigHandlers {
@@ -58,7 +59,7 @@ final class ConfigHandlers {
                     .thenApply(reply -> new AlterConfigsResponseData.AlterConfigsResourceResponse()
                             .setResourceType(resource.resourceType())
                             .setResourceName(resource.resourceName())
-                            .setErrorCode(KafkaErrors.code(reply.error()))
+                            .setErrorCode(KafkaErrors.code(ApiKeys.INCREMENTAL_ALTER_CONFIGS, reply.error()))
                             .setErrorMessage(reply.isOk() ? null : reply.message())));
         }
         call.answerWith(Call.all(results, all -> new AlterConfigsResponseData().setResponses(all)));
@@ -104,7 +105,7 @@ final class ConfigHandlers {
         return new IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse()
                 .setResourceType(resource.resourceType())
                 .setResourceName(resource.resourceName())
-                .setErrorCode(KafkaErrors.code(reply.error()))
+                .setErrorCode(KafkaErrors.code(ApiKeys.ALTER_CONFIGS, reply.error()))
                 .setErrorMessage(reply.isOk() ? null : reply.message());
     }
 

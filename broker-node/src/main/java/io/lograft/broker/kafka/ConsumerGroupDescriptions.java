@@ -20,6 +20,7 @@ import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Assignm
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.TopicPartitions;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -52,7 +53,7 @@ final class ConsumerGroupDescriptions implements RequestHandler {
     private DescribedGroup described(String groupId, GroupReply reply) {
         DescribedGroup answer = new DescribedGroup().setGroupId(groupId);
         if (!(reply instanceof GroupReply.Described found)) {
-            return answer.setErrorCode(MembershipHandlers.code(reply));
+            return answer.setErrorCode(KafkaErrors.code(ApiKeys.CONSUMER_GROUP_DESCRIBE, reply));
         }
         GroupOverview group = GroupAdminHandlers.asKafkaKnows(found.description());
         if (group.kind() != GroupKind.CONSUMER) {

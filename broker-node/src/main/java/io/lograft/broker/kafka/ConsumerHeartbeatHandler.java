@@ -3,13 +3,12 @@ package io.lograft.broker.kafka;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat.Part;
+import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.Subscription;
 import io.lograft.broker.group.Timeouts;
-import io.lograft.broker.group.TopicPattern;
 import io.lograft.broker.service.GroupCoordination;
 import io.lograft.metadata.control.RuntimeSettings;
-import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.EnumSet;
@@ -17,7 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -26,7 +24,7 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.Assignment;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.TopicPartitions;
-import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Serves members of groups whose partitions the coordinator assigns. */
 final class ConsumerHeartbeatHandler implements RequestHandler {
@@ -46,11 +44,6 @@ final class ConsumerHeartbeatHandler implements RequestHandler {
             request.setMemberId(UUID.randomUUID().toString());
         }
         String pattern = request.subscribedTopicRegex() == null ? "" : request.subscribedTopicRegex();
-        Optional<String> mistake = TopicPattern.mistake(pattern);
-        if (mistake.isPresent()) {
-            call.answer(refused(Errors.INVALID_REGULAR_EXPRESSION, mistake.get()));
-            return;
-        }
         GroupRequest.ConsumerHeartbeat heartbeat = new GroupRequest.ConsumerHeartbeat(
                 request.groupId(),
                 new MemberIdentity(
@@ -59,9 +52,7 @@ final class ConsumerHeartbeatHandler implements RequestHandler {
                         call.clientId(),
                         call.connection().clientHost()),
                 request.memberEpoch(),
-                new Timeouts(
-                        RuntimeSettings.groupSessionMs(cluster.image(), request.groupId()),
-                        Math.max(0, request.rebalanceTimeoutMs())),
+                new Timeouts(sessionMs(request.groupId()), Math.max(0, request.rebalanceTimeoutMs())),
                 new Subscription(
                         MembershipHandlers.orEmpty(request.serverAssignor()),
                         Objects.requireNonNullElse(request.subscribedTopicNames(), List.of()),
@@ -101,7 +92,10 @@ final class ConsumerHeartbeatHandler implements RequestHandler {
     private static ConsumerGroupHeartbeatResponseData answer(
             ConsumerGroupHeartbeatRequestData request, GroupReply reply) {
         return switch (reply) {
-            case GroupReply.Refused refused -> refused(error(refused.code()), refused.message());
+            case GroupReply.Refused refused ->
+                new ConsumerGroupHeartbeatResponseData()
+                        .setErrorCode(KafkaErrors.code(ApiKeys.CONSUMER_GROUP_HEARTBEAT, refused))
+                        .setErrorMessage(refused.message());
             case GroupReply.Assigned assigned ->
                 new ConsumerGroupHeartbeatResponseData()
                         .setMemberId(request.memberId())
@@ -125,19 +119,10 @@ final class ConsumerHeartbeatHandler implements RequestHandler {
         return List.copyOf(topics.values());
     }
 
-    private static ConsumerGroupHeartbeatResponseData refused(Errors error, String message) {
-        return new ConsumerGroupHeartbeatResponseData()
-                .setErrorCode(error.code())
-                .setErrorMessage(message);
-    }
-
-    /** By these a member joins again, or tries again; others end it. */
-    private static Errors error(ErrorCode code) {
-        return switch (code) {
-            case ILLEGAL_GENERATION -> Errors.FENCED_MEMBER_EPOCH;
-            case UNKNOWN_GROUP -> Errors.UNKNOWN_MEMBER_ID;
-            case BUSY -> Errors.COORDINATOR_LOAD_IN_PROGRESS;
-            default -> KafkaErrors.ofGroup(code);
-        };
+    /** The group's own session timeout, or else the broker's. */
+    private int sessionMs(String groupId) {
+        GroupSettings settings = groups.settings();
+        int ownMs = RuntimeSettings.groupSessionMs(cluster.image(), groupId);
+        return ownMs == 0 ? settings.consumerSessionMs() : ownMs;
     }
 }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Tells which broker coordinates a group. */
@@ -64,7 +65,8 @@ final class CoordinatorHandler implements RequestHandler {
                                 .setHost(address.get().host())
                                 .setPort(address.get().port());
             }
-            case Coordinator.Missing missing -> refused(key, KafkaErrors.of(missing.code()), missing.message());
+            case Coordinator.Missing missing ->
+                refused(key, KafkaErrors.of(ApiKeys.FIND_COORDINATOR, missing.code()), missing.message());
         };
     }
 

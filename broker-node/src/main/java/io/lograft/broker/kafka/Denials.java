@@ -27,7 +27,9 @@ final class Denials {
 
     /** For all that the request asks. */
     static ApiMessage of(Call call, ApiMessage request, Refusal why) {
-        Errors error = why.code() == ErrorCode.UNKNOWN_TOPIC ? Errors.UNKNOWN_TOPIC_ID : KafkaErrors.of(why.code());
+        Errors error = why.code() == ErrorCode.UNKNOWN_TOPIC
+                ? Errors.UNKNOWN_TOPIC_ID
+                : KafkaErrors.of(call.api(), why.code());
         ApiMessage denial = parsed(call, request)
                 .getErrorResponse(0, error.exception(why.message()))
                 .data();

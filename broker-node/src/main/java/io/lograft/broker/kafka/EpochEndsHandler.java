@@ -14,6 +14,7 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetFor
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Tells how far the records of former leaderships reach: consumers ask after a change, to see whether they read what is
@@ -53,7 +54,8 @@ final class EpochEndsHandler implements RequestHandler {
     private static void fill(EpochEndOffset answer, int leaderEpoch, OffsetFinding finding) {
         switch (finding) {
             case OffsetFinding.Found found -> answer.setLeaderEpoch(leaderEpoch).setEndOffset(found.offset());
-            case OffsetFinding.Refused refused -> answer.setErrorCode(OffsetsHandler.code(refused.code()));
+            case OffsetFinding.Refused refused ->
+                answer.setErrorCode(KafkaErrors.code(ApiKeys.OFFSET_FOR_LEADER_EPOCH, refused.code()));
         }
     }
 }

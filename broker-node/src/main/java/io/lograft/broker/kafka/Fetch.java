@@ -28,6 +28,7 @@ import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.LeaderIdAndEpoch;
 import org.apache.kafka.common.message.FetchResponseData.NodeEndpoint;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -163,7 +164,7 @@ final class Fetch {
 
     private void fail(PartitionData answer, ErrorCode code, Optional<BrokerId> leader, int leaderEpoch) {
         hasFailure = true;
-        answer.setErrorCode(KafkaErrors.ofFetch(code, call.version() >= TOPIC_IDS))
+        answer.setErrorCode(KafkaErrors.code(ApiKeys.FETCH, code, call.version() >= TOPIC_IDS))
                 .setRecords(LogSlices.NONE);
         boolean isHinted = code == ErrorCode.NOT_LEADER || code == ErrorCode.FENCED_LEADER_EPOCH;
         if (!isHinted || leader.isEmpty() || call.version() < LEADERS) {

@@ -5,6 +5,7 @@ import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.service.GroupCoordination;
+import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,7 @@ import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Lists, describes and deletes the groups that are coordinated here. */
@@ -36,7 +38,7 @@ final class GroupAdminHandlers {
         groups.list().whenComplete((found, failure) -> {
             ListGroupsResponseData response = new ListGroupsResponseData();
             if (failure != null) {
-                call.answer(response.setErrorCode(Errors.COORDINATOR_LOAD_IN_PROGRESS.code()));
+                call.answer(response.setErrorCode(KafkaErrors.code(call.api(), ErrorCode.COORDINATOR_NOT_AVAILABLE)));
                 return;
             }
             for (GroupOverview each : found) {
@@ -79,7 +81,7 @@ final class GroupAdminHandlers {
     private static DescribedGroup described(String groupId, GroupReply reply, boolean canBeUnknown) {
         DescribedGroup answer = new DescribedGroup().setGroupId(groupId);
         if (!(reply instanceof GroupReply.Described found)) {
-            short code = MembershipHandlers.code(reply);
+            short code = KafkaErrors.code(ApiKeys.DESCRIBE_GROUPS, reply);
             boolean isUnknown = code == Errors.GROUP_ID_NOT_FOUND.code();
             return answer.setGroupState(isUnknown ? "Dead" : "").setErrorCode(isUnknown && !canBeUnknown ? 0 : code);
         }
@@ -109,7 +111,7 @@ final class GroupAdminHandlers {
                 .map(group -> groups.handle(new GroupRequest.Delete(group), call.over())
                         .thenApply(reply -> new DeletableGroupResult()
                                 .setGroupId(group)
-                                .setErrorCode(MembershipHandlers.code(reply))))
+                                .setErrorCode(KafkaErrors.code(call.api(), reply))))
                 .toList();
         call.answerWith(Call.all(deleted, all -> {
             DeleteGroupsResponseData response = new DeleteGroupsResponseData();

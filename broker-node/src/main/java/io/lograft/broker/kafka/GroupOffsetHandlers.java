@@ -7,7 +7,6 @@ import io.lograft.broker.group.GroupRequest.MemberRef;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
 import io.lograft.broker.service.GroupCoordination;
 import io.lograft.metadata.image.TopicImage;
-import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -82,36 +81,17 @@ final class GroupOffsetHandlers {
                 request.memberId(),
                 MembershipHandlers.orEmpty(request.groupInstanceId()),
                 request.generationIdOrMemberEpoch());
-        call.answerWith(groups.handle(new GroupRequest.CommitOffsets(request.groupId(), member, offsets), call.over())
-                .thenApply(reply -> {
-                    for (int i = 0; i < answers.size(); i++) {
-                        answers.get(i)
-                                .setErrorCode(
-                                        reply instanceof GroupReply.Committed committed
-                                                ? result(
-                                                        offsets.get(i),
-                                                        committed
-                                                                .results()
-                                                                .get(i)
-                                                                .code())
-                                                : refusal(reply));
-                    }
-                    return response;
-                }));
-    }
-
-    /** To Kafka's clients, a commit from outside a group with members is that of an unknown member. */
-    private static short refusal(GroupReply reply) {
-        short code = MembershipHandlers.code(reply);
-        return code == Errors.NON_EMPTY_GROUP.code() ? Errors.UNKNOWN_MEMBER_ID.code() : code;
-    }
-
-    private static short result(OffsetCommit offset, ErrorCode code) {
-        if (code == ErrorCode.INVALID_REQUEST && offset.offset() >= 0) {
-            return Errors.OFFSET_METADATA_TOO_LARGE.code();
-        }
-        // Only KIP-848 groups refuse single partitions for an epoch, and they have their own code.
-        return code == ErrorCode.ILLEGAL_GENERATION ? Errors.STALE_MEMBER_EPOCH.code() : KafkaErrors.code(code);
+        GroupRequest commit = new GroupRequest.CommitOffsets(
+                request.groupId(), member, offsets, GroupRequest.CommitRules.ofKafka(request.retentionTimeMs()));
+        call.answerWith(groups.handle(commit, call.over()).thenApply(reply -> {
+            for (int i = 0; i < answers.size(); i++) {
+                short code = reply instanceof GroupReply.Committed committed
+                        ? KafkaErrors.code(call.api(), committed.results().get(i))
+                        : KafkaErrors.code(call.api(), reply);
+                answers.get(i).setErrorCode(code);
+            }
+            return response;
+        }));
     }
 
     private static short unknownTopic(Call call) {
@@ -134,8 +114,9 @@ final class GroupOffsetHandlers {
     }
 
     private OffsetFetchResponseGroup group(Call call, OffsetFetchRequestGroup asked, GroupReply reply) {
-        OffsetFetchResponseGroup answer =
-                new OffsetFetchResponseGroup().setGroupId(asked.groupId()).setErrorCode(MembershipHandlers.code(reply));
+        OffsetFetchResponseGroup answer = new OffsetFetchResponseGroup()
+                .setGroupId(asked.groupId())
+                .setErrorCode(KafkaErrors.code(call.api(), reply));
         if (answer.errorCode() != 0) {
             return answer;
         }
@@ -181,7 +162,7 @@ final class GroupOffsetHandlers {
                 .thenApply(reply -> {
                     OffsetFetchResponseData response = new OffsetFetchResponseData();
                     SortedMap<PartitionId, CommittedOffset> offsets = offsets(reply);
-                    short code = MembershipHandlers.code(reply);
+                    short code = KafkaErrors.code(call.api(), reply);
                     response.setErrorCode(code);
                     if (request.topics() == null) {
                         byTopic(offsets)

@@ -1,46 +1,180 @@
 package io.lograft.broker.kafka;
 
+import static org.apache.kafka.common.protocol.ApiKeys.CONSUMER_GROUP_DESCRIBE;
+import static org.apache.kafka.common.protocol.ApiKeys.CONSUMER_GROUP_HEARTBEAT;
+import static org.apache.kafka.common.protocol.ApiKeys.DELETE_GROUPS;
+import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_GROUPS;
+import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_QUORUM;
+import static org.apache.kafka.common.protocol.ApiKeys.FETCH;
+import static org.apache.kafka.common.protocol.ApiKeys.FIND_COORDINATOR;
+import static org.apache.kafka.common.protocol.ApiKeys.HEARTBEAT;
+import static org.apache.kafka.common.protocol.ApiKeys.INIT_PRODUCER_ID;
+import static org.apache.kafka.common.protocol.ApiKeys.JOIN_GROUP;
+import static org.apache.kafka.common.protocol.ApiKeys.LEAVE_GROUP;
+import static org.apache.kafka.common.protocol.ApiKeys.LIST_GROUPS;
+import static org.apache.kafka.common.protocol.ApiKeys.LIST_OFFSETS;
+import static org.apache.kafka.common.protocol.ApiKeys.OFFSET_COMMIT;
+import static org.apache.kafka.common.protocol.ApiKeys.OFFSET_DELETE;
+import static org.apache.kafka.common.protocol.ApiKeys.OFFSET_FETCH;
+import static org.apache.kafka.common.protocol.ApiKeys.OFFSET_FOR_LEADER_EPOCH;
+import static org.apache.kafka.common.protocol.ApiKeys.PRODUCE;
+import static org.apache.kafka.common.protocol.ApiKeys.SYNC_GROUP;
+
+import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.group.RefusalReason;
 import io.lograft.model.ErrorCode;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Our error codes in Kafka's words, chosen by what its clients do about them. */
+/**
+ * The one table of the error codes that Kafka's clients get. A client decides by the request and the code whether it
+ * retries or fails, so a code is chosen by what clients do about it in that request, not by its name. {@link #RULES}
+ * has the cases that depend on the request; all others have the code of the same meaning.
+ */
 final class KafkaErrors {
+    /** Trouble that passes by itself, and that any request can meet. */
+    static final Set<ErrorCode> TRANSIENT = EnumSet.of(
+            ErrorCode.BUSY,
+            ErrorCode.REQUEST_TIMED_OUT,
+            ErrorCode.UNAVAILABLE,
+            ErrorCode.OUTCOME_UNKNOWN,
+            ErrorCode.CONTROLLER_UNAVAILABLE,
+            ErrorCode.NOT_CONTROLLER,
+            ErrorCode.BROKER_FENCED);
+
+    private static final Set<ApiKeys> OFFSET_LOOKUPS = EnumSet.of(LIST_OFFSETS, OFFSET_FOR_LEADER_EPOCH);
+
+    /** Requests that go to the coordinator of a group. */
+    private static final Set<ApiKeys> TO_COORDINATOR = EnumSet.of(
+            JOIN_GROUP,
+            SYNC_GROUP,
+            HEARTBEAT,
+            LEAVE_GROUP,
+            CONSUMER_GROUP_HEARTBEAT,
+            OFFSET_COMMIT,
+            OFFSET_FETCH,
+            OFFSET_DELETE,
+            DESCRIBE_GROUPS,
+            CONSUMER_GROUP_DESCRIBE,
+            DELETE_GROUPS);
+
+    /** The first rule that fits counts. */
+    private static final List<Rule> RULES = List.of(
+            // By this code producers know that nothing was appended, and send again. An unknown producer is
+            // accepted then; by its own code many of them give up.
+            rule(PRODUCE, Errors.NOT_ENOUGH_REPLICAS, ErrorCode.BUSY, ErrorCode.UNKNOWN_PRODUCER),
+            rule(PRODUCE, Errors.INVALID_RECORD, ErrorCode.INVALID_REQUEST),
+            // Consumers throw every code at the application that they do not expect of a fetch.
+            new Rule(
+                    Set.of(FETCH),
+                    Errors.NOT_LEADER_OR_FOLLOWER,
+                    transientOr(
+                            ErrorCode.LEADER_NOT_AVAILABLE,
+                            ErrorCode.OFFSET_NOT_AVAILABLE,
+                            ErrorCode.STORAGE_ERROR,
+                            ErrorCode.DISK_FULL)),
+            // Clients that are older than OFFSET_NOT_AVAILABLE know this code too.
+            new Rule(
+                    OFFSET_LOOKUPS,
+                    Errors.LEADER_NOT_AVAILABLE,
+                    transientOr(ErrorCode.OFFSET_NOT_AVAILABLE, ErrorCode.STORAGE_ERROR, ErrorCode.DISK_FULL)),
+            // After the other codes about a coordinator, Java's producer looks for one of transactions.
+            new Rule(
+                    Set.of(INIT_PRODUCER_ID, LIST_GROUPS),
+                    Errors.COORDINATOR_LOAD_IN_PROGRESS,
+                    transientOr(ErrorCode.COORDINATOR_NOT_AVAILABLE)),
+            new Rule(Set.of(FIND_COORDINATOR), Errors.COORDINATOR_NOT_AVAILABLE, transientOr()),
+            // Java's consumer fails if SyncGroup, Heartbeat or LeaveGroup tell it that the coordinator is loading.
+            new Rule(
+                    Set.of(JOIN_GROUP, CONSUMER_GROUP_HEARTBEAT, OFFSET_COMMIT, OFFSET_FETCH),
+                    Errors.COORDINATOR_LOAD_IN_PROGRESS,
+                    Set.of(ErrorCode.BUSY)),
+            // COORDINATOR_NOT_AVAILABLE is fatal in OffsetFetch for Java before 3.9, and in JoinGroup for Sarama.
+            new Rule(TO_COORDINATOR, Errors.NOT_COORDINATOR, transientOr(ErrorCode.COORDINATOR_NOT_AVAILABLE)),
+            // To Kafka's clients, a commit from outside a group with members is that of an unknown member.
+            rule(OFFSET_COMMIT, Errors.UNKNOWN_MEMBER_ID, ErrorCode.GROUP_NOT_EMPTY),
+            // After these two a member joins again.
+            rule(CONSUMER_GROUP_HEARTBEAT, Errors.FENCED_MEMBER_EPOCH, ErrorCode.ILLEGAL_GENERATION),
+            rule(CONSUMER_GROUP_HEARTBEAT, Errors.UNKNOWN_MEMBER_ID, ErrorCode.UNKNOWN_GROUP),
+            // Retrying cannot help, and librdkafka retries every code in silence that it does not know as fatal.
+            rule(CONSUMER_GROUP_HEARTBEAT, Errors.GROUP_ID_NOT_FOUND, ErrorCode.INCONSISTENT_GROUP_PROTOCOL),
+            rule(
+                    CONSUMER_GROUP_HEARTBEAT,
+                    Errors.INVALID_REQUEST,
+                    ErrorCode.INVALID_SESSION_TIMEOUT,
+                    ErrorCode.INVALID_GROUP_ID,
+                    ErrorCode.INVALID_TOPIC_NAME),
+            // Every broker forwards to the controller, so a client has no other broker to look for.
+            new Rule(EnumSet.complementOf(EnumSet.of(DESCRIBE_QUORUM)), Errors.REQUEST_TIMED_OUT, transientOr()));
+
+    /** In these requests, these causes are answered with this code. */
+    private record Rule(Set<ApiKeys> requests, Errors sent, Set<ErrorCode> causes) {}
+
     private KafkaErrors() {}
 
-    static short code(ErrorCode code) {
-        return of(code).code();
+    private static Rule rule(ApiKeys request, Errors sent, ErrorCode... causes) {
+        return new Rule(Set.of(request), sent, Set.of(causes));
+    }
+
+    private static Set<ErrorCode> transientOr(ErrorCode... others) {
+        Set<ErrorCode> causes = EnumSet.copyOf(TRANSIENT);
+        causes.addAll(List.of(others));
+        return causes;
+    }
+
+    static Errors of(ApiKeys request, ErrorCode cause) {
+        if (cause == ErrorCode.NONE) {
+            return Errors.NONE;
+        }
+        for (Rule rule : RULES) {
+            if (rule.requests().contains(request) && rule.causes().contains(cause)) {
+                return rule.sent();
+            }
+        }
+        return ofSameMeaning(cause);
+    }
+
+    static short code(ApiKeys request, ErrorCode cause) {
+        return of(request, cause).code();
     }
 
     /** For a request whose newer versions name topics by their ids. */
-    static short code(ErrorCode code, boolean isById) {
-        return isById && code == ErrorCode.UNKNOWN_TOPIC ? Errors.UNKNOWN_TOPIC_ID.code() : code(code);
+    static short code(ApiKeys request, ErrorCode cause, boolean isById) {
+        return isById && cause == ErrorCode.UNKNOWN_TOPIC ? Errors.UNKNOWN_TOPIC_ID.code() : code(request, cause);
     }
 
-    /** For a batch that was refused. */
-    static short ofProduce(ErrorCode code, boolean isById) {
-        return switch (code) {
-            // By this code producers know that nothing was appended, and send again. An unknown producer is
-            // taken then; by its own code many of them give up.
-            case BUSY, UNKNOWN_PRODUCER -> Errors.NOT_ENOUGH_REPLICAS.code();
-            case INVALID_REQUEST -> Errors.INVALID_RECORD.code();
-            default -> code(code, isById);
+    /** The code of a coordinator's refusal; none for every other reply. */
+    static short code(ApiKeys request, GroupReply reply) {
+        return reply instanceof GroupReply.Refused refused
+                ? code(request, refused.code(), refused.reason())
+                : Errors.NONE.code();
+    }
+
+    static short code(ApiKeys request, GroupReply.CommitResult result) {
+        return code(request, result.code(), result.reason());
+    }
+
+    private static short code(ApiKeys request, ErrorCode cause, Optional<RefusalReason> reason) {
+        return reason.map(KafkaErrors::of).orElseGet(() -> of(request, cause)).code();
+    }
+
+    static Errors of(RefusalReason reason) {
+        return switch (reason) {
+            case GROUP_FULL -> Errors.GROUP_MAX_SIZE_REACHED;
+            case INSTANCE_ID_IN_USE -> Errors.UNRELEASED_INSTANCE_ID;
+            case UNKNOWN_ASSIGNOR -> Errors.UNSUPPORTED_ASSIGNOR;
+            case INVALID_PATTERN -> Errors.INVALID_REGULAR_EXPRESSION;
+            case METADATA_TOO_LARGE -> Errors.OFFSET_METADATA_TOO_LARGE;
+            case STALE_MEMBER_EPOCH -> Errors.STALE_MEMBER_EPOCH;
+            case TOPIC_SUBSCRIBED -> Errors.GROUP_SUBSCRIBED_TO_TOPIC;
         };
     }
 
-    /** For a partition that cannot be read. Consumers throw at the application what they do not expect of a fetch. */
-    static short ofFetch(ErrorCode code, boolean isById) {
-        return switch (code) {
-            case BUSY, LEADER_NOT_AVAILABLE, OFFSET_NOT_AVAILABLE -> Errors.NOT_LEADER_OR_FOLLOWER.code();
-            default -> code(code, isById);
-        };
-    }
-
-    /** For what a coordinator refused. Members try again only by the codes that speak of a coordinator. */
-    static Errors ofGroup(ErrorCode code) {
-        return of(code) == Errors.REQUEST_TIMED_OUT ? Errors.COORDINATOR_NOT_AVAILABLE : of(code);
-    }
-
-    static Errors of(ErrorCode code) {
+    private static Errors ofSameMeaning(ErrorCode code) {
         return switch (code) {
             case NONE -> Errors.NONE;
             case UNAUTHENTICATED -> Errors.SASL_AUTHENTICATION_FAILED;
@@ -58,7 +192,7 @@ final class KafkaErrors {
                     VOTER_NOT_CAUGHT_UP,
                     VOTER_CHANGE_IN_PROGRESS -> Errors.INVALID_REQUEST;
             case UNSUPPORTED_VERSION -> Errors.UNSUPPORTED_VERSION;
-            // Clients try both again; nothing was done.
+
             case BUSY, REQUEST_TIMED_OUT, UNAVAILABLE, OUTCOME_UNKNOWN, CONTROLLER_UNAVAILABLE ->
                 Errors.REQUEST_TIMED_OUT;
             case UNKNOWN_TOPIC, UNKNOWN_PARTITION -> Errors.UNKNOWN_TOPIC_OR_PARTITION;

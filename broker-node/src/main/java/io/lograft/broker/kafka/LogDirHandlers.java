@@ -26,6 +26,7 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Tells what is in this broker's log directories, and moves replicas between them. */
@@ -107,7 +108,7 @@ final class LogDirHandlers {
                         .map(partition -> move(topic.name(), partition, directory.path())
                                 .thenApply(reply -> new AlterReplicaLogDirPartitionResult()
                                         .setPartitionIndex(partition)
-                                        .setErrorCode(KafkaErrors.code(reply.error()))))
+                                        .setErrorCode(KafkaErrors.code(ApiKeys.ALTER_REPLICA_LOG_DIRS, reply.error()))))
                         .toList();
                 results.add(Call.all(
                         moved,

@@ -72,7 +72,7 @@ final class MembershipHandlers {
 
     private static JoinGroupResponseData joined(Call call, JoinGroupRequestData request, GroupReply reply) {
         if (!(reply instanceof GroupReply.Joined joined)) {
-            return notJoined(call, code(reply), request.memberId());
+            return notJoined(call, KafkaErrors.code(call.api(), reply), request.memberId());
         }
         JoinGroupResponseData response = new JoinGroupResponseData()
                 .setGenerationId(joined.generationId())
@@ -116,7 +116,7 @@ final class MembershipHandlers {
                     .setProtocolName(request.protocolName());
             return reply instanceof GroupReply.Synced synced
                     ? response.setAssignment(synced.assignment().toArray())
-                    : response.setErrorCode(code(reply)).setAssignment(new byte[0]);
+                    : response.setErrorCode(KafkaErrors.code(call.api(), reply)).setAssignment(new byte[0]);
         }));
     }
 
@@ -125,7 +125,7 @@ final class MembershipHandlers {
         MemberRef member =
                 new MemberRef(request.memberId(), orEmpty(request.groupInstanceId()), request.generationId());
         call.answerWith(groups.handle(new GroupRequest.Heartbeat(request.groupId(), member), call.over())
-                .thenApply(reply -> new HeartbeatResponseData().setErrorCode(code(reply))));
+                .thenApply(reply -> new HeartbeatResponseData().setErrorCode(KafkaErrors.code(call.api(), reply))));
     }
 
     void leave(Call call) {
@@ -150,7 +150,7 @@ final class MembershipHandlers {
     private static LeaveGroupResponseData left(List<LeaveGroupResponseData.MemberResponse> members) {
         for (LeaveGroupResponseData.MemberResponse member : members) {
             Errors error = Errors.forCode(member.errorCode());
-            if (error == Errors.NOT_COORDINATOR || error == Errors.COORDINATOR_NOT_AVAILABLE) {
+            if (error == Errors.NOT_COORDINATOR) {
                 return new LeaveGroupResponseData().setErrorCode(error.code());
             }
         }
@@ -159,13 +159,6 @@ final class MembershipHandlers {
 
     private CompletableFuture<Short> leave(Call call, String groupId, String memberId, String instanceId) {
         return groups.handle(new GroupRequest.Leave(groupId, new MemberRef(memberId, instanceId, -1)), call.over())
-                .thenApply(MembershipHandlers::code);
-    }
-
-    /** The code of a refusal; none for every other reply. */
-    static short code(GroupReply reply) {
-        return reply instanceof GroupReply.Refused refused
-                ? KafkaErrors.ofGroup(refused.code()).code()
-                : Errors.NONE.code();
+                .thenApply(reply -> KafkaErrors.code(call.api(), reply));
     }
 }

@@ -17,6 +17,7 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Tells brokers, topics and who leads their partitions. */
@@ -75,7 +76,8 @@ final class MetadataHandler implements RequestHandler {
         MetadataResponseTopic unknown =
                 new MetadataResponseTopic().setName(asked.name()).setTopicId(asked.topicId());
         if (refusal.isPresent()) {
-            return unknown.setErrorCode(KafkaErrors.code(refusal.get().code(), asked.name() == null));
+            return unknown.setErrorCode(
+                    KafkaErrors.code(ApiKeys.METADATA, refusal.get().code(), asked.name() == null));
         }
         if (asked.name() == null) {
             return unknown.setErrorCode(Errors.UNKNOWN_TOPIC_ID.code());

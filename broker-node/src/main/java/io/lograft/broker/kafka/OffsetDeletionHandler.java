@@ -4,7 +4,6 @@ import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.service.GroupCoordination;
 import io.lograft.metadata.image.TopicImage;
-import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,17 +54,14 @@ final class OffsetDeletionHandler implements RequestHandler {
         call.answerWith(groups.handle(new GroupRequest.DeleteOffsets(request.groupId(), partitions), call.over())
                 .thenApply(reply -> {
                     if (!(reply instanceof GroupReply.Committed deleted)) {
-                        return new OffsetDeleteResponseData().setErrorCode(MembershipHandlers.code(reply));
+                        return new OffsetDeleteResponseData().setErrorCode(KafkaErrors.code(call.api(), reply));
                     }
                     for (int i = 0; i < answers.size(); i++) {
                         answers.get(i)
-                                .setErrorCode(code(deleted.results().get(i).code()));
+                                .setErrorCode(KafkaErrors.code(
+                                        call.api(), deleted.results().get(i)));
                     }
                     return response;
                 }));
-    }
-
-    private static short code(ErrorCode result) {
-        return result == ErrorCode.GROUP_NOT_EMPTY ? Errors.GROUP_SUBSCRIBED_TO_TOPIC.code() : KafkaErrors.code(result);
     }
 }

@@ -4,7 +4,6 @@ import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.offset.OffsetFinding;
 import io.lograft.broker.service.offset.OffsetQuestion;
 import io.lograft.broker.service.offset.OffsetQuestion.Position;
-import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -90,13 +89,7 @@ final class OffsetsHandler implements RequestHandler {
                 answer.setOffset(found.offset())
                         .setTimestamp(found.timestampMs())
                         .setLeaderEpoch(call.version() >= LEADER_EPOCHS ? found.leaderEpoch() : -1);
-            case OffsetFinding.Refused refused -> answer.setErrorCode(code(refused.code()));
+            case OffsetFinding.Refused refused -> answer.setErrorCode(KafkaErrors.code(call.api(), refused.code()));
         }
-    }
-
-    /** Clients try again by this code, also those that are older than OFFSET_NOT_AVAILABLE. */
-    static short code(ErrorCode refused) {
-        boolean isPassing = refused == ErrorCode.BUSY || refused == ErrorCode.OFFSET_NOT_AVAILABLE;
-        return isPassing ? Errors.LEADER_NOT_AVAILABLE.code() : KafkaErrors.code(refused);
     }
 }

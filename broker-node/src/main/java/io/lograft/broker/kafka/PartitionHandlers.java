@@ -34,6 +34,7 @@ import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingPartitionReassignment;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingTopicReassignment;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Elects leaders, moves replicas, and tells which ones are on their way. */
@@ -99,7 +100,7 @@ final class PartitionHandlers {
     private static PartitionResult elected(int partition, CommandReply reply) {
         return new PartitionResult()
                 .setPartitionId(partition)
-                .setErrorCode(KafkaErrors.code(reply.error()))
+                .setErrorCode(KafkaErrors.code(ApiKeys.ELECT_LEADERS, reply.error()))
                 .setErrorMessage(reply.isOk() ? null : reply.message());
     }
 
@@ -159,7 +160,9 @@ final class PartitionHandlers {
         Map<String, ReassignableTopicResponse> topics = new TreeMap<>();
         for (PartitionChanges.Outcome outcome : outcomes) {
             if (!outcome.whole().isOk()) {
-                response.setErrorCode(KafkaErrors.code(outcome.whole().error()))
+                response.setErrorCode(KafkaErrors.code(
+                                ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
+                                outcome.whole().error()))
                         .setErrorMessage(outcome.whole().message());
             }
             outcome.partitions()

@@ -24,6 +24,7 @@ import org.apache.kafka.common.message.ProduceResponseData.LeaderIdAndEpoch;
 import org.apache.kafka.common.message.ProduceResponseData.NodeEndpoint;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
@@ -61,7 +62,8 @@ final class ProduceHandler implements RequestHandler {
                 if (refusal.isPresent()) {
                     answers.take(
                             at,
-                            Errors.forCode(KafkaErrors.code(refusal.get().code(), call.version() >= TOPIC_IDS)),
+                            Errors.forCode(KafkaErrors.code(
+                                    ApiKeys.PRODUCE, refusal.get().code(), call.version() >= TOPIC_IDS)),
                             refusal.get().message());
                 } else if (acks.isEmpty()) {
                     answers.take(at, Errors.INVALID_REQUIRED_ACKS, "acks is " + request.acks());
@@ -177,7 +179,7 @@ final class ProduceHandler implements RequestHandler {
 
         private void refuse(PartitionProduceResponse partition, ProduceOutcome.Refused refused) {
             partition
-                    .setErrorCode(KafkaErrors.ofProduce(refused.code(), call.version() >= TOPIC_IDS))
+                    .setErrorCode(KafkaErrors.code(ApiKeys.PRODUCE, refused.code(), call.version() >= TOPIC_IDS))
                     .setErrorMessage(refused.message());
             boolean isHinted = call.version() >= LEADER_HINTS
                     && (refused.code() == ErrorCode.NOT_LEADER || refused.code() == ErrorCode.FENCED_LEADER_EPOCH);

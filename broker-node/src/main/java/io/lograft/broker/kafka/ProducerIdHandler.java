@@ -1,6 +1,7 @@
 package io.lograft.broker.kafka;
 
 import io.lograft.broker.service.ProducerIds;
+import io.lograft.model.ErrorCode;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -28,7 +29,7 @@ final class ProducerIdHandler implements RequestHandler {
                                 ? new InitProducerIdResponseData()
                                         .setProducerId(id)
                                         .setProducerEpoch((short) 0)
-                                : failed(Errors.COORDINATOR_NOT_AVAILABLE)));
+                                : failed(KafkaErrors.of(call.api(), ErrorCode.CONTROLLER_UNAVAILABLE))));
     }
 
     private static InitProducerIdResponseData failed(Errors error) {

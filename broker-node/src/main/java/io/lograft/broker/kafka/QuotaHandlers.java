@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData.ComponentData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.requests.AlterClientQuotasRequest;
@@ -60,7 +61,8 @@ record QuotaHandlers(KafkaCluster cluster, AccessChanges changes) {
                                 .thenAccept(reply -> outcomes.put(
                                         change.entity(),
                                         new ApiError(
-                                                KafkaErrors.of(reply.error()), reply.isOk() ? null : reply.message()))))
+                                                KafkaErrors.of(ApiKeys.ALTER_CLIENT_QUOTAS, reply.error()),
+                                                reply.isOk() ? null : reply.message()))))
                         .toList(),
                 all -> AlterClientQuotasResponse.fromQuotaEntities(outcomes, 0).data()));
     }

@@ -18,6 +18,7 @@ import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTop
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTopicResult;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Deletes the oldest records of partitions that are led here. */
 final class RecordDeletionHandler implements RequestHandler {
@@ -75,7 +76,8 @@ final class RecordDeletionHandler implements RequestHandler {
             } else if (partition.isEmpty()) {
                 refuse(answer, leaderships.absence(id).code(), done);
             } else if (!partition.get().deleteRecords(before, timeoutMs, deleted -> {
-                answer.setErrorCode(KafkaErrors.code(deleted.code())).setLowWatermark(deleted.logStartOffset());
+                answer.setErrorCode(KafkaErrors.code(ApiKeys.DELETE_RECORDS, deleted.code()))
+                        .setLowWatermark(deleted.logStartOffset());
                 done.complete(null);
             })) {
                 refuse(answer, ErrorCode.BUSY, done);
@@ -85,7 +87,7 @@ final class RecordDeletionHandler implements RequestHandler {
     }
 
     private static void refuse(DeleteRecordsPartitionResult answer, ErrorCode code, CompletableFuture<Void> done) {
-        answer.setErrorCode(KafkaErrors.code(code));
+        answer.setErrorCode(KafkaErrors.code(ApiKeys.DELETE_RECORDS, code));
         done.complete(null);
     }
 }

@@ -272,7 +272,7 @@ record RequestRules(Call call) {
                                         .setCommittedOffset(-1)
                                         .setCommittedLeaderEpoch(-1)
                                         .setMetadata("")
-                                        .setErrorCode(KafkaErrors.code(why.code(), true)))));
+                                        .setErrorCode(KafkaErrors.code(call.api(), why.code(), true)))));
     }
 
     private void hideOffsets(OffsetFetchResponseGroup answer, boolean isOfAll) {
@@ -284,7 +284,7 @@ record RequestRules(Call call) {
                                         .setCommittedOffset(-1)
                                         .setCommittedLeaderEpoch(-1)
                                         .setMetadata("")
-                                        .setErrorCode(KafkaErrors.code(why.code(), true)))));
+                                        .setErrorCode(KafkaErrors.code(call.api(), why.code(), true)))));
     }
 
     private void describeConsumerGroups() {

@@ -19,6 +19,7 @@ import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData.U
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData.CredentialInfo;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData.DescribeUserScramCredentialsResult;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -82,7 +83,8 @@ record ScramHandlers(KafkaCluster cluster, AccessChanges changes) {
                             removed.stream()
                                     .map(each -> present(stored(call, user), scram(each.mechanism())))
                                     .toList())
-                    .thenApply(reply -> result.setErrorCode(KafkaErrors.code(reply.error()))
+                    .thenApply(reply -> result.setErrorCode(
+                                    KafkaErrors.code(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, reply.error()))
                             .setErrorMessage(reply.isOk() ? null : reply.message()));
         } catch (ApiException | IllegalArgumentException wrong) {
             Errors error = wrong instanceof ApiException ? Errors.forException(wrong) : Errors.UNACCEPTABLE_CREDENTIAL;

@@ -29,6 +29,7 @@ import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Makes topics, gives them more partitions, and deletes them. */
@@ -109,7 +110,7 @@ final class TopicHandlers {
     static short placementCode(CommandReply reply) {
         return switch (reply.error()) {
             case INVALID_REQUEST, UNKNOWN_BROKER, INELIGIBLE_REPLICA -> Errors.INVALID_REPLICA_ASSIGNMENT.code();
-            default -> KafkaErrors.code(reply.error());
+            default -> KafkaErrors.code(ApiKeys.CREATE_TOPICS, reply.error());
         };
     }
 
@@ -121,7 +122,7 @@ final class TopicHandlers {
     private CreatableTopicResult created(CreatableTopic topic, CommandReply reply) {
         CreatableTopicResult result = new CreatableTopicResult()
                 .setName(topic.name())
-                .setErrorCode(KafkaErrors.code(reply.error()))
+                .setErrorCode(KafkaErrors.code(ApiKeys.CREATE_TOPICS, reply.error()))
                 .setErrorMessage(reply.isOk() ? null : reply.message());
         return reply.result() instanceof CommandReply.TopicOutcome outcome
                 ? result.setTopicId(KafkaCluster.uuid(outcome.id()))
@@ -170,7 +171,7 @@ final class TopicHandlers {
             return CompletableFuture.completedFuture(result.setErrorCode(Errors.UNKNOWN_TOPIC_ID.code()));
         }
         return changes.delete(result.name())
-                .thenApply(reply -> result.setErrorCode(KafkaErrors.code(reply.error()))
+                .thenApply(reply -> result.setErrorCode(KafkaErrors.code(ApiKeys.DELETE_TOPICS, reply.error()))
                         .setErrorMessage(reply.isOk() ? null : reply.message()));
     }
 
@@ -183,7 +184,7 @@ final class TopicHandlers {
                             .setName(topic.name())
                             .setErrorCode(
                                     topic.assignments() == null
-                                            ? KafkaErrors.code(reply.error())
+                                            ? KafkaErrors.code(ApiKeys.CREATE_PARTITIONS, reply.error())
                                             : placementCode(reply))
                             .setErrorMessage(reply.isOk() ? null : reply.message())));
         }

@@ -3,6 +3,7 @@ package io.lograft.broker.service;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
+import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.runtime.CoordinatorRuntime;
 import io.lograft.broker.group.runtime.OffsetsTopic;
 import io.lograft.metadata.command.CommandReply;
@@ -29,6 +30,10 @@ public final class GroupCoordination {
         this.barrier = barrier;
     }
 
+    public GroupSettings settings() {
+        return coordinators.settings();
+    }
+
     /** The coordinator of a group, or why there is none. */
     public sealed interface Coordinator {
         record Found(BrokerId broker) implements Coordinator {}
@@ -44,8 +49,7 @@ public final class GroupCoordination {
         }
         return topic.ensure()
                 .thenApply(reply -> reply.isOk() ? leader(groupId) : missing("no group can be kept yet: " + why(reply)))
-                .exceptionally(
-                        failure -> new Coordinator.Missing(ErrorCode.INTERNAL, String.valueOf(failure.getMessage())));
+                .exceptionally(failure -> missing("no group can be kept yet: " + failure.getMessage()));
     }
 
     private static String why(CommandReply reply) {

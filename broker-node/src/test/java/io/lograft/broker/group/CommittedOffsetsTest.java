@@ -61,9 +61,12 @@ class CommittedOffsetsTest {
     @Test
     void anOffsetIsOldOnlyIfItIsByBothClocks() {
         offsets.replay(committed("a", ORDERS, 0, 5, 100), 1_000);
-        assertThat(offsets.removalOlderThan("a", 100, 999)).isEmpty();
-        assertThat(offsets.removalOlderThan("a", 99, 1_000)).isEmpty();
-        assertThat(offsets.removalOlderThan("a", 100, 1_000)).hasSize(1);
+        assertThat(offsets.removal("a", (partition, kept) -> kept.isOlderThan(100, 999)))
+                .isEmpty();
+        assertThat(offsets.removal("a", (partition, kept) -> kept.isOlderThan(99, 1_000)))
+                .isEmpty();
+        assertThat(offsets.removal("a", (partition, kept) -> kept.isOlderThan(100, 1_000)))
+                .hasSize(1);
     }
 
     @Test
@@ -72,8 +75,10 @@ class CommittedOffsetsTest {
         offsets.replay(committed("a", RETURNS, 1, 5, 101), Long.MIN_VALUE);
         offsets.replay(committed("b", RETURNS, 0, 5, 100), Long.MIN_VALUE);
         assertThat(offsets.removal("a")).isEqualTo(List.of(removed("a", ORDERS, 0), removed("a", RETURNS, 1)));
-        assertThat(offsets.removalOlderThan("a", 99, 0)).isEmpty();
-        assertThat(offsets.removalOlderThan("a", 100, 0)).isEqualTo(List.of(removed("a", ORDERS, 0)));
+        assertThat(offsets.removal("a", (partition, kept) -> kept.isOlderThan(99, 0)))
+                .isEmpty();
+        assertThat(offsets.removal("a", (partition, kept) -> kept.isOlderThan(100, 0)))
+                .isEqualTo(List.of(removed("a", ORDERS, 0)));
         assertThat(offsets.removalOfTopics(RETURNS::equals))
                 .isEqualTo(List.of(removed("a", RETURNS, 1), removed("b", RETURNS, 0)));
         assertThat(offsets.removal("c")).isEmpty();

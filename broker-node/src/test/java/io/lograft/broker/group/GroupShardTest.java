@@ -34,7 +34,11 @@ class GroupShardTest {
             new GroupSettings(1_000, 60_000, 10_000, 30_000, 50, 4, 10, RETENTION_MS);
 
     /** Topics that exist. */
-    private record Catalog(Set<TopicId> topics) implements TopicCatalog {
+    private record Catalog(Set<TopicId> topics, boolean hasKafkaParity) implements TopicCatalog {
+        Catalog(Set<TopicId> topics) {
+            this(topics, true);
+        }
+
         @Override
         public List<String> names() {
             return List.of();
@@ -247,6 +251,74 @@ class GroupShardTest {
         assertThat(((GroupReply.Committed) reply).results().get(5).message()).contains("12 bytes", "10");
         assertThat(((GroupReply.Offsets) ask(new FetchOffsets("g"))).offsets().keySet())
                 .containsExactly(new PartitionId(ORDERS, 0), new PartitionId(ORDERS, 10));
+    }
+
+    private GroupReply commitAsKafkaClient(MemberRef member, long retentionMs, OffsetCommit... offsets) {
+        return ask(new CommitOffsets("g", member, List.of(offsets), GroupRequest.CommitRules.ofKafka(retentionMs)));
+    }
+
+    @Test
+    void aNegativeOffsetOfKafkasClientsIsStoredButIsNoPosition() {
+        commitFromOutside("g", orders(0, 7), orders(1, 8));
+        commitAsKafkaClient(MemberRef.OUTSIDER, -1, orders(0, -2));
+        load();
+
+        assertThat(((GroupReply.Offsets) ask(new FetchOffsets("g"))).offsets().values())
+                .extracting(CommittedOffset::offset)
+                .containsExactly(-2L, 8L);
+        assertThat(shard.standings())
+                .singleElement()
+                .satisfies(group -> assertThat(group.offsets()).containsOnlyKeys(new PartitionId(ORDERS, 1)));
+    }
+
+    @Test
+    void beforeTheMetadataUpgradeNothingIsWrittenThatOlderBrokersWouldMisread() {
+        catalog = new Catalog(catalog.topics(), false);
+        load();
+        commitFromOutside("g", orders(0, 7));
+        commitAsKafkaClient(MemberRef.OUTSIDER, 5_000, orders(0, -2), orders(1, 8));
+
+        assertThat(((GroupReply.Offsets) ask(new FetchOffsets("g"))).offsets().values())
+                .containsExactly(new CommittedOffset(8, 5, "text", 1_001_000));
+    }
+
+    @Test
+    void aKafkaClientThatNeverJoinedCommitsWhateverIdsItHas() {
+        for (MemberRef member : List.of(new MemberRef("made-up", "", -1), new MemberRef("", "host-1", -1))) {
+            assertThat(commitAsKafkaClient(member, -1, orders(0, 7))).isInstanceOf(GroupReply.Committed.class);
+            assertRefused(ask(new CommitOffsets("g", member, List.of(orders(0, 8)))), ErrorCode.UNKNOWN_MEMBER);
+        }
+        heartbeat("g", "m", ConsumerHeartbeat.JOINING);
+        assertRefused(
+                commitAsKafkaClient(new MemberRef("made-up", "", -1), -1, orders(0, 9)), ErrorCode.UNKNOWN_MEMBER);
+    }
+
+    @Test
+    void anOffsetWithARetentionTimeOfItsOwnExpiresByThat() {
+        commitAsKafkaClient(MemberRef.OUTSIDER, RETENTION_MS / 2, orders(0, 7));
+        commitAsKafkaClient(MemberRef.OUTSIDER, -1, orders(1, 7));
+        commitAsKafkaClient(MemberRef.OUTSIDER, 2 * RETENTION_MS, orders(2, 7));
+        load();
+
+        passAndTick(RETENTION_MS / 2);
+        assertThat(committed("g")).extracting(PartitionId::partition).containsExactly(1, 2);
+        passAndTick(RETENTION_MS / 2);
+        assertThat(committed("g")).extracting(PartitionId::partition).containsExactly(2);
+        passAndTick(RETENTION_MS);
+        assertThat(committed("g")).isEmpty();
+    }
+
+    @Test
+    void aLiveGroupLosesTheOffsetsOfTopicsThatItNoLongerSubscribesTo() {
+        PartitionId returned = new PartitionId(RETURNS, 2);
+        commitFromOutside("g", orders(1, 7), new OffsetCommit(returned, 8, 5, ""));
+        passAndTick(RETENTION_MS - 60_000);
+        heartbeat("g", "m", ConsumerHeartbeat.JOINING);
+
+        passAndTick(120_000);
+        assertThat(committed("g")).as("more members may be starting").contains(returned);
+        passAndTick(600_000);
+        assertThat(committed("g")).containsExactly(new PartitionId(ORDERS, 1));
     }
 
     // ---- describe, list, delete

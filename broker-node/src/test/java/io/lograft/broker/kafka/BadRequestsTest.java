@@ -234,12 +234,6 @@ final class BadRequestsTest {
                 Errors.UNKNOWN_MEMBER_ID,
                 (SyncGroupRequestData r) -> r.setGroupId("none").setMemberId("nobody"));
         bad(
-                "a committed offset below 0",
-                ApiKeys.OFFSET_COMMIT,
-                Errors.INVALID_REQUEST,
-                (OffsetCommitRequestData r) ->
-                        r.topics().getFirst().partitions().getFirst().setCommittedOffset(-5));
-        bad(
                 "a commit with a long text",
                 ApiKeys.OFFSET_COMMIT,
                 Errors.OFFSET_METADATA_TOO_LARGE,

@@ -2,9 +2,12 @@ package io.lograft.broker.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.fuzz.FuzzedBroker;
 import java.util.List;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
@@ -52,5 +55,53 @@ final class ConsumerHeartbeatTest {
                 .setMemberId("one")
                 .setMemberEpoch(joined.memberEpoch()));
         assertThat(next).isEqualTo(joined);
+    }
+
+    private Errors error(ConsumerGroupHeartbeatRequestData request) {
+        return Errors.forCode(ask(request.setSubscribedTopicNames(List.of(ServedBroker.TOPIC)))
+                .errorCode());
+    }
+
+    @Test
+    void aSecondMemberWithAnInstanceIdIsToldThatItLost() {
+        assertThat(error(joining().setInstanceId("host-1"))).isEqualTo(Errors.NONE);
+        assertThat(error(joining().setMemberId("two").setInstanceId("host-1")))
+                .isEqualTo(Errors.UNRELEASED_INSTANCE_ID);
+        assertThat(error(joining().setMemberEpoch(1))).isEqualTo(Errors.NONE);
+        assertThat(error(joining().setMemberId("two").setInstanceId("host-1")))
+                .isEqualTo(Errors.UNRELEASED_INSTANCE_ID);
+    }
+
+    @Test
+    void anUnknownAssignorIsCalledSo() {
+        assertThat(error(joining().setServerAssignor("fancy"))).isEqualTo(Errors.UNSUPPORTED_ASSIGNOR);
+    }
+
+    @Test
+    void aMemberWithItsCurrentEpochCommitsAnyPartition() {
+        int epoch = ask(joining().setSubscribedTopicNames(List.of("other"))).memberEpoch();
+
+        assertThat(commit("one", epoch, 5)).isEqualTo(Errors.NONE);
+        assertThat(commit("one", epoch - 1, 5)).isEqualTo(Errors.STALE_MEMBER_EPOCH);
+        assertThat(commit("one", epoch + 1, 5)).isEqualTo(Errors.STALE_MEMBER_EPOCH);
+    }
+
+    @Test
+    void aConsumerThatOnlyAssignsCommitsAndGivesUpItsPosition() {
+        assertThat(commit("made-up", -1, 5)).isEqualTo(Errors.NONE);
+        assertThat(commit("made-up", -1, -2)).isEqualTo(Errors.NONE);
+    }
+
+    private Errors commit(String memberId, int epoch, long offset) {
+        OffsetCommitRequestData request = new OffsetCommitRequestData()
+                .setGroupId("readers")
+                .setMemberId(memberId)
+                .setGenerationIdOrMemberEpoch(epoch)
+                .setTopics(List.of(new OffsetCommitRequestData.OffsetCommitRequestTopic()
+                        .setTopicId(KafkaCluster.uuid(FuzzedBroker.TOPIC))
+                        .setPartitions(List.of(new OffsetCommitRequestData.OffsetCommitRequestPartition()
+                                .setCommittedOffset(offset)))));
+        OffsetCommitResponseData answer = (OffsetCommitResponseData) broker.ask(ApiKeys.OFFSET_COMMIT, request);
+        return Errors.forCode(answer.topics().getFirst().partitions().getFirst().errorCode());
     }
 }

@@ -99,8 +99,7 @@ final class GroupResponses {
 
     static FetchOffsetsResponse offsets(GroupReply reply) {
         FetchOffsetsResponse.Builder response = FetchOffsetsResponse.newBuilder();
-        ((GroupReply.Offsets) reply)
-                .offsets()
+        CommittedOffset.positions(((GroupReply.Offsets) reply).offsets())
                 .forEach((partition, offset) -> response.addOffsets(message(partition, offset)));
         return response.build();
     }

@@ -218,7 +218,10 @@ final class ConfigAssembly {
                 values.value(ConfigKeys.GROUP_MEMBERS_MAX),
                 values.value(ConfigKeys.OFFSET_METADATA_BYTES_MAX),
                 Duration.ofMinutes(values.value(ConfigKeys.OFFSETS_RETENTION_MINUTES))
-                        .toMillis());
+                        .toMillis(),
+                values.value(ConfigKeys.MESSAGE_BYTES_MAX),
+                standard.consumerSessionMs(),
+                standard.migration());
         return new GroupConfig(
                 settings,
                 values.value(ConfigKeys.OFFSETS_PARTITIONS),

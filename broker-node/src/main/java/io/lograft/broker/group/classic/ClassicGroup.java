@@ -121,13 +121,14 @@ public final class ClassicGroup implements Group {
 
     @Override
     public boolean mayRead(TopicId topic, TopicCatalog topics) {
-        return members.all().stream()
-                .flatMap(member -> member.protocols().stream())
-                .anyMatch(protocol -> ConsumerBytes.topics(protocol.metadata())
-                        .filter(names -> names.stream()
-                                .flatMap(name -> topics.find(name).stream())
-                                .noneMatch(known -> known.id().equals(topic)))
-                        .isEmpty());
+        return !rebalance.protocolType().equals("consumer")
+                || members.all().stream()
+                        .flatMap(member -> member.protocols().stream())
+                        .anyMatch(protocol -> ConsumerBytes.topics(protocol.metadata())
+                                .filter(names -> names.stream()
+                                        .flatMap(name -> topics.find(name).stream())
+                                        .noneMatch(known -> known.id().equals(topic)))
+                                .isEmpty());
     }
 
     @Override

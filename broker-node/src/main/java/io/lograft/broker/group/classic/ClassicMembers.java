@@ -238,7 +238,10 @@ final class ClassicMembers {
             ClassicMember member = find(state.identity().memberId())
                     .orElseGet(() -> new ClassicMember(
                             state.identity(), state.joinedAtMs(), state.timeouts(), state.protocols()));
-            member.offers(state.timeouts(), state.protocols());
+            // The record may have fewer protocols than the member has offered here.
+            if (!member.hasMadeContact()) {
+                member.offers(state.timeouts(), state.protocols());
+            }
             member.assign(state.assignment());
             members.add(member);
         }

@@ -9,7 +9,6 @@ import io.lograft.broker.group.GroupRequest.Protocol;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.Timeouts;
-import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Optional;
@@ -119,7 +118,7 @@ final class JoinHandler {
         members.replace(former, member);
         rebalance.isFor(request.protocolType());
         ClassicGeneration generation = rebalance.generation(members.assignments(), context);
-        if (!takesOver || Rebalance.bytesOf(generation) > Rebalance.GENERATION_BYTES_MAX) {
+        if (!takesOver || generation.sizeBytes() > context.settings().generationBytesMax()) {
             await(requestId, member, context);
             return;
         }
@@ -224,9 +223,6 @@ final class JoinHandler {
     private Optional<Refused> full(Join request, GroupSettings settings) {
         return members.size() < settings.membersMax()
                 ? Optional.empty()
-                : Optional.of(new Refused(
-                        ErrorCode.BUSY,
-                        "group '" + request.groupId() + "' has " + Amount.of(members.size(), "member") + ", at most "
-                                + settings.membersMax() + " are allowed"));
+                : Optional.of(Refused.groupFull(request.groupId(), settings.membersMax()));
     }
 }

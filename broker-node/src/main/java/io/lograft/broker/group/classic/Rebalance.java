@@ -4,7 +4,6 @@ import io.lograft.broker.group.Bytes;
 import io.lograft.broker.group.GroupContext;
 import io.lograft.broker.group.GroupRecord.ClassicGeneration;
 import io.lograft.broker.group.GroupRecord.ClassicGroup;
-import io.lograft.broker.group.GroupRecord.ClassicMemberState;
 import io.lograft.broker.group.GroupReply.Joined;
 import io.lograft.broker.group.GroupReply.JoinedMember;
 import io.lograft.broker.group.GroupReply.Synced;
@@ -27,9 +26,6 @@ import java.util.Map;
  * <p>Owned by: the shard's loop.
  */
 final class Rebalance {
-    /** A generation is one record, which has to find room in a batch of the default {@code message.max.bytes}. */
-    static final int GENERATION_BYTES_MAX = 900_000;
-
     private final String groupId;
     private final ClassicMembers members;
     private ClassicState state = ClassicState.EMPTY;
@@ -208,27 +204,16 @@ final class Rebalance {
 
     // ---- assigning
 
-    /** The generation as it would be with these assignments. */
+    /** The generation as it would be written with these assignments. */
     ClassicGeneration generation(Map<String, Bytes> assignments, GroupContext context) {
         return new ClassicGeneration(
-                protocolType,
-                generationId,
-                protocolName,
-                members.leaderId(),
-                members.states(assignments),
-                context.wallMs());
-    }
-
-    /** Counts only the bytes that members sent; the rest is short. */
-    static long bytesOf(ClassicGeneration generation) {
-        long bytes = 0;
-        for (ClassicMemberState member : generation.members()) {
-            bytes += member.assignment().size();
-            for (Protocol protocol : member.protocols()) {
-                bytes += protocol.name().length() + protocol.metadata().size();
-            }
-        }
-        return bytes;
+                        protocolType,
+                        generationId,
+                        protocolName,
+                        members.leaderId(),
+                        members.states(assignments),
+                        context.wallMs())
+                .shrunkTo(context.settings().generationBytesMax());
     }
 
     /** Writes a generation of the members that there are, and tells those that wait for it. */

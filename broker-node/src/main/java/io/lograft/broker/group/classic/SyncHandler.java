@@ -66,13 +66,14 @@ final class SyncHandler {
             }
         }
         ClassicGeneration generation = rebalance.generation(assignments, context);
-        long bytes = Rebalance.bytesOf(generation);
-        if (bytes > Rebalance.GENERATION_BYTES_MAX) {
+        long bytes = generation.sizeBytes();
+        int bytesMax = context.settings().generationBytesMax();
+        if (bytes > bytesMax) {
             context.refuse(
                     requestId,
                     ErrorCode.RECORD_TOO_LARGE,
                     "subscriptions and assignments of the " + members.size() + " members have " + bytes
-                            + " bytes, at most " + Rebalance.GENERATION_BYTES_MAX + " are allowed");
+                            + " bytes, at most " + bytesMax + " are allowed (message.max.bytes)");
             return;
         }
         leader.waitForSync(requestId, context);

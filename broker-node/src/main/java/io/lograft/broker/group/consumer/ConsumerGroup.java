@@ -12,6 +12,7 @@ import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupRequest.CommitOffsets;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
+import io.lograft.broker.group.RefusalReason;
 import io.lograft.broker.group.TopicCatalog;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -102,32 +103,35 @@ public final class ConsumerGroup implements Group {
                         .members()
                         .find(ref.memberId())
                         .filter(member -> ref.generation() > member.state().memberEpoch())
-                        .map(member -> new Refused(
-                                ErrorCode.ILLEGAL_GENERATION,
-                                "member '" + ref.memberId() + "' has epoch "
-                                        + member.state().memberEpoch() + ", not " + ref.generation())));
+                        .map(member -> stale("member '" + ref.memberId() + "' has epoch "
+                                + member.state().memberEpoch() + ", not " + ref.generation())));
     }
 
     @Override
     public Optional<Refused> refusalToCommit(CommitOffsets request, OffsetCommit offset) {
         PartitionId partition = offset.partition();
         Member member = membership.members().find(request.member().memberId()).orElseThrow();
+        if (request.rules().areKafkas()
+                && request.member().generation() == member.state().memberEpoch()) {
+            return Optional.empty();
+        }
         if (!member.holds(partition)) {
-            return Optional.of(new Refused(
-                    ErrorCode.ILLEGAL_GENERATION, "member '" + member.id() + "' does not hold " + partition));
+            return Optional.of(stale("member '" + member.id() + "' does not hold " + partition));
         }
         int since = member.heldSinceEpoch(partition);
         return request.member().generation() >= since
                 ? Optional.empty()
-                : Optional.of(new Refused(
-                        ErrorCode.ILLEGAL_GENERATION,
-                        "member '" + member.id() + "' holds " + partition + " since epoch " + since
-                                + ", and commits with " + request.member().generation()));
+                : Optional.of(stale("member '" + member.id() + "' holds " + partition + " since epoch " + since
+                        + ", and commits with " + request.member().generation()));
+    }
+
+    private static Refused stale(String message) {
+        return new Refused(ErrorCode.ILLEGAL_GENERATION, message).because(RefusalReason.STALE_MEMBER_EPOCH);
     }
 
     @Override
     public boolean mayRead(TopicId topic, TopicCatalog topics) {
-        return membership.interest(topics).partitionCounts().containsKey(topic);
+        return membership.subscribesTo(topic);
     }
 
     @Override

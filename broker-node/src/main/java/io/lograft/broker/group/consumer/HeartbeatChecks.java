@@ -4,6 +4,7 @@ import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.MemberIdentity;
+import io.lograft.broker.group.RefusalReason;
 import io.lograft.broker.group.Subscription;
 import io.lograft.broker.group.Timeouts;
 import io.lograft.broker.group.TopicPattern;
@@ -87,13 +88,16 @@ final class HeartbeatChecks {
                     + TOPIC_CHARACTERS_MAX + " are allowed");
         }
         if (CoordinatorAssignor.named(subscription.assignor()).isEmpty()) {
-            return invalid("no assignor '" + shortened(subscription.assignor()) + "'; there are "
-                    + CoordinatorAssignor.ALL.stream()
-                            .map(CoordinatorAssignor::name)
-                            .toList());
+            return Optional.of(new Refused(
+                            ErrorCode.INVALID_REQUEST,
+                            "no assignor '" + shortened(subscription.assignor()) + "'; there are "
+                                    + CoordinatorAssignor.ALL.stream()
+                                            .map(CoordinatorAssignor::name)
+                                            .toList())
+                    .because(RefusalReason.UNKNOWN_ASSIGNOR));
         }
         return TopicPattern.mistake(subscription.pattern())
-                .map(mistake -> new Refused(ErrorCode.INVALID_REQUEST, mistake));
+                .map(mistake -> new Refused(ErrorCode.INVALID_REQUEST, mistake).because(RefusalReason.INVALID_PATTERN));
     }
 
     private static String shortened(String text) {

@@ -8,6 +8,7 @@ import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.MemberIdentity;
+import io.lograft.broker.group.RefusalReason;
 import io.lograft.broker.group.Timeouts;
 import io.lograft.model.ErrorCode;
 import java.util.Optional;
@@ -97,7 +98,8 @@ final class HeartbeatHandler {
         Optional<Member> other = sameInstance.filter(member -> !member.id().equals(id));
         if (other.isPresent()) {
             Optional<Refused> refusal = known.isPresent()
-                    ? Optional.of(fenced(id, request.identity().instanceId(), other.get()))
+                    ? Optional.of(fenced(id, request.identity().instanceId(), other.get())
+                            .because(RefusalReason.INSTANCE_ID_IN_USE))
                     : refusalToReplace(other.get(), request, context);
             if (refusal.isPresent()) {
                 context.reply(requestId, refusal.get());
@@ -106,10 +108,7 @@ final class HeartbeatHandler {
         }
         int membersMax = context.settings().membersMax();
         if (known.isEmpty() && other.isEmpty() && membership.members().count() >= membersMax) {
-            context.refuse(
-                    requestId,
-                    ErrorCode.BUSY,
-                    "group '" + groupId + "' has " + membersMax + " members, which is the limit");
+            context.reply(requestId, Refused.groupFull(groupId, membersMax));
             return;
         }
         if (other.isPresent()) {
@@ -147,13 +146,18 @@ final class HeartbeatHandler {
         long answerMs = isAsked ? 0 : MemberAssignments.longestWaitMs(member);
         String id = successor.identity().memberId();
         if (session.isChallenged(id, context.nowMs() + answerMs + ConsumerGroup.CONNECTION_GRACE_MS)) {
-            return Optional.of(fenced(id, successor.identity().instanceId(), member));
+            return Optional.of(
+                    fenced(id, successor.identity().instanceId(), member).because(RefusalReason.INSTANCE_ID_IN_USE));
         }
         membership.endWait(member, context);
-        return Optional.of(new Refused(
+        Refused undecided = new Refused(
                 ErrorCode.BUSY,
                 "instance id '" + successor.identity().instanceId() + "' belongs to member '" + member.id()
-                        + "', which has a moment to show that it lives: try again"));
+                        + "', which has a moment to show that it lives: try again");
+        // Kafka's clients expect a final answer at once if the member has not missed a heartbeat.
+        boolean isPunctual = session.wasHeardSince(
+                context.nowMs() - MemberAssignments.heartbeatIntervalMs(member) - ConsumerGroup.CONNECTION_GRACE_MS);
+        return Optional.of(isPunctual ? undecided.because(RefusalReason.INSTANCE_ID_IN_USE) : undecided);
     }
 
     private static ConsumerMemberState declaredState(ConsumerHeartbeat request, GroupContext context) {

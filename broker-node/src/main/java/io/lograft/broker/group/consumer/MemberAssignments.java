@@ -7,9 +7,9 @@ import io.lograft.broker.group.GroupRecord.ConsumerMember;
 import io.lograft.broker.group.GroupRecord.ConsumerMemberState;
 import io.lograft.broker.group.GroupRecord.Holdings;
 import io.lograft.broker.group.GroupReply;
-import io.lograft.broker.group.TopicCatalog;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -84,9 +84,8 @@ final class MemberAssignments {
         return members.isEmpty() ? "" : target.assignorName();
     }
 
-    /** The existing topics that the members subscribe to. */
-    SubscribedTopics interest(TopicCatalog topics) {
-        return SubscribedTopics.of(states(), topics);
+    boolean subscribesTo(TopicId topic) {
+        return target.covers(topic);
     }
 
     List<PartitionId> targetOf(Member member) {
@@ -196,10 +195,11 @@ final class MemberAssignments {
     }
 
     GroupReply.Assigned answer(Member member) {
-        return new GroupReply.Assigned(
-                member.state().memberEpoch(),
-                member.assigned(),
-                Math.min(HEARTBEAT_MS_MAX, member.state().timeouts().sessionMs() / HEARTBEATS_PER_SESSION));
+        return new GroupReply.Assigned(member.state().memberEpoch(), member.assigned(), heartbeatIntervalMs(member));
+    }
+
+    static int heartbeatIntervalMs(Member member) {
+        return Math.min(HEARTBEAT_MS_MAX, member.state().timeouts().sessionMs() / HEARTBEATS_PER_SESSION);
     }
 
     /** How long an answer may wait, so that the member's next heartbeat comes well within its session. */

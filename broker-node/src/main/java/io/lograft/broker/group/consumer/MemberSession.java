@@ -18,6 +18,7 @@ final class MemberSession {
     private long endsAtMs = Long.MAX_VALUE;
     private boolean isConnectionLost;
     private long heartbeatCount;
+    private long heardMs = Long.MIN_VALUE;
     /** Members that want the instance id of this one, with its count of heartbeats when they came. */
     private final Map<String, Long> challengers = new LinkedHashMap<>();
     /** When the member may be replaced unless it sends a heartbeat; Long.MAX_VALUE while it has no challenger. */
@@ -34,12 +35,17 @@ final class MemberSession {
         isConnectionLost = false;
         silentFromMs = Long.MAX_VALUE;
         heartbeatCount++;
+        heardMs = nowMs;
         endsAtMs = nowMs + timeouts.sessionMs();
     }
 
     /** The connection of the member's last heartbeat broke. */
     void connectionLost() {
         isConnectionLost = true;
+    }
+
+    boolean wasHeardSince(long timeMs) {
+        return heardMs >= timeMs;
     }
 
     boolean isConnectionLost() {

@@ -82,6 +82,11 @@ final class TargetAssignment {
         return !interest.equals(SubscribedTopics.of(members, catalog));
     }
 
+    /** True if a member subscribes to the topic. */
+    boolean covers(TopicId topic) {
+        return interest.partitionCounts().containsKey(topic);
+    }
+
     String assignorName() {
         return assignor.name();
     }

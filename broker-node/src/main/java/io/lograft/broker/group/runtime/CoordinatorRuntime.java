@@ -81,6 +81,10 @@ public final class CoordinatorRuntime implements PartitionRegistry.Watcher {
         return (groupId.hashCode() & Integer.MAX_VALUE) % partitionCount;
     }
 
+    public GroupSettings settings() {
+        return settings;
+    }
+
     @Override
     public void added(PartitionRuntime partition) {
         if (partition.topicPartition().topic().equals(OFFSETS_TOPIC)) {
@@ -123,6 +127,7 @@ public final class CoordinatorRuntime implements PartitionRegistry.Watcher {
     private static boolean concernsTopics(ClusterImage before, ClusterImage now, List<MetadataRecord> records) {
         for (MetadataRecord record : records) {
             boolean concerns = switch (record) {
+                case MetadataRecord.ClusterRecord version -> true;
                 case MetadataRecord.TopicRecord topic -> true;
                 case MetadataRecord.AccessRecord access -> true;
                 case MetadataRecord.RemoveAccessRecord removed -> true;

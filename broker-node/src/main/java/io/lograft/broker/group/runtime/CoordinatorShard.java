@@ -315,7 +315,10 @@ final class CoordinatorShard {
 
     private void batchInDoubt(ErrorCode code, String message) {
         LOG.warn("{}: what was decided about groups may be lost, loading anew: {}", partition.name(), message);
-        stop(ErrorCode.COORDINATOR_NOT_AVAILABLE, partition.name() + ": " + message);
+        boolean hasMoved = code == ErrorCode.NOT_LEADER || !partition.view().isLeader();
+        stop(
+                hasMoved ? ErrorCode.NOT_COORDINATOR : ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                partition.name() + ": " + message);
         loop.schedule(RELOAD_AFTER_MS, this::checkPartition);
     }
 

@@ -121,6 +121,7 @@ public final class GroupRecordCodec {
                 .setLeaderEpoch(committed.leaderEpoch())
                 .setMetadata(committed.metadata())
                 .setCommittedAtMs(committed.committedAtMs())
+                .setRetentionMs(committed.retentionMs())
                 .build();
     }
 
@@ -221,7 +222,11 @@ public final class GroupRecordCodec {
 
     private static CommittedOffset committed(OffsetValue value) {
         return new CommittedOffset(
-                value.getOffset(), value.getLeaderEpoch(), value.getMetadata(), value.getCommittedAtMs());
+                value.getOffset(),
+                value.getLeaderEpoch(),
+                value.getMetadata(),
+                value.getCommittedAtMs(),
+                value.getRetentionMs());
     }
 
     private static List<GroupRecord.HeldPartition> partitions(List<HeldPartition> held) {

@@ -1,6 +1,7 @@
 package io.lograft.broker.group.runtime;
 
 import io.lograft.broker.group.TopicCatalog;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.PartitionId;
@@ -59,5 +60,10 @@ final class ImageCatalog implements TopicCatalog {
     @Override
     public boolean isReadable(String reader, String topic) {
         return reader.isEmpty() || mayRead.test(reader, topic);
+    }
+
+    @Override
+    public boolean hasKafkaParity() {
+        return image.metadataVersion() >= MetadataVersion.KAFKA_PARITY;
     }
 }

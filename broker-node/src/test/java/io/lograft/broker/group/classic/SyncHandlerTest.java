@@ -86,12 +86,33 @@ class SyncHandlerTest {
     @Test
     void aGenerationThatIsTooLargeForARecordIsRefused() {
         allJoin();
-        String half = "00".repeat(Rebalance.GENERATION_BYTES_MAX / 2);
+        int bytesMax = GroupHarness.SETTINGS.generationBytesMax();
+        String half = "00".repeat(bytesMax / 2);
         group.assertRefused(
-                a.sync("a-1=" + half, "b-2=" + half), ErrorCode.RECORD_TOO_LARGE, "900018", "900000", "3 members");
+                a.sync("a-1=" + half, "b-2=" + half),
+                ErrorCode.RECORD_TOO_LARGE,
+                "1048594",
+                "1048576",
+                "message.max.bytes",
+                "3 members");
         assertThat(group.log()).isEmpty();
-        String rest = "00".repeat(Rebalance.GENERATION_BYTES_MAX / 2 - 18);
+        String rest = "00".repeat(bytesMax / 2 - 18);
         assertThat(group.synced(a.sync("a-1=" + half, "b-2=" + rest))).isEqualTo(half);
+    }
+
+    @Test
+    void onlyTheChosenProtocolCountsTowardsTheSizeOfAGeneration() {
+        String large = "00".repeat(300_000);
+        a.protocols = ClassicClient.offer("range:" + large, "sticky:" + large);
+        b.protocols = a.protocols;
+        group.becomeStable(a, b);
+        assertThat(group.written().members())
+                .allSatisfy(member -> assertThat(member.protocols()).containsExactly(a.protocols.getFirst()));
+
+        c.protocols = ClassicClient.offer("sticky:01");
+        assertThat(group.isWaiting(c.join()))
+                .as("this coordinator still knows the other protocol")
+                .isTrue();
     }
 
     @Test

@@ -57,6 +57,7 @@ final class GroupRecordCodecTest {
                                 true))),
                 new GroupRecord.ConsumerMember("g", "member-1", Optional.empty()),
                 new GroupRecord.Offset("g", PARTITION, Optional.of(new CommittedOffset(42, 2, "text", 9_000))),
+                new GroupRecord.Offset("g", PARTITION, Optional.of(new CommittedOffset(-2, -1, "", 9_000, 60_000))),
                 new GroupRecord.Offset("g", PARTITION, Optional.empty()),
                 new GroupRecord.GroupRemoved("g", GroupKind.CLASSIC),
                 new GroupRecord.GroupRemoved("g", GroupKind.CONSUMER));
