@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What is kept of a released version, in a directory named after its commit:
+ * What is kept of a released version, in a directory named after it:
  *
  * <ul>
  *   <li>{@code data.tar.gz}: {@code data/log} and {@code data/metadata} of a broker that ran alone as number 1
@@ -19,6 +19,9 @@ import java.util.stream.Stream;
  *   <li>{@code lib}: the version's own jars, without what they depend on
  *   <li>{@code commands.txt}, {@code settings.txt}: each command with its options, each setting of a broker
  *   <li>{@code replies.txt}, {@code metrics.txt}: the fields of JSON replies, the metrics of a broker
+ *   <li>{@code metadata-version.txt}: the last metadata version that it knows
+ *   <li>from 0.2.0 on, {@code ReleasedKafka.java}: the same as {@code Released.java} for Kafka's clients, with groups of both
+ *       protocols, a user, ACLs and a quota; and {@code metadata.backup}, which {@code metadata save} made of the data
  * </ul>
  */
 record Release(Path directory) {
@@ -37,6 +40,15 @@ record Release(Path directory) {
 
     List<String> lines(String name) throws IOException {
         return Files.readAllLines(file(name));
+    }
+
+    int metadataVersion() throws IOException {
+        return Integer.parseInt(lines("metadata-version.txt").getFirst());
+    }
+
+    /** Whether it had Kafka's protocol, security and backups, which came together. */
+    boolean speaksKafka() {
+        return Files.exists(file("ReleasedKafka.java"));
     }
 
     /** The class path of this version: its own jars, with today's versions of the libraries. */

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.cli.Main;
 import io.lograft.it.ClusterProcesses;
+import io.lograft.it.Operator;
 import io.lograft.it.hosts.Commands;
+import io.lograft.metadata.command.MetadataVersion;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -17,9 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +35,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>To keep what a new version promises: give it a directory with what {@link Release} lists, and run this test with
  * {@code -Dlograft.rewrite=true} on that version, which writes {@code replies.txt} and {@code metrics.txt}.
  */
-@Tag("it")
+@Tag("upgrade")
+@Tag("quick")
 class ReleasedVersionTest {
     /** Where a broker listens and keeps its data is up to the test. */
     private static final Set<String> PLACES =
@@ -49,7 +52,7 @@ class ReleasedVersionTest {
     private static final Pattern OPTION = Pattern.compile("(?<=[\\s\\[,])--?[a-zA-Z][\\w-]*");
 
     @RegisterExtension
-    final ClusterProcesses broker = new ClusterProcesses(1);
+    final ClusterProcesses broker = new ClusterProcesses(1).withKafka();
 
     @TempDir
     Path directory;
@@ -61,14 +64,16 @@ class ReleasedVersionTest {
     @ParameterizedTest
     @MethodSource("releases")
     void dataOpenAndProgramsGoOn(Release release) throws Exception {
-        Path home = Files.createDirectories(ClusterProcesses.home(directory, 1));
-        Commands.run(
-                "tar", "-xzf", release.file("data.tar.gz").toString(), "-C", home.toString(), "--strip-components=1");
-        broker.start(directory, settings(release));
+        broker.start(directory, unpack(release));
 
         for (String sdk : List.of(ClusterProcesses.todaysClassPath(), release.classPath())) {
-            assertThat(program(release, sdk, "check")).contains("checks passed");
-            assertThat(program(release, sdk, "use")).contains("checks passed");
+            assertThat(program(release, sdk, "Released", "check", broker.address(1)))
+                    .contains("checks passed");
+            assertThat(program(release, sdk, "Released", "use", broker.address(1)))
+                    .contains("checks passed");
+        }
+        if (release.speaksKafka()) {
+            checkWithKafkasClients(release);
         }
 
         Map<String, Map<String, String>> replies =
@@ -84,36 +89,88 @@ class ReleasedVersionTest {
         assertThat(metrics).as("metrics and their labels").containsAll(release.lines("metrics.txt"));
     }
 
+    static List<Release> releasesWithBackups() throws IOException {
+        return releases().stream().filter(Release::speaksKafka).toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasesWithBackups")
+    void aMetadataBackupIsRestoredAndUpgraded(Release release) throws Exception {
+        broker.startSome(List.of(), directory, unpack(release));
+        Files.move(broker.metadataDirectory(1), directory.resolve("lost-metadata"));
+        List<String> arguments = new ArrayList<>(broker.sets(1));
+        arguments.add(release.file("metadata.backup").toString());
+        Operator operator = new Operator(broker, security().toString());
+
+        operator.runs("metadata restore --execute", arguments.toArray(String[]::new));
+        broker.restart(List.of(1));
+        operator.runs("metadata resume");
+        operator.sees("metadata upgrade", "the metadata version is " + MetadataVersion.LATEST);
+
+        assertThat(program(release, release.classPath(), "Released", "check", broker.address(1)))
+                .contains("checks passed");
+        checkWithKafkasClients(release);
+    }
+
     @ParameterizedTest
     @MethodSource("releases")
     void eachCommandHasItsOptions(Release release) throws IOException {
         for (String line : release.lines("commands.txt")) {
             String command = line.substring(0, line.indexOf(':')).strip();
             List<String> options =
-                    List.of(line.substring(line.indexOf(':') + 1).strip().split(" "));
+                    OPTION.matcher(line).results().map(MatchResult::group).toList();
             assertThat(optionsOf(command)).as(command).containsAll(options);
         }
     }
 
-    /** All settings that the version had, with their defaults of then. An empty default is left out. */
-    private static String[] settings(Release release) throws IOException {
-        Stream<String> defaults = release.lines("settings.txt").stream()
-                .filter(line -> !line.endsWith("=") && !PLACES.contains(line.substring(0, line.indexOf('='))));
-        return Stream.concat(defaults, KEPT.stream()).toArray(String[]::new);
+    /**
+     * Puts the version's data in place, and returns the settings to open them with: all that the version had, with their
+     * defaults of then. An empty default is left out.
+     */
+    private String[] unpack(Release release) throws IOException {
+        Path home = Files.createDirectories(ClusterProcesses.home(directory, 1));
+        Commands.run(
+                "tar", "-xzf", release.file("data.tar.gz").toString(), "-C", home.toString(), "--strip-components=1");
+        List<String> settings = new ArrayList<>(release.lines("settings.txt"));
+        settings.removeIf(line -> line.endsWith("=") || PLACES.contains(line.substring(0, line.indexOf('='))));
+        settings.addAll(KEPT);
+        if (release.speaksKafka()) {
+            new Operator(broker)
+                    .runs(
+                            "security init --brokers 1@127.0.0.1 --dir",
+                            security().toString());
+            settings.addAll(List.of("security.dir=" + security(), "security.mode=optional"));
+        }
+        return settings.toArray(String[]::new);
     }
 
-    /** What the program printed that was compiled with the version, on this SDK. */
-    private String program(Release release, String sdk, String verb) {
-        return Commands.run(
+    private Path security() {
+        return directory.resolve("security");
+    }
+
+    private void checkWithKafkasClients(Release release) {
+        String administrator = security().resolve("client.properties").toString();
+        assertThat(program(
+                        release,
+                        ClusterProcesses.todaysClassPath(),
+                        "ReleasedKafka",
+                        "check",
+                        broker.kafkaAddress(1),
+                        administrator))
+                .contains("all is there");
+    }
+
+    /** Runs a program that was compiled with the version on these libraries, and returns what it printed. */
+    private static String program(Release release, String libraries, String... classAndArguments) {
+        List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
-                release.file("classes") + File.pathSeparator + sdk,
-                "Released",
-                verb,
-                broker.address(1));
+                release.file("classes") + File.pathSeparator + libraries));
+        command.addAll(List.of(classAndArguments));
+        return Commands.run(command.toArray(String[]::new));
     }
 
     /** The options in the help of a command such as {@code lograft topic create}. */
@@ -128,7 +185,7 @@ class ReleasedVersionTest {
                 .isZero();
         return OPTION.matcher(out.toString(StandardCharsets.UTF_8))
                 .results()
-                .map(found -> found.group())
+                .map(MatchResult::group)
                 .collect(Collectors.toSet());
     }
 

@@ -10,6 +10,7 @@ import io.lograft.it.ClusterProcesses;
 import io.lograft.it.Eventually;
 import io.lograft.it.Operator;
 import io.lograft.it.ReplicatedTopics;
+import io.lograft.it.load.KafkaLoad;
 import io.lograft.it.load.LoadShape;
 import io.lograft.it.load.NamedLoad;
 import io.lograft.it.load.RecordLoad;
@@ -34,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * replicate to each other and vote together meanwhile, and the metadata change in each mixture. All go back
  * and forth once more before the metadata version is raised.
  */
-@Tag("it")
+@Tag("upgrade")
 class RollingUpgradeTest {
     private static final Duration WAIT = Duration.ofMinutes(2);
     private static final String TOPIC = "upgraded";
@@ -56,12 +57,18 @@ class RollingUpgradeTest {
     @MethodSource("releases")
     void brokersAreReplacedOneByOne(Release release) throws Exception {
         brokers.ids().forEach(id -> brokers.use(id, release.classPath()));
+        if (release.speaksKafka()) {
+            brokers.withKafka();
+        }
         brokers.start(directory, "offsets.topic.num.partitions=2");
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
             Admin admin = cluster.admin();
+            awaitMetadataVersion(admin, release.metadataVersion());
             ReplicatedTopics.create(admin, NewTopic.of(TOPIC).withPartitions(3).withReplication(3));
             try (RecordLoad load = RecordLoad.start(cluster, TOPIC, LoadShape.DEFAULT.of(0, RATE));
-                    NamedLoad named = NamedLoad.start(cluster, 1)) {
+                    NamedLoad named = NamedLoad.start(cluster, 1);
+                    KafkaLoad kafka =
+                            release.speaksKafka() ? KafkaLoad.start(cluster, brokers.kafkaBootstrap()) : null) {
                 for (int id : brokers.ids()) {
                     load.awaitAcknowledged(load.acknowledgedCount() + RATE, WAIT);
                     brokers.stop(List.of(id));
@@ -73,7 +80,9 @@ class RollingUpgradeTest {
                     ReplicatedTopics.create(
                             admin, NewTopic.of("with-" + id).withPartitions(2).withReplication(3));
                     if (id == brokers.ids().getFirst()) {
-                        refusesAnImport();
+                        if (!release.speaksKafka()) {
+                            refusesAnImport();
+                        }
                         assertThat(operator.tries("metadata upgrade -b " + brokers.address(id))
                                         .err())
                                 .contains("UNSUPPORTED_VERSION");
@@ -82,7 +91,7 @@ class RollingUpgradeTest {
                 // Commands of the new build must still be such that the old one can read them.
                 admin.addPartitions("with-1", 3);
                 replaceAll(release.classPath());
-                assertThat(admin.describeCluster().metadataVersion()).isEqualTo(MetadataVersion.FIRST);
+                assertThat(admin.describeCluster().metadataVersion()).isEqualTo(release.metadataVersion());
                 brokers.withKafka();
                 replaceAll(ClusterProcesses.todaysClassPath());
                 kafkasClientWritesToEachLeader();
@@ -91,16 +100,23 @@ class RollingUpgradeTest {
                 named.finish(WAIT);
                 load.audit(cluster);
                 System.out.print(named.audit());
+                if (kafka != null) {
+                    System.out.println("Kafka's clients: " + kafka.finish(WAIT));
+                }
             }
-            Eventually.holds(
-                    WAIT,
-                    "the metadata version is raised",
-                    () -> admin.describeCluster().metadataVersion() == MetadataVersion.LATEST);
+            awaitMetadataVersion(admin, MetadataVersion.LATEST);
             assertThat(admin.listTopics())
                     .extracting(TopicListing::name)
                     .contains("without-1", "with-1", "without-2", "with-2", "without-3", "with-3")
                     .doesNotContain("imported");
         }
+    }
+
+    private static void awaitMetadataVersion(Admin admin, int version) {
+        Eventually.holds(
+                WAIT,
+                "the metadata version is " + version,
+                () -> admin.describeCluster().metadataVersion() == version);
     }
 
     private void kafkasClientWritesToEachLeader() throws Exception {
