@@ -1,11 +1,11 @@
 # One entry for everything, the same for a person and for continuous integration (bin/test).
 #
-#   make check            compile, format, rules, unit tests
+#   make check            compile with Error Prone, linters, rules, unit tests
 #   make sim SEED=42      replay one run of the simulator; SEEDS=1000 runs that many fresh ones
 #   make model            the replication protocol in a model checker (docs/model)
 #   make it               the tests with real processes; as root also those with faults of the network
 #   make kafka-suite      Kafka's own integration tests against Lograft (TESTS=org.apache.kafka.tools.TopicCommandTest: one class)
-#   make it-large         ten kills and a power failure within five million records, flat out (RECORDS=5000000)
+#   make it-large         ten kills, a kill of all brokers and other faults within five million records, flat out (RECORDS=5000000)
 #   make dist             target/lograft-VERSION.tar.gz, which runs with a JDK 25 alone; make deb: a package for Debian, too
 #   make install          the SDK and the Testcontainers module into the local Maven repository, with sources and Javadoc
 #   make docker-image     lograft/broker:VERSION and :latest from jars built here, without a registry (BASE=an image with Java 25)
@@ -29,7 +29,8 @@
 #   make bench-compact    compaction next to Kafka's cleaner over the same files (bench/compact.sh)
 #   make profile          where a warm broker's CPU time goes, with flame graphs (bench/profile.sh)
 
-MVN := mvn -B -q
+MVN := mvn -B -q -Dtests.all=true
+PRODUCT := $(MVN) -T 2 -Dmaven.test.skip=true
 export JAVA_HOME := $(shell bin/lograft --build-tools)
 VERSION := $(shell sed -n 's|^  <version>\(.*\)</version>|\1|p' pom.xml)
 COMMA := ,
@@ -45,16 +46,16 @@ deb:
 	packaging/dist deb
 
 install:
-	$(MVN) -DskipTests -Pdocumented install -pl sdk,testcontainers -am
+	$(PRODUCT) -Pdocumented install -pl sdk,testcontainers -am
 
 install-test:
 	packaging/install-test
 
 fmt:
-	$(MVN) spotless:apply
+	$(MVN) -Pchecks spotless:apply
 
 check:
-	$(MVN) verify -pl proto,raft-metadata,client,broker-node
+	bin/test lint unit -Dtests.all=false
 
 test:
 	bin/test
@@ -67,21 +68,21 @@ model:
 
 it:
 	$(MVN) -DskipTests package -pl broker-node,sdk -am
-	$(MVN) verify -pl it-tests -am -Dtest='io.lograft.it.**' $(QUIET_IF_NONE) -Dit.rounds=10 -Dgroup.rounds=10 -Dit.seed=$(SEED_OR_FRESH) \
+	$(MVN) package -pl it-tests -am -Dtest='io.lograft.it.**' $(QUIET_IF_NONE) -Dit.rounds=10 -Dgroup.rounds=10 -Dit.seed=$(SEED_OR_FRESH) \
 		-Dtests.excluded=docker,soak,chromium,prometheus$(if $(filter-out 0,$(shell id -u)),$(COMMA)root)
 
 kafka-suite:
 	$(MVN) package -pl kafka-suite -am -Dtest=KafkaSuiteTest $(QUIET_IF_NONE) -Dkafka.suite=$(or $(TESTS),all)
 
 it-large:
-	$(MVN) package -pl it-tests -am -Dtest='KillLoadTest,PowerlessTest' $(QUIET_IF_NONE) \
+	$(MVN) package -pl it-tests -am -Dtest=ProcessFaultsTest $(QUIET_IF_NONE) \
 		-Dit.rounds=10 -Dit.records=$(or $(RECORDS),5000000) -Dit.rate=0 -Dit.seed=$(SEED_OR_FRESH)
 
 proto-lint:
 	proto/buf/lint
 
 conformance:
-	$(MVN) -DskipTests package -pl broker-node -am
+	$(PRODUCT) package -pl broker-node -am
 	clients-examples/conformance $(ARGUMENTS)
 
 soak:
@@ -136,7 +137,7 @@ bench-failover:
 	bench/failover.sh
 
 docker-image:
-	$(MVN) -DskipTests package -pl broker-node -am
+	$(PRODUCT) package -pl broker-node -am
 	$(if $(BASE),,docker image inspect lograft/base > /dev/null 2>&1 || docker/base-image.sh)
 	docker build --build-arg BASE=$(or $(BASE),lograft/base) -f docker/Dockerfile --target prebuilt \
 		-t lograft/broker -t lograft/broker:$(VERSION) .

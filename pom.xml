@@ -75,8 +75,15 @@
     <application.netty.version>4.1.118.Final</application.netty.version>
     <application.micrometer.version>1.14.4</application.micrometer.version>
     <application.protobuf.version>3.25.5</application.protobuf.version>
-    <!-- JUnit tags that a plain build leaves out: bin/test brings an engine up and runs "docker", runs "root" and the programs where it can, and with "soak" all. -->
+    <!-- JUnit tags that a plain build leaves out, as they need more than a JDK. bin/test runs what it can in its long run. -->
     <tests.excluded>docker,soak,root,chromium,prometheus</tests.excluded>
+    <!-- Which unit tests and which tests with real processes run, as expressions of JUnit tags. bin/test sets them. -->
+    <unit.tags>any()|none()</unit.tags>
+    <process.tags>any()|none()</process.tags>
+    <tests.tags>${unit.tags}</tests.tags>
+    <skipTests>false</skipTests>
+    <unit.skip>${skipTests}</unit.skip>
+    <tests.skip>${unit.skip}</tests.skip>
     <!-- Test classes run side by side in so many processes: most of them wait for brokers more than they compute. -->
     <test.forks>2</test.forks>
     <!-- Extra JVM flags of the test processes; a module may add to them. -->
@@ -189,7 +196,8 @@
           <parameters>true</parameters>
           <compilerArgs>
             <arg>-proc:none</arg>
-            <arg>-J-Xmx512m</arg>
+            <arg>-J-Xms768m</arg>
+            <arg>-J-Xmx1g</arg>
             <arg>-J-XX:+UseSerialGC</arg>
             <arg>-J-XX:TieredStopAtLevel=1</arg>
           </compilerArgs>
@@ -203,6 +211,8 @@
           <forkCount>${test.forks}</forkCount>
           <systemPropertyVariables><test.fork>$${surefire.forkNumber}</test.fork></systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>
+          <skipTests>${tests.skip}</skipTests>
+          <groups>${tests.tags}</groups>
           <excludedGroups>${tests.excluded}</excludedGroups>
         </configuration>
       </plugin>

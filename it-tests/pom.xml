@@ -10,6 +10,11 @@
   <artifactId>lograft-it-tests</artifactId>
   <name>Lograft tests with real processes</name>
 
+  <properties>
+    <tests.tags>${process.tags}</tests.tags>
+    <tests.skip>${skipTests}</tests.skip>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-node</artifactId></dependency>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-node</artifactId><type>test-jar</type><scope>test</scope></dependency>
@@ -47,7 +52,7 @@
           <execution>
             <id>in-containers</id>
             <goals><goal>test</goal></goals>
-            <configuration><groups>docker</groups><forkCount>1</forkCount></configuration>
+            <configuration><groups>docker &amp; (${process.tags})</groups><forkCount>1</forkCount></configuration>
           </execution>
         </executions>
       </plugin>

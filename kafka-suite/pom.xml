@@ -10,6 +10,11 @@
   <artifactId>lograft-kafka-suite</artifactId>
   <name>Lograft under Kafka's own integration tests</name>
 
+  <properties>
+    <tests.tags>${process.tags}</tests.tags>
+    <tests.skip>${skipTests}</tests.skip>
+  </properties>
+
   <!-- Kafka's server is on this class path, as its tests name its classes. The brokers are processes that run from
        broker-node/target/dist, so nothing of theirs comes along. -->
   <dependencies>

@@ -10,9 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A search for the name of a class has one answer in the main code of all modules. */
+@Tag("packaging")
+@Tag("quick")
 final class ClassNamesTest {
 
     @Test

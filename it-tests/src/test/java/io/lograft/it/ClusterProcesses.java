@@ -234,9 +234,15 @@ public final class ClusterProcesses implements AfterEachCallback {
     }
 
     /** Deletes a stopped broker's partitions, as a new disk in place of a broken one would have none. */
-    public void wipeLogs(int id) throws IOException {
-        try (Stream<Path> files = Files.walk(logDirectory(id))) {
+    public void wipeLogs(int id) {
+        deleteTree(logDirectory(id));
+    }
+
+    static void deleteTree(Path root) {
+        try (Stream<Path> files = Files.walk(root)) {
             files.sorted((left, right) -> right.compareTo(left)).forEach(ClusterProcesses::delete);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -410,13 +416,15 @@ public final class ClusterProcesses implements AfterEachCallback {
     @Override
     public void afterEach(ExtensionContext context) {
         try {
-            if (context.getExecutionException().isPresent()) {
-                processes
-                        .keySet()
-                        .forEach(id -> System.err.println("---- broker " + id + " said at last\n" + tail(id)));
-            }
+            showOutputIfFailed(context);
         } finally {
             end();
+        }
+    }
+
+    void showOutputIfFailed(ExtensionContext context) {
+        if (context.getExecutionException().isPresent()) {
+            processes.keySet().forEach(id -> System.err.println("---- broker " + id + " said at last\n" + tail(id)));
         }
     }
 

@@ -28,23 +28,19 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Topics of every codec, written with every codec: what is on disk has the topic's, what is read is what was written. */
-@Tag("it")
+@Tag("storage")
+@Tag("quick")
 class CodecTopicsTest {
     private static final int RECORDS = 300;
 
     @RegisterExtension
-    final ClusterProcesses brokers = new ClusterProcesses(1);
-
-    @TempDir
-    Path directory;
+    final SharedCluster shared = new SharedCluster(1);
 
     @Test
     void aTopicsCodecIsOnDiskWhateverProducersSend() throws Exception {
-        brokers.start(directory, "min.insync.replicas=1", "default.replication.factor=1");
-        try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
+        try (Lograft cluster = Lograft.connect(shared.bootstrap())) {
             for (String type : List.of("producer", "uncompressed", "gzip", "snappy", "lz4", "zstd")) {
                 String topic = "as-" + type;
                 cluster.admin()
@@ -110,7 +106,7 @@ class CodecTopicsTest {
 
     private Set<Integer> codecsOnDisk(String topic) throws IOException {
         Set<Integer> codecs = new TreeSet<>();
-        try (Stream<Path> files = Files.walk(directory)) {
+        try (Stream<Path> files = Files.walk(shared.brokers().logDirectory(1))) {
             for (Path file : files.filter(f ->
                             f.toString().contains(topic + "-0") && f.toString().endsWith(".log"))
                     .toList()) {

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A table kept in a compacted topic, with small segments that are compacted all the time on three brokers, one of which is
  * killed in the middle: whoever leads in the end, the table that is read is the one that was written.
  */
-@Tag("it")
+@Tag("storage")
 class CompactedTopicTest {
     private static final TopicPartition TABLE = new TopicPartition("table", 0);
     private static final int RECORDS = Integer.getInteger("compaction.records", 30_000);

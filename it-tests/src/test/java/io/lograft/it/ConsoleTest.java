@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fills a cluster for the browser tests in src/test/console, and runs them. */
-@Tag("it")
+@Tag("console")
 @Tag("chromium")
 class ConsoleTest {
     private static final String MARKUP = "<img src=x onerror=alert(1)><script>alert(2)</script>";
@@ -42,7 +42,6 @@ class ConsoleTest {
         Shell node = Shell.asBuilt().in(Shell.ROOT.resolve("it-tests/src/test/console"));
         node.run(Operator.WAIT, "npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund")
                 .orFail();
-        node.run(Operator.WAIT, "npm", "run", "check").orFail();
         brokers.configure(2, "console.enable=false");
         brokers.start(directory, "offsets.topic.num.partitions=1");
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code consume --group} run again and again, and ended in each way there is: together the runs print every record. */
-@Tag("it")
+@Tag("commands")
 class ConsumeRunsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String TOPIC = "orders";

@@ -35,6 +35,7 @@ import org.testcontainers.containers.wait.strategy.AbstractWaitStrategy;
  * The shipped image and compose file: three brokers in containers, used from the host and from inside their network, and
  * one of them killed. bin/test decides by the tag whether this runs; where it runs, it never skips itself.
  */
+@Tag("packaging")
 @Tag("docker")
 @Tag("prometheus")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

@@ -15,7 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What people meet before they have a cluster. */
-@Tag("it")
+@Tag("commands")
+@Tag("quick")
 class FirstCommandsTest {
     @TempDir
     Path directory;
@@ -45,6 +46,7 @@ class FirstCommandsTest {
     }
 
     @ParameterizedTest
+    @Tag("programs")
     @ValueSource(
             strings = {
                 "broker start -c",

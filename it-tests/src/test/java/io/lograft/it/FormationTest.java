@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * is, each time another one, and the two others have what was committed before. {@code make formation} does it a hundred times
  * on a machine that is kept busy.
  */
-@Tag("it")
+@Tag("faults")
 class FormationTest {
     private static final int STARTS = Integer.getInteger("formation.starts", 1);
     private static final int BUSY_THREADS = Integer.getInteger("formation.busy", 0);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What {@code packaging/dist} makes, unpacked away from the sources. The package is not installed here: packaging/install-test does
  * that, under a systemd in containers.
  */
-@Tag("it")
+@Tag("packaging")
 class InstalledCopyTest {
     private static final Duration LONG = Duration.ofMinutes(3);
     private static final List<Integer> IDS = List.of(1, 2, 3);

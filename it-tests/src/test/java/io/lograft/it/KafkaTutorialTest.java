@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What tutorials for Kafka have their readers type, with the files that Kafka ships; only the ports are others. */
-@Tag("it")
+@Tag("kafka")
 class KafkaTutorialTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final Path SHIPPED = Shell.ROOT.resolve("broker-node/src/test/resources/kafka-server");

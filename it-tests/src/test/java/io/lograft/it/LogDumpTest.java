@@ -10,33 +10,34 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 /** {@code log dump} of what real brokers write: while they run, and after one was killed. */
-@Tag("it")
+@Tag("commands")
 class LogDumpTest {
     @RegisterExtension
-    final ClusterProcesses brokers = new ClusterProcesses(3);
-
-    @TempDir
-    Path directory;
+    final SharedCluster shared = new SharedCluster(3);
 
     @Test
     void theDirectoriesOfALiveVoterAreShownAndSound() throws Exception {
-        brokers.start(directory);
-        try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
+        try (Lograft cluster = Lograft.connect(shared.bootstrap())) {
             cluster.admin().createTopic(NewTopic.of("orders").withPartitions(2));
             produce("one\ntwo\n");
 
             for (int id = 1; id <= 3; id++) {
-                assertThat(dump(brokers.metadataDirectory(id)).out())
+                assertThat(dump(shared.brokers().metadataDirectory(id)).out())
                         .contains("CreateTopic")
                         .contains("orders");
-                assertThat(dump(brokers.metadataDirectory(id), "--verify").out())
+                assertThat(dump(shared.brokers().metadataDirectory(id), "--verify")
+                                .out())
                         .contains("problems=0");
-                assertThat(dump(brokers.logDirectory(id)).out()).contains("one").contains("two");
-                assertThat(dump(brokers.logDirectory(id), "--no-records").out()).doesNotContain("two");
-                assertThat(dump(brokers.logDirectory(id), "--verify").out()).contains("problems=0");
+                assertThat(dump(shared.brokers().logDirectory(id)).out())
+                        .contains("one")
+                        .contains("two");
+                assertThat(dump(shared.brokers().logDirectory(id), "--no-records")
+                                .out())
+                        .doesNotContain("two");
+                assertThat(dump(shared.brokers().logDirectory(id), "--verify").out())
+                        .contains("problems=0");
             }
             // Nobody was disturbed: all three still take part.
             produce("three\n");
@@ -44,13 +45,16 @@ class LogDumpTest {
                     .allSatisfy(partition -> assertThat(partition.isr()).hasSize(3));
         }
 
-        brokers.kill(List.of(1));
-        assertThat(dump(brokers.metadataDirectory(1), "--output", "json").out().lines())
+        shared.brokers().kill(List.of(1));
+        assertThat(dump(shared.brokers().metadataDirectory(1), "--output", "json")
+                        .out()
+                        .lines())
                 .isNotEmpty()
                 .allSatisfy(line -> assertThat(line).startsWith("{").endsWith("}"))
                 .anySatisfy(line -> assertThat(line).contains("CreateTopic"));
-        assertThat(dump(brokers.metadataDirectory(1), "--verify").out()).contains("problems=0");
-        assertThat(dump(brokers.logDirectory(1), "--verify").out()).contains("problems=0");
+        assertThat(dump(shared.brokers().metadataDirectory(1), "--verify").out())
+                .contains("problems=0");
+        assertThat(dump(shared.brokers().logDirectory(1), "--verify").out()).contains("problems=0");
     }
 
     private void produce(String lines) throws Exception {
@@ -68,6 +72,6 @@ class LogDumpTest {
     }
 
     private Shell.Result run(String input, String... arguments) throws Exception {
-        return Shell.lograft(brokers.bootstrap(), input, arguments);
+        return Shell.lograft(shared.bootstrap(), input, arguments);
     }
 }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The module for Testcontainers, used as the test of an application uses it. */
+@Tag("packaging")
 @Tag("docker")
 class LograftContainerTest {
     private static final Duration LONG = Duration.ofMinutes(1);

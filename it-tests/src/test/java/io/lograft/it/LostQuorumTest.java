@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A cluster that has lost its metadata quorum comes back by the steps of docs/operations/quorum.md, with every
  * acknowledged record.
  */
-@Tag("it")
+@Tag("operations")
 class LostQuorumTest {
     @RegisterExtension
     final ClusterProcesses brokers = new ClusterProcesses(4);

@@ -28,32 +28,23 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 /** That no record of a producer with a name is taken for written before it was, by the SDK and by the simple API. */
-@Tag("it")
+@Tag("clients")
+@Tag("quick")
 class NamedRecordsTest {
     private static final String NAME = "till-4";
 
     @RegisterExtension
-    final ClusterProcesses broker = new ClusterProcesses(1);
-
-    @TempDir
-    Path directory;
-
-    @BeforeEach
-    void start() throws Exception {
-        broker.start(directory);
-    }
+    final SharedCluster shared = new SharedCluster(1);
 
     @Test
     void aStreamBehindARecordWithoutATopicWritesNothingAndTheNextOneAll() throws Exception {
-        try (RawCalls calls = new RawCalls(broker.address(1));
-                Lograft cluster = Lograft.connect(broker.bootstrap())) {
+        try (RawCalls calls = new RawCalls(shared.brokers().address(1));
+                Lograft cluster = Lograft.connect(shared.bootstrap())) {
             Publishing first = new Publishing(calls);
             first.send(1);
             assertThat(first.next().getFailure().getCode()).isEqualTo(ErrorCode.ERROR_CODE_UNKNOWN_TOPIC);
@@ -86,7 +77,7 @@ class NamedRecordsTest {
     @Test
     void recordsOverManyPartitionsAreWrittenInFullBatches() throws Exception {
         int records = 20_000;
-        try (Lograft cluster = Lograft.connect(broker.bootstrap())) {
+        try (Lograft cluster = Lograft.connect(shared.bootstrap())) {
             cluster.admin().createTopic(NewTopic.of("orders").withPartitions(6));
             List<CompletableFuture<RecordMetadata>> sent = new ArrayList<>();
             try (NamedProducer producer = cluster.namedProducer(NAME, ProducerOptions.defaults())) {
@@ -98,7 +89,7 @@ class NamedRecordsTest {
         }
         int batches = 0;
         for (int partition = 0; partition < 6; partition++) {
-            batches += batchesIn(broker.logDirectory(1).resolve("orders-" + partition));
+            batches += batchesIn(shared.brokers().logDirectory(1).resolve("orders-" + partition));
         }
         System.out.println("named producer: " + records + " records over 6 partitions in " + batches + " batches");
         assertThat(batches).isLessThan(records / 20);

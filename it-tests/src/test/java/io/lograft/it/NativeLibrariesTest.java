@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Brokers and commands need no temporary directory for their native libraries, so that it may be mounted noexec or
  * read-only. That of the commands here is one in which not even root can make a file.
  */
-@Tag("it")
+@Tag("packaging")
 class NativeLibrariesTest {
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final String OPTIONS =

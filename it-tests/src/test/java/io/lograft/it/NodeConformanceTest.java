@@ -9,10 +9,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client in another language that knows nothing but an address and asks the rest by reflection. */
+@Tag("clients")
+@Tag("quick")
 class NodeConformanceTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Path SCRIPTS = Path.of("src/test/node").toAbsolutePath();

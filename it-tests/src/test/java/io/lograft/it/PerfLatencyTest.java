@@ -6,29 +6,22 @@ import io.lograft.cli.Main;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 /** {@code perf latency} against real brokers: every record is acknowledged, and read once. */
-@Tag("it")
+@Tag("commands")
 class PerfLatencyTest {
     @RegisterExtension
-    final ClusterProcesses brokers = new ClusterProcesses(3);
-
-    @TempDir
-    Path directory;
+    final SharedCluster shared = new SharedCluster(3);
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
     @Test
     void everyRecordIsAcknowledgedAndReadOnce() throws Exception {
-        brokers.start(directory);
-
         assertThat(run("--create", "-p", "6", "-r", "3", "-c", "min.insync.replicas=2"))
                 .as(err.toString(StandardCharsets.UTF_8))
                 .isZero();
@@ -51,7 +44,7 @@ class PerfLatencyTest {
         err.reset();
         String[] common = {
             "--bootstrap",
-            brokers.bootstrap(),
+            shared.bootstrap(),
             "-o",
             "json",
             "perf",

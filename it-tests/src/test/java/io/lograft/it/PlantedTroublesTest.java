@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Troubles are planted in real brokers: each alert fires in a real Prometheus and ends, and {@code explain} names the cause.
  * Brokers 2 and 3 have small disks of their own, which fill up, hang and break.
  */
-@Tag("it")
+@Tag("operations")
 @Tag("root")
 @Tag("prometheus")
 class PlantedTroublesTest {
@@ -139,8 +139,8 @@ class PlantedTroublesTest {
             served.append(Prometheus.get("http://" + brokers.httpAddress(id) + "/metrics?detail=topic"));
         }
         assertThat(found("(?m)^(lograft_\\w+?)(_total|_count|_sum|_max)?[ {]", served.toString()))
-                .isEqualTo(found(
-                        "`(lograft_\\w+)`", Files.readString(Shell.ROOT.resolve("docs/reference/metrics.md"))));
+                .isEqualTo(
+                        found("`(lograft_\\w+)`", Files.readString(Shell.ROOT.resolve("docs/reference/metrics.md"))));
         prometheus.finds("sum(lograft_topic_produced_records_total{topic='orders'}) == 5");
         String dashboard = Files.readString(Shell.ROOT.resolve("config/grafana/dashboards/lograft.json"));
         for (JsonElement panel :

@@ -29,7 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
  * An operator gives a topic more replicas, moves some to a new broker, changes his mind, and takes that broker out again,
  * all by commands and under load: nothing is lost, and the broker that is taken out holds nothing.
  */
-@Tag("it")
+@Tag("operations")
+@Tag("quick")
 class ReassignmentTest {
     private static final Duration WAIT = Duration.ofMinutes(2);
     private static final int RATE = 2_000;

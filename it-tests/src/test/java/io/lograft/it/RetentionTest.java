@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Old records are deleted, on all brokers, and stay deleted. */
-@Tag("it")
+@Tag("storage")
 class RetentionTest {
     private static final Duration WAIT = Duration.ofSeconds(60);
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The profile "secure", by the commands at the head of the compose file. */
+@Tag("packaging")
 @Tag("docker")
 @Tag("soak")
 class SecureComposeTest {

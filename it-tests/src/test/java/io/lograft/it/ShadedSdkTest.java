@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The jar of lograft-sdk, with the programs of src/test/applications compiled against it and run in JVMs of their own. This module
  * cannot depend on the jar, whose classes have the names of lograft-client's.
  */
-@Tag("it")
+@Tag("clients")
 class ShadedSdkTest {
     private static final Path SDK = Shell.ROOT.resolve("sdk/target/lograft-sdk.jar");
 

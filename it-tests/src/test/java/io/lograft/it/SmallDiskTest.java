@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Disks that fill up and get room again, and disks that break, on small real file systems. */
-@Tag("it")
+@Tag("storage")
 class SmallDiskTest {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final int VICTIM = 2;

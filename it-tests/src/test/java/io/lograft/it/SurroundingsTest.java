@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * {@code bin/lograft} where cron, services and containers start it: with no character set but ASCII, and without some of the
  * standard streams. What lies in Java alone is held by {@code EveryCommandTest} for each command.
  */
-@Tag("it")
+@Tag("commands")
 class SurroundingsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 

@@ -9,11 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's own kafka-acls and kafka-configs against {@code lograft local start --secure}. */
+@Tag("security")
 @Timeout(300)
 class AccessToolsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.TestFactory;
  * that the list of known failures does not name has to pass. One that it names is left out, as most of them fail
  * by a timeout; with {@code -Dkafka.known=true} it is run, and has to fail.
  */
+@Tag("kafka")
 class KafkaSuiteTest {
     /** Of consumers and of command-line tools, for every build. */
     private static final String QUICK = "org.apache.kafka.clients.consumer.PlaintextConsumerAssignTest,"

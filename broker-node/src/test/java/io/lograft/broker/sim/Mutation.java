@@ -1,7 +1,5 @@
 package io.lograft.broker.sim;
 
-import java.util.stream.IntStream;
-
 /**
  * A deliberate mistake, to prove that the simulation finds such; made in test code at the edge of the real code. Each has
  * to be found within so many seeds, counted from 1.
@@ -69,7 +67,7 @@ enum Mutation {
     /** A broker that comes back on an empty disk does not say that its replicas are lost. */
     LOST_REPLICAS_NOT_TOLD(150),
     /** A broker on an empty disk records its registration there before it has told what is lost. */
-    REGISTRATION_RECORDED_TOO_EARLY(1_500, 223),
+    REGISTRATION_RECORDED_TOO_EARLY(1_500),
     /** A broker that comes back on an old copy of its disk does not notice. */
     OLD_COPY_NOT_NOTICED(20),
     /** A broker that finds a log damaged does not say so, and makes the replica anew. */
@@ -83,7 +81,7 @@ enum Mutation {
     /** A replica that has moved starts on an empty log instead of its copy. */
     MOVED_COPY_DROPPED(20),
     /** A repeated request to be let in no longer names the lost replicas. */
-    LOSSES_SENT_ONCE(1_000, 47),
+    LOSSES_SENT_ONCE(1_000),
     /** A turn goes on after an append that failed. */
     FAILED_APPEND_IGNORED(100),
 
@@ -94,12 +92,12 @@ enum Mutation {
     /** Whoever is back first leads, though others that were in sync may have more. */
     LAST_IN_SYNC_NOT_AWAITED(100),
     /** A reader does not say what it has read last. */
-    LAST_READ_EPOCH_NOT_TOLD(1_000, 66),
+    LAST_READ_EPOCH_NOT_TOLD(1_000),
 
     // ---- other replicas
 
     /** A replica is dropped, and whoever leads goes on in its epoch. */
-    DROPPED_WITHIN_AN_EPOCH(300, 34),
+    DROPPED_WITHIN_AN_EPOCH(300),
     /** A reassignment ends with the first of its target in sync, and all of them count as such. */
     FINISHED_WITH_THE_FIRST(20),
     /** Added replicas are in the in-sync set at once. */
@@ -115,16 +113,9 @@ enum Mutation {
     GROUPS_NOT_LOADED(10);
 
     private final int seedsMax;
-    private final int likelySeed;
 
     Mutation(int seedsMax) {
-        this(seedsMax, 1);
-    }
-
-    /** The likely seed only saves time: where a change of the simulator outdates it, the search goes on. */
-    Mutation(int seedsMax, int likelySeed) {
         this.seedsMax = seedsMax;
-        this.likelySeed = likelySeed;
     }
 
     /** Only runs with groups can show it. */
@@ -156,13 +147,6 @@ enum Mutation {
                 || this == FINISHED_WITH_THE_FIRST
                 || this == ADDED_COUNT_AT_ONCE
                 || this == CANCELLED_UNSAFELY;
-    }
-
-    /** All seeds from 1 to {@link #seedsMax}, the likely one first. */
-    int[] seeds() {
-        return IntStream.concat(IntStream.of(likelySeed), IntStream.rangeClosed(1, seedsMax))
-                .distinct()
-                .toArray();
     }
 
     int seedsMax() {

@@ -1,9 +1,9 @@
 package io.lograft.broker.sim;
 
-import static org.assertj.core.api.Assertions.fail;
-
+import io.lograft.broker.sim.world.PlantedMistakes;
 import io.lograft.broker.sim.world.SimulationFailure;
-import java.util.Locale;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -11,19 +11,16 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Whether the simulation would find a mistake: each {@link Mutation} has to break an invariant or a promise within its
  * number of seeds. A run that only does not come to rest does not count.
  */
+@Tag("simulation")
 class MutationCheckTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void aDeliberateMistakeIsFound(Mutation mutation) {
-        for (long seed : mutation.seeds()) {
-            String failure = failureOf(seed, mutation);
-            if (failure.contains("broken")) {
-                System.out.printf(Locale.ROOT, "mutation %s: found with seed %d: %s%n", mutation, seed, failure);
-                return;
-            }
-        }
-        fail(mutation + " was not found with seeds up to " + mutation.seedsMax());
+        PlantedMistakes.assertFound(
+                mutation,
+                mutation.seedsMax(),
+                seed -> Optional.of(failureOf(seed, mutation)).filter(failure -> failure.contains("broken")));
     }
 
     private static String failureOf(long seed, Mutation mutation) {

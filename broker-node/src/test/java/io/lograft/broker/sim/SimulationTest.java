@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.lograft.broker.sim.world.SeedRange;
+import io.lograft.testing.TestSize;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -11,8 +13,9 @@ import org.junit.jupiter.api.Test;
  * for that many fresh ones. {@code -Dsim.mutation=NAME} makes a mistake on purpose, and {@code -Dsim.trace=N} sets how many
  * events are printed with a failure.
  */
+@Tag("simulation")
 class SimulationTest {
-    private static final int FIXED_SEEDS = 200;
+    private static final int FIXED_SEEDS = TestSize.of(40, 200);
 
     @Test
     void noSeedBreaksAPromise() {
@@ -28,7 +31,7 @@ class SimulationTest {
     @Test
     void aSeedLeadsToTheSameRunEveryTime() {
         assumeThat(Long.getLong("sim.seed")).as("a single seed was asked for").isNull();
-        for (long seed = 1; seed <= 8; seed++) {
+        for (long seed = 1; seed <= TestSize.of(2, 8); seed++) {
             assertThat(new SimCluster(seed, Mutation.NONE, false).run())
                     .isEqualTo(new SimCluster(seed, Mutation.NONE, true).run());
         }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The files of a stopped broker are damaged, of every kind and in every way of {@link Damage}, while the other two
  * brokers serve producers and consumers; and those of a broker that runs. {@code -Dit.damages} makes it longer: every file is damaged in so many ways.
  */
-@Tag("it")
+@Tag("storage")
 class DamagedFilesTest {
     private static final Duration HEALING_MAX = Duration.ofMinutes(3);
     private static final int ROUNDS = Integer.getInteger("it.damages", 2);

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The log directory of a broker lies on a small file system of its own, which fills up. Needs root, for the mount:
  * bin/test decides by the tag.
  */
+@Tag("storage")
 @Tag("root")
 class DiskFullTest {
     private static final Duration HEALING_MAX = Duration.ofMinutes(3);

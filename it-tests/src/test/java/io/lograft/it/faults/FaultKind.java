@@ -7,6 +7,7 @@ enum FaultKind {
     KILL_ALL("kill -9 of all brokers at once", false),
     RESTART_LOOP("a broker killed three times while it starts", false),
     STOP("orderly stop and start of a broker", false),
+    WIPE("a broker stops, and comes back with an empty log directory", false),
     PAUSE_LEADER("a leader stands still (SIGSTOP) beyond its session, then goes on", false),
     PAUSE_CONTROLLER("the controller stands still (SIGSTOP) beyond its session, then goes on", false),
     BLINK("a broker stands still for less than its session", false),

@@ -12,9 +12,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 
-/** One fault after the other under load of our and Kafka clients, each healed before the next; then all is audited. */
+/**
+ * One fault after the other under load of our and Kafka's clients, each healed before the next; then all is audited. With
+ * {@code -Dit.records} the load is cut into one part for each fault, which comes in the middle of its part.
+ */
 final class FaultSeries {
     private static final Duration HEALING_MAX = Duration.ofMinutes(3);
+    private static final Duration LOAD_MAX = Duration.ofMinutes(10);
 
     private FaultSeries() {}
 
@@ -28,14 +32,21 @@ final class FaultSeries {
             TestTopic.create(cluster);
             Faults.awaitHealth(cluster, HEALING_MAX);
             Faults faults = new Faults(brokers, cluster, new Random(seed));
-            try (RecordLoad load = RecordLoad.start(cluster, TestTopic.NAME, LoadShape.DEFAULT.of(0, 2_000));
+            try (RecordLoad load = RecordLoad.start(cluster, TestTopic.NAME, LoadShape.DEFAULT);
                     KafkaLoad kafka = KafkaLoad.start(cluster, brokers.kafkaBootstrap())) {
                 load.awaitAcknowledged(2_000, HEALING_MAX);
+                int part = LoadShape.DEFAULT.recordsMin() / kinds.size();
+                int partEnd = 0;
                 for (FaultKind kind : kinds) {
+                    if (part > 0) {
+                        partEnd += part;
+                        load.holdAt(partEnd);
+                        load.awaitAcknowledged(partEnd - part / 2, LOAD_MAX);
+                    }
                     System.out.println(FaultRun.run(faults, kind, cluster, load, HEALING_MAX));
                     kafka.check();
                 }
-                load.finish(Duration.ofMinutes(5));
+                load.finish(LOAD_MAX);
                 load.audit(cluster);
                 System.out.println("Kafka's clients: " + kafka.finish(HEALING_MAX));
             }

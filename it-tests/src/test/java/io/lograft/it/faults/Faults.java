@@ -30,7 +30,7 @@ final class Faults {
     /** How long a fault of this kind lasts at least, so that it has the effect that its name says. */
     static Duration duration(FaultKind kind) {
         return switch (kind) {
-            case KILL, KILL_CONTROLLER, KILL_ALL, RESTART_LOOP, STOP, RESET -> Duration.ofMillis(500);
+            case KILL, KILL_CONTROLLER, KILL_ALL, RESTART_LOOP, STOP, WIPE, RESET -> Duration.ofMillis(500);
             case BLINK -> Duration.ofMillis(1_200);
             // Longer than the session timeout of three seconds.
             case PAUSE_LEADER, PAUSE_CONTROLLER, UNPLUG, MINORITY, DEAF, MUTE, CONTROLLER_CUT, NO_CONTROLLER ->
@@ -48,6 +48,10 @@ final class Faults {
             case KILL_ALL -> brokers.kill(brokers.ids());
             case RESTART_LOOP -> killWhileStarting(victim);
             case STOP -> brokers.stop(List.of(victim));
+            case WIPE -> {
+                brokers.stop(List.of(victim));
+                brokers.wipeLogs(victim);
+            }
             case PAUSE_LEADER, PAUSE_CONTROLLER, BLINK -> brokers.pause(victim);
             case UNPLUG -> brokers.hosts().unplug(victim);
             case MINORITY, CONTROLLER_CUT ->
@@ -69,7 +73,7 @@ final class Faults {
     /** Takes the fault back, and returns once all processes run and say that they are ready. */
     void end(FaultKind kind, int victim) {
         switch (kind) {
-            case KILL, KILL_CONTROLLER, STOP, RESTART_LOOP -> brokers.launch(List.of(victim));
+            case KILL, KILL_CONTROLLER, STOP, WIPE, RESTART_LOOP -> brokers.launch(List.of(victim));
             case KILL_ALL -> brokers.launch(brokers.ids());
             case PAUSE_LEADER, PAUSE_CONTROLLER, BLINK -> brokers.resume(victim);
             default -> brokers.hosts().healAll();
@@ -81,7 +85,7 @@ final class Faults {
             case KILL, RESTART_LOOP, STOP, BLINK, RESET, LOSS, SLOW -> anyOf(brokers.ids());
             case KILL_ALL -> 0;
             case KILL_CONTROLLER, PAUSE_CONTROLLER, CONTROLLER_CUT -> controller();
-            case PAUSE_LEADER, UNPLUG, MINORITY, DEAF, MUTE, NO_FOLLOWERS -> leader(-1);
+            case WIPE, PAUSE_LEADER, UNPLUG, MINORITY, DEAF, MUTE, NO_FOLLOWERS -> leader(-1);
             case NO_CONTROLLER -> leader(controller());
         };
     }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three brokers on hosts of their own hear nothing of each other for long ({@code -Dcut.seconds=180}). TCP waits for as
  * long again before it tries a connection that was cut, so the voters need new ones.
  */
+@Tag("faults")
 @Tag("root")
 @Tag("soak")
 class LongCutTest {

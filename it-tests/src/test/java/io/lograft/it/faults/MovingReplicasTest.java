@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
  * then and with brokers that are killed meanwhile: nothing acknowledged or seen is lost, and in the end each broker has the
  * files of its replicas and no others. {@code -Dmoves.rounds} makes it longer.
  */
-@Tag("it")
+@Tag("operations")
 class MovingReplicasTest {
     private static final Duration HEALING_MAX = Duration.ofMinutes(3);
     private static final int ROUNDS = Integer.getInteger("moves.rounds", 8);

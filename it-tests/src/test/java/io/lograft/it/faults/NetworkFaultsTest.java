@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three brokers on hosts of their own, and every fault of the network once, with producers and consumers at work. Needs
  * root: bin/test decides by the tag.
  */
+@Tag("faults")
 @Tag("root")
 class NetworkFaultsTest {
     private static final List<FaultKind> FAULTS = List.of(

@@ -1,7 +1,10 @@
 package io.lograft.it.faults;
 
 import io.lograft.it.ClusterProcesses;
+import io.lograft.testing.TestSize;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -9,17 +12,16 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three brokers on loopback that stand still, stop and die while they start, with producers and consumers at work. That
- * they are killed is the matter of KillLoadTest and PowerlessTest.
+ * Three brokers on loopback that are killed, stand still, stop and lose their logs, with producers and consumers at work.
+ * {@code -Dit.rounds} sets the number of kills. A killed process keeps its page cache, so power cuts are left to the simulator.
  */
-@Tag("it")
+@Tag("faults")
+@Tag("quick")
 class ProcessFaultsTest {
-    private static final List<FaultKind> FAULTS = List.of(
-            FaultKind.PAUSE_LEADER,
-            FaultKind.PAUSE_CONTROLLER,
-            FaultKind.RESTART_LOOP,
-            FaultKind.BLINK,
-            FaultKind.STOP);
+    private static final List<FaultKind> USUAL =
+            List.of(FaultKind.KILL_CONTROLLER, FaultKind.KILL_ALL, FaultKind.PAUSE_LEADER, FaultKind.STOP);
+    private static final List<FaultKind> OTHERS =
+            List.of(FaultKind.WIPE, FaultKind.PAUSE_CONTROLLER, FaultKind.RESTART_LOOP, FaultKind.BLINK);
 
     @RegisterExtension
     final ClusterProcesses brokers = new ClusterProcesses(3).withKafka();
@@ -29,6 +31,9 @@ class ProcessFaultsTest {
 
     @Test
     void nothingAcknowledgedOrSeenIsLostByAnyFaultOfAProcess() throws Exception {
-        FaultSeries.run(brokers, directory, FAULTS);
+        List<FaultKind> faults = new ArrayList<>(USUAL);
+        faults.addAll(Collections.nCopies(Integer.getInteger("it.rounds", TestSize.of(1, 3)) - 1, FaultKind.KILL));
+        faults.addAll(TestSize.of(List.of(), OTHERS));
+        FaultSeries.run(brokers, directory, faults);
     }
 }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * members come and go, and of Kafka's Java clients; at the end all is healed, audited and compared, and a summary is printed and written to {@code target/soak.txt}. {@code make soak MINUTES=30 SEED=…} runs it
  * long. Brokers are on hosts of their own where that is possible, else on loopback and without faults of the network.
  */
-@Tag("it")
+@Tag("faults")
 class SoakTest {
     private static final Duration TIME = Integer.getInteger("soak.minutes") == null
             ? Duration.ofSeconds(10)
@@ -83,6 +83,8 @@ class SoakTest {
     private void suffer(Lograft cluster, RecordLoad load, Random random, SoakSummary summary) {
         List<FaultKind> kinds = Arrays.stream(FaultKind.values())
                 .filter(kind -> brokers.isOnHosts() || !kind.needsHosts())
+                // Faults overlap here, so a wiped disk could take the last copy of a record.
+                .filter(kind -> kind != FaultKind.WIPE)
                 .toList();
         Faults faults = new Faults(brokers, cluster, random);
         long end = System.nanoTime() + TIME.toNanos();

@@ -17,10 +17,9 @@ import io.lograft.client.assign.Assignor;
 import io.lograft.client.assign.CooperativeStickyAssignor;
 import io.lograft.client.assign.RangeAssignor;
 import io.lograft.client.assign.RoundRobinAssignor;
-import io.lograft.it.ClusterProcesses;
+import io.lograft.it.SharedCluster;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,26 +36,22 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Groups whose members assign, against a real coordinator. */
-@Tag("it")
+@Tag("groups")
+@Tag("quick")
 class ClassicGroupTest {
     private static final Duration POLL = Duration.ofMillis(20);
     private static final Duration LONG = Duration.ofSeconds(40);
 
     @RegisterExtension
-    final ClusterProcesses brokers = new ClusterProcesses(1);
-
-    @TempDir
-    Path directory;
+    final SharedCluster shared = new SharedCluster(1);
 
     private Lograft cluster;
 
     @BeforeEach
-    void start() throws Exception {
-        brokers.start(directory);
-        cluster = Lograft.connect(brokers.bootstrap());
+    void start() {
+        cluster = Lograft.connect(shared.bootstrap());
     }
 
     @AfterEach

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A group of processes on a topic with 12 partitions, while 1,000 records a second are written. */
-@Tag("it")
+@Tag("groups")
 class GroupMembersTest {
     private static final String TOPIC = "orders";
     private static final String GROUP = "billing";

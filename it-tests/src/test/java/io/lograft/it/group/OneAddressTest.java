@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Clients that reach one broker only, on three hosts of their own: whatever leads or coordinates elsewhere, they write and
  * read everything. Needs root, for network namespaces.
  */
-@Tag("it")
+@Tag("groups")
 @Tag("root")
 class OneAddressTest {
     private static final String TOPIC = "orders";

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Members with an instance id, in both protocols, against a real coordinator. */
-@Tag("it")
+@Tag("groups")
 class StaticMemberTest {
     private static final Duration POLL = Duration.ofMillis(20);
     private static final Duration LONG = Duration.ofSeconds(30);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kafka clients of many languages and versions, with Kafka Connect and Kafka Streams, all at once on one cluster of which a
  * broker is killed. Left out, with a line that says so, are those whose language is not on this machine.
  */
-@Tag("it")
+@Tag("kafka")
 class EveryClientTest {
     private static final int RECORDS = Integer.getInteger("kafka.records", 4_000);
     private static final int LINES = 500;

@@ -36,7 +36,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's own Java clients, beside ours. */
-@Tag("it")
+@Tag("kafka")
+@Tag("quick")
 class KafkaClientsTest {
     private static final int RECORDS = 3_000;
     private static final int KEYS = 60;

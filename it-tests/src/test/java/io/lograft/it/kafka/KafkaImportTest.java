@@ -38,7 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
  * The log directories that a real Kafka left, see {@code src/test/resources/kafka-directory}, come into a cluster: every
  * client finds there what Kafka's consumers found in Kafka.
  */
-@Tag("it")
+@Tag("kafka")
+@Tag("quick")
 class KafkaImportTest {
     private static final Path SAMPLE = Path.of("src/test/resources/kafka-directory");
     private static final TopicPartition TRANSFERS = new TopicPartition("transfers", 0);

@@ -48,11 +48,6 @@ public final class RecordLoad implements AutoCloseable {
     }
 
     /** Starts to write and to watch. */
-    public static RecordLoad start(Lograft cluster, String topic) {
-        return start(cluster, topic, LoadShape.DEFAULT);
-    }
-
-    /** The same with a load of another shape. */
     public static RecordLoad start(Lograft cluster, String topic, LoadShape shape) {
         int partitions = cluster.admin().describeTopic(topic).partitions().size();
         RecordLoad load = new RecordLoad(cluster, topic, shape, partitions);
@@ -146,6 +141,11 @@ public final class RecordLoad implements AutoCloseable {
             }
             LockSupport.parkNanos(WAIT_NS);
         }
+    }
+
+    /** Returns once so many more records are acknowledged, or all that {@link #holdAt} allows. */
+    public void awaitMore(long count, Duration timeout) {
+        awaitAcknowledged(Math.min(acknowledgedCount() + count, limit), timeout);
     }
 
     /** Producers wait before this record until they are told of another limit. */

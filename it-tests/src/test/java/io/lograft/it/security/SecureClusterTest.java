@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Subjects that share one cluster, each with users and topics of its own. */
-@Tag("it")
+@Tag("security")
+@Tag("quick")
 class SecureClusterTest {
     private static SecureCluster shared;
 
@@ -43,6 +44,7 @@ class SecureClusterTest {
     class SigningIn extends SignInCases {}
 
     @Nested
+    @Tag("programs")
     class OtherClients extends OtherClientCases {}
 
     @Nested

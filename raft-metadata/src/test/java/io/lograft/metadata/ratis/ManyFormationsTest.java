@@ -1,6 +1,7 @@
 package io.lograft.metadata.ratis;
 
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.testing.TestSize;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
  * more of them; on a busy machine that is worth most.
  */
 final class ManyFormationsTest {
-    private static final int STARTS = Integer.getInteger("formation.starts", 2);
+    private static final int STARTS = Integer.getInteger("formation.starts", TestSize.of(1, 2));
     private static final QuorumConfig.Limits LIMITS = new QuorumConfig.Limits(20_000, 4 << 20, 256);
     private static final QuorumTimings AT_ONCE = new QuorumTimings(400, 800, 100, 105, 10_000, 10_000, 600_000);
 

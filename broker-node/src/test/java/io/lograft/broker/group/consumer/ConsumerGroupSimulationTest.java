@@ -2,15 +2,18 @@ package io.lograft.broker.group.consumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.testing.TestSize;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Random runs with fixed seeds; {@code -Dgroup.seed=N} replays one, {@code -Dgroup.seeds=N} runs the first N. Every seed
  * gives the same run each time.
  */
+@Tag("simulation")
 class ConsumerGroupSimulationTest {
-    private static final long SEEDS = Long.getLong("group.seeds", 100);
+    private static final long SEEDS = Long.getLong("group.seeds", TestSize.of(40, 100));
 
     @Test
     void nothingIsReadTwiceNothingGoesBackAndNobodyHangs() {

@@ -1,27 +1,25 @@
 package io.lograft.broker.group.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.fail;
 
+import io.lograft.broker.sim.world.PlantedMistakes;
 import io.lograft.broker.sim.world.SimulationFailure;
-import java.util.Locale;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Whether the simulation would find a mistake: each {@link GroupMutation} has to be found within its number of seeds. */
+@Tag("simulation")
 class GroupMutationTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void aDeliberateMistakeIsFound(GroupMutation mutation) {
-        for (long seed = 1; seed <= mutation.seedsMax(); seed++) {
-            String failure = failureOf(seed, mutation);
-            if (failure.startsWith("broken")) {
-                System.out.printf(Locale.ROOT, "mistake %s: found with seed %d: %s%n", mutation, seed, failure);
-                return;
-            }
-        }
-        fail(mutation + " was not found with seeds up to " + mutation.seedsMax());
+        PlantedMistakes.assertFound(
+                mutation,
+                mutation.seedsMax(),
+                seed -> Optional.of(failureOf(seed, mutation)).filter(failure -> failure.startsWith("broken")));
     }
 
     private static String failureOf(long seed, GroupMutation mutation) {

@@ -5,16 +5,19 @@ import static org.assertj.core.api.Assertions.fail;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.lograft.broker.sim.world.SeedRange;
+import io.lograft.testing.TestSize;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Groups under faults, by seed: always the same ones, unless {@code -Dsim.seed=N} asks for one or {@code -Dsim.seeds=N}
  * for that many fresh ones. {@code -Dsim.trace=N} sets how many events are printed with a failure.
  */
+@Tag("simulation")
 class GroupSimulationTest {
-    private static final int FIXED_SEEDS = 250;
+    private static final int FIXED_SEEDS = TestSize.of(40, 250);
     private static final List<SimKind> KINDS = SimGroupClients.ALL_KINDS;
 
     @Test

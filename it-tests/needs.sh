@@ -1,0 +1,92 @@
+# What the long tests need beside JDK and Maven; sourced by bin/test in the project's root.
+# shellcheck shell=bash disable=SC2154  # bin/test sets with_soak
+
+# Debian's names of what the tests use and this machine lacks.
+missing_packages() {
+  type -P npm > /dev/null && type -P node > /dev/null || echo nodejs npm
+  type -P ip > /dev/null && type -P tc > /dev/null || echo iproute2
+  type -P iptables > /dev/null || echo iptables
+  type -P chromium > /dev/null || echo chromium
+  compgen -G '/usr/lib/*/faketime/libfaketime.so.1' > /dev/null || echo libfaketime
+  [[ -z $with_soak ]] || type -P debootstrap > /dev/null || echo debootstrap
+  type -P kcat > /dev/null || echo kcat
+  type -P openssl > /dev/null || echo openssl
+  type -P curl > /dev/null || echo curl
+  type -P shellcheck > /dev/null || echo shellcheck
+  clients-examples/python-with grpc google.protobuf > /dev/null && type -P grpc_python_plugin > /dev/null \
+    || echo python3-grpcio python3-protobuf protobuf-compiler protobuf-compiler-grpc
+  clients-examples/python-with confluent_kafka kafka > /dev/null || echo python3-confluent-kafka python3-kafka
+  [[ -d /usr/share/gocode/src/github.com/Shopify/sarama ]] && type -P go > /dev/null && type -P gcc > /dev/null \
+    || echo golang-go gcc libc6-dev golang-github-shopify-sarama-dev
+}
+
+# As root on Debian or Ubuntu, installs what is missing.
+install_programs() {
+  local package missing known packages
+  read -ra missing <<< "$(missing_packages | paste -sd ' ')"
+  if ((${#missing[@]})) && [[ $(id -u) == 0 ]] && type -P apt-get > /dev/null; then
+    echo "Installing ${missing[*]} …"
+    apt-get update -q > /dev/null
+    known=() # Other releases lack some Kafka clients.
+    for package in "${missing[@]}"; do if apt-cache show "$package" &> /dev/null; then known+=("$package"); fi; done
+    # Without a flush after each file, which takes longer than all the rest.
+    DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends -o Dpkg::Options::=--force-unsafe-io \
+      "${known[@]}" > /dev/null
+  fi
+
+  # Unpacked and not installed, as the package would start a server.
+  PATH=$PATH:$PWD/target/prometheus/usr/bin
+  if ! type -P prometheus > /dev/null && apt-cache show prometheus &> /dev/null; then
+    mkdir -p target/prometheus
+    if [[ $(id -u) == 0 ]]; then apt-get update -q > /dev/null; fi
+    packages=(prometheus)
+    if apt-cache depends prometheus | grep promtool > /dev/null; then packages+=(promtool); fi # From Debian 13 on.
+    (cd target/prometheus && apt-get download -q "${packages[@]}" > /dev/null && for deb in *.deb; do dpkg-deb -x "$deb" .; done)
+  fi
+  need_node
+}
+
+# Node runs the clients in another language, and its npm brings the linters of the .proto files and of the console.
+need_node() {
+  if ! type -P npm > /dev/null || ! type -P node > /dev/null; then
+    echo "error: the tests need Node 18 or later with npm; install it" >&2
+    exit 1
+  fi
+}
+
+# True if brokers can run on hosts of their own, which are network namespaces, with faults between them.
+hosts_are_possible() {
+  local probe=lograft-probe-$$ status=0
+  [[ $(id -u) == 0 ]] && type -P ip tc iptables > /dev/null || return 1
+  ip netns add "$probe" 2> /dev/null || return 1
+  ip netns exec "$probe" iptables -w -A INPUT -m statistic --mode random --probability 0.2 -j DROP 2> /dev/null || status=1
+  ip netns delete "$probe"
+  return "$status"
+}
+
+# Prints the JUnit tags of the tests that cannot run on this machine, and says why on standard error.
+tags_to_leave_out() {
+  local tags=none program
+  if ! hosts_are_possible; then
+    echo "Left out: tests of network faults and of a full disk. They need root, network namespaces, iproute2 and iptables." >&2
+    tags+=,root
+  fi
+  if (($(node -p 'parseInt(process.versions.node).toString()') < 20)); then
+    echo "Left out: the tests of the console. They need Node 20 or later." >&2
+    tags+=,chromium
+  fi
+  for program in chromium prometheus; do
+    if ! type -P "$program" > /dev/null; then
+      echo "Left out: the tests that need $program." >&2
+      tags+=,$program
+    fi
+  done
+  echo "$tags"
+}
+
+# Starts a Docker engine if none answers. Sets `engine`, by which bin/test stops it again.
+start_docker() {
+  engine=$PWD/target/docker-engine
+  docker/engine.sh up "$engine"
+  if ! docker image inspect lograft/base > /dev/null 2>&1; then docker/base-image.sh; fi
+}
