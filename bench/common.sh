@@ -1,14 +1,26 @@
 # What all benchmarks here share; to be sourced. Sets `home`, the project; `dir`, where data and results go (BENCH_DIR, or
-# target/bench); and `port`, empty until find_ports.
+# target/bench); `port`, empty until find_ports; and `peer`, the scripts that run Kafka, empty if KAFKA_PEER=none. It builds
+# Lograft and its start-up caches, so that neither happens during a measurement.
+# shellcheck shell=bash
 home=$(cd -P "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 dir=${BENCH_DIR:-$home/target/bench}
 mkdir -p "$dir"
 dir=$(cd -P "$dir" && pwd)
 port=
+peer=${KAFKA_PEER:-$home/bench/kafka}
+[[ $peer != none ]] || peer=
+export PEER_HOME=${PEER_HOME:-$dir/kafka}
+"$home/bin/lograft" --prepare
+java=$("$home/bin/lograft" --build-tools)/bin/java
 
 now_ms() { date +%s%3N; }
 note() { printf '%s\n' "$*" >&2; }
 lograft() { "$home/bin/lograft" --bootstrap "127.0.0.1:$port" "$@"; }
+# kafka_java [JVM_OPTION…] CLASS ARGUMENT…: runs a class with Kafka's jars, in a JVM as Kafka's scripts start it.
+kafka_java() {
+  "$java" -Xmx512m -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -Dpeer.log=ERROR \
+    "-Dlog4j2.configurationFile=$PEER_HOME/log4j2.xml" -cp "$PEER_HOME/libs/*" "$@"
+}
 # json_number FIELD JSON
 json_number() { sed -n "s/.*\"$1\":\([0-9.E]*\).*/\1/p" <<< "$2"; }
 is_free() { ! (exec 3<> "/dev/tcp/127.0.0.1/$1") 2> /dev/null; }

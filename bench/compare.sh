@@ -2,7 +2,7 @@
 # Measures three brokers of Lograft and three of Kafka in turn, on this machine. Both are warmed until their rate stands still.
 # Lograft fsyncs, Kafka does not. Prints median, min and max of each figure, and draws the rates.
 #
-#   KAFKA_PEER  directory of a Kafka harness (setup.sh, cluster.sh); without it only Lograft runs, with its own client
+#   KAFKA_PEER  "none" measures Lograft alone, with its own client. By default the scripts in bench/kafka fetch and run Kafka
 #   RUNS        rounds through all cases (3)
 #   CASES       regular expression for the names of the cases below that run (all)
 #   TESTS       the same for the tests of a case, but for its first, which always runs (all)

@@ -9,8 +9,7 @@
 #   CUT         hosts of our own in network namespaces, of which one is cut off: yes, no, or auto, which is yes for root
 #               where iproute2 is there (auto)
 #   BENCH_DIR   where data and results go (target/bench); data are deleted in the end
-#   KAFKA_PEER  directory of a Kafka harness (setup.sh, bench.sh with group F1): each run is one of Kafka, then one of
-#               Lograft, each on a freshly started cluster
+#   KAFKA_PEER  "none" measures Lograft alone. By default each run is one of Kafka, then one of Lograft, each on a new cluster
 set -euo pipefail
 
 # shellcheck source-path=SCRIPTDIR
@@ -162,21 +161,20 @@ cut_runs() {
   stop
 }
 
-# kafka_runs: one run of each event of the harness, which appends its figures to raw.tsv.
-kafka_runs() {
-  local raw=$PEER_HOME/results/raw.tsv before=0 id victim metric value rest
-  [[ -f $raw ]] && before=$(wc -l < "$raw")
-  RUNS=1 F1V="leader leader+controller stop-leader" "$KAFKA_PEER/bench.sh" F1 >&2
-  tail -n "+$((before + 1))" "$raw" | while IFS=$'\t' read -r id victim metric value rest; do
-    [[ $id == F1* ]] || continue
-    case $victim in leader) victim=kill-leader ;; leader+controller) victim=kill-controller ;; esac
-    case $metric in
-      "gap ms") row Kafka "$victim" "clients can write again after, ms" "$value" ;;
-      errors) row Kafka "$victim" "failed requests" "$value" ;;
-      "back in ISR ms") row Kafka "$victim" "all in sync again after, ms" "$value" ;;
-    esac
+# kafka_runs: one run of each event on a new cluster of Kafka.
+kafka_runs() (
+  local event figures gap_ms failed in_sync_ms
+  trap '"$peer/cluster.sh" stop; rm -rf "${PEER_HOME:?}/data"' EXIT
+  "$peer/cluster.sh" start 3 >&2
+  for event in kill-leader kill-controller stop-leader; do
+    sleep 3
+    figures=$(kafka_java "$home/bench/kafka/KafkaFailover.java" "$("$peer/cluster.sh" bootstrap)" "$peer/cluster.sh" "$event" | tail -n 1)
+    read -r gap_ms failed in_sync_ms <<< "$figures"
+    row Kafka "$event" "clients can write again after, ms" "$gap_ms"
+    row Kafka "$event" "failed requests" "$failed"
+    row Kafka "$event" "all in sync again after, ms" "$in_sync_ms"
   done
-}
+)
 
 # table: median, min and max of every figure, as Markdown.
 table() {
@@ -204,9 +202,8 @@ fi
 note "machine: $(nproc) cores, load $(cut -d' ' -f1-3 /proc/loadavg); results go to $results"
 lograft --version >&2
 : >> "$results"
-if [[ -n ${KAFKA_PEER:-} ]]; then
-  export PEER_HOME=${PEER_HOME:-$dir/kafka}
-  "$KAFKA_PEER/setup.sh" >&2
+if [[ -n $peer ]]; then
+  "$peer/setup.sh" >&2
   for ((i = 1; i <= runs; i++)); do
     kafka_runs
     local_runs 1

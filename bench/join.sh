@@ -5,19 +5,31 @@
 #
 #   RUNS        runs (20)
 #   BENCH_DIR   where data go (target/bench); they are deleted in the end
-#   KAFKA_PEER  directory of a Kafka harness (setup.sh, bench.sh with groups P1 and C1): the same there first, with Kafka's
-#               own load tool, which tells the time to its first assignment (RUNS/4 runs)
+#   KAFKA_PEER  "none" measures Lograft alone. By default Kafka goes first, with its own load tool, which tells the time to
+#               its first assignment (RUNS/4 runs)
 set -euo pipefail
 
 # shellcheck source-path=SCRIPTDIR
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 runs=${RUNS:-20}
+results=$dir/join-$(date +%Y%m%d-%H%M%S).tsv
 
-if [[ -n ${KAFKA_PEER:-} ]]; then
-  note "Kafka …"
-  "$KAFKA_PEER/setup.sh" >&2
-  WARM=0 SIZES=100:60 RUNS=$(((runs + 3) / 4)) "$KAFKA_PEER/bench.sh" P1 C1 | grep -E 'group join|metric' || true
-fi
+kafka_runs() (
+  local i topic
+  trap '"$peer/cluster.sh" stop; rm -rf "${PEER_HOME:?}/data"' EXIT
+  "$peer/setup.sh" >&2
+  "$peer/cluster.sh" start 3 >&2
+  topic=(--bootstrap-server "$("$peer/cluster.sh" bootstrap)" --topic join)
+  kafka_java org.apache.kafka.tools.TopicCommand "${topic[@]}" --create --partitions 6 --replication-factor 3 >&2
+  kafka_java org.apache.kafka.tools.ProducerPerformance "${topic[@]}" --num-records 60 --record-size 100 --throughput -1 >&2
+  for ((i = 1; i <= (runs + 3) / 4; i++)); do
+    row Kafka "new group" "time to the first assignment, ms" "$(kafka_java org.apache.kafka.tools.ConsumerPerformance \
+      "${topic[@]}" --group "join-$i" --num-records 60 --hide-header --timeout 30000 | awk -F', *' 'END { print $7 }')"
+  done
+  table
+)
+
+[[ -z $peer ]] || kafka_runs
 
 "$home/bin/lograft" --version >&2
 start_three "$dir/join-data"

@@ -11,7 +11,7 @@
 #   RUNS        runs of everything (1)
 #   IDLE_S      seconds of rest over which CPU time is counted (30)
 #   BENCH_DIR   where data and results go (target/bench); data are deleted in the end
-#   KAFKA_PEER  directory of a Kafka harness (setup.sh, cluster.sh): each run is one of Kafka, then one of Lograft
+#   KAFKA_PEER  "none" measures Lograft alone. By default each run is one of Kafka, then one of Lograft
 set -euo pipefail
 
 # shellcheck source-path=SCRIPTDIR
@@ -38,7 +38,7 @@ field() { awk -v name="$1" '{ for (i = 1; i < NF; i++) if ($i == name) print $(i
 stop() {
   case ${system:-} in
     Lograft) if [[ -n $port ]]; then lograft local stop --dir "$data" > /dev/null 2>&1 || true; fi ;;
-    Kafka) "$KAFKA_PEER/cluster.sh" stop > /dev/null 2>&1 || true ;;
+    Kafka) "$peer/cluster.sh" stop > /dev/null 2>&1 || true ;;
   esac
   rm -rf "$data"
   port=
@@ -49,8 +49,8 @@ trap 'exit 130' INT TERM
 # start_fresh N: a cluster of N brokers on empty disks; sets `bootstrap`.
 start_fresh() {
   if [[ $system == Kafka ]]; then
-    "$KAFKA_PEER/cluster.sh" start "$1" >&2
-    bootstrap=$("$KAFKA_PEER/cluster.sh" bootstrap)
+    "$peer/cluster.sh" start "$1" >&2
+    bootstrap=$("$peer/cluster.sh" bootstrap)
   else
     find_ports
     rm -rf "$data"
@@ -64,7 +64,7 @@ start_fresh() {
 stop_orderly() {
   if [[ $system == Kafka ]]; then
     local id
-    for id in $(ids); do "$KAFKA_PEER/cluster.sh" stop-node "$id"; done
+    for id in $(ids); do "$peer/cluster.sh" stop-node "$id"; done
     for id in $(ids); do while kill -0 "$(pid "$id")" 2> /dev/null; do sleep 0.05; done; done
   else
     lograft local stop --dir "$data" >&2
@@ -73,7 +73,7 @@ stop_orderly() {
 start_again() {
   if [[ $system == Kafka ]]; then
     local id
-    for id in $(ids); do "$KAFKA_PEER/cluster.sh" start-node "$id"; done
+    for id in $(ids); do "$peer/cluster.sh" start-node "$id"; done
   else
     lograft local start --dir "$data" > /dev/null 2>&1 &
     starter=$!
@@ -148,7 +148,7 @@ many() {
     row "$system" "$of" "kill -9 of a broker: all have a leader after, ms" "$(($(field led_at <<< "$answer") - from))"
     row "$system" "$of" "kill -9 of a broker: every leader takes records after, ms" "$(($(field written_at <<< "$answer") - from))"
     from=$(now_ms)
-    if [[ $system == Kafka ]]; then "$KAFKA_PEER/cluster.sh" start-node "$victim"; else start_again; fi
+    if [[ $system == Kafka ]]; then "$peer/cluster.sh" start-node "$victim"; else start_again; fi
     await_all "$from" "$of" "that broker again"
     if [[ -n ${starter:-} ]]; then wait "$starter" || true; fi
   fi
@@ -200,6 +200,7 @@ written_at_once() {
 # fsyncs: the disk by itself, without a broker.
 fsyncs() {
   local line how
+  # shellcheck disable=SC2086,SC2001  # each number in $active is an argument
   "$java_home/bin/java" "$home/bench/many/Fsyncs.java" "$data/fsyncs" $active | while IFS= read -r line; do
     how=${line#*, }
     row disk "write to ${line%% *} files" "round of fsyncs with ${how%%:*}, ms" "$(sed 's/.*: \(.*\) ms/\1/' <<< "$line")"
@@ -219,15 +220,14 @@ java_home=$("$home/bin/lograft" --build-tools)
 rm -rf "$classes"
 mkdir -p "$classes"
 "$java_home/bin/javac" -d "$classes" -cp "$lib" "$home"/bench/many/{LograftMany,SpreadLoad}.java
-if [[ -n ${KAFKA_PEER:-} ]]; then
-  export PEER_HOME=${PEER_HOME:-$dir/kafka}
-  "$KAFKA_PEER/setup.sh" >&2
+if [[ -n $peer ]]; then
+  "$peer/setup.sh" >&2
   "$java_home/bin/javac" -d "$classes" -cp "$PEER_HOME/libs/*" "$home"/bench/many/{KafkaMany,SpreadLoad}.java
 fi
 : >> "$results"
 for ((i = 1; i <= runs; i++)); do
   if [[ -n $active ]]; then fsyncs; fi
-  if [[ -n ${KAFKA_PEER:-} ]]; then
+  if [[ -n $peer ]]; then
     system=Kafka
     one_run
   fi

@@ -11,7 +11,6 @@ set -euo pipefail
 # shellcheck source-path=SCRIPTDIR
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 results=$dir/overload-$(date +%Y%m%d-%H%M%S).tsv
-java=$("$home/bin/lograft" --build-tools)/bin/java
 
 events() { lograft cluster events | awk -v event="$1" '$0 ~ event { count++ } END { print count + 0 }'; }
 

@@ -56,7 +56,7 @@ measure_container() {
 }
 
 "$home/bin/lograft" --version >&2
-[[ -z ${BEFORE:-} ]] || "$BEFORE/bin/lograft" --version >&2
+[[ -z ${BEFORE:-} ]] || { "$BEFORE/bin/lograft" --prepare && "$BEFORE/bin/lograft" --version >&2; }
 for ((run = 1; run <= runs; run++)); do
   [[ -z ${BEFORE:-} ]] || measure before "$BEFORE"
   measure Lograft "$home"

@@ -1,9 +1,6 @@
 # The clusters and load tools of compare.sh; to be sourced. The functions work on $system, by the settings of the present case.
-# shellcheck shell=bash disable=SC2154
-java=$("$home/bin/lograft" --build-tools)/bin/java
+# shellcheck shell=bash disable=SC2034,SC2154  # it shares its variables with compare.sh
 data=$dir/data
-peer=${KAFKA_PEER:-}
-export PEER_HOME=${PEER_HOME:-$dir/kafka}
 systems=SDK
 [[ -z $peer ]] || systems=${SYSTEMS:-Kafka Lograft SDK}
 all_cores=$(taskset -cp $$ | sed 's/.* //')
@@ -70,11 +67,9 @@ forget_cached_segments() {
   find "${directory[$system]}" -path "*/$topic-*/*.log" -exec dd if={} iflag=nocache count=0 status=none \;
 }
 
-# kafka_tool CLASS ARGUMENT…: in a JVM as Kafka's scripts start it.
+# kafka_tool CLASS ARGUMENT…
 kafka_tool() {
-  "$java" -Xmx512m -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -Dpeer.log=ERROR \
-    "-Dlog4j2.configurationFile=$PEER_HOME/log4j2.xml" -cp "$PEER_HOME/libs/*" "org.apache.kafka.tools.$1" \
-    --bootstrap-server "${address[$system]}" --topic "$topic" "${client[@]}" "${@:2}" 2>> "$dir/tools.log"
+  kafka_java "org.apache.kafka.tools.$1" --bootstrap-server "${address[$system]}" --topic "$topic" "${client[@]}" "${@:2}" 2>> "$dir/tools.log"
 }
 
 create_topic() {
