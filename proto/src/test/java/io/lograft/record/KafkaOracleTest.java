@@ -2,6 +2,7 @@ package io.lograft.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.testing.TestSize;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.record.TimestampType;
@@ -13,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What we write Kafka's client reads, and the other way round, over thousands of seeded batches. */
 class KafkaOracleTest {
 
-    private static final int SEEDS = 300;
+    private static final int SEEDS = TestSize.of(60, 300);
 
     @ParameterizedTest
     @EnumSource

@@ -12,6 +12,7 @@ import io.lograft.model.EpochStart;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
+import io.lograft.testing.TestSize;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -53,7 +54,7 @@ final class CompactionModelTest {
             return List.of(one);
         }
         List<Long> seeds = new ArrayList<>();
-        for (long seed = 1; seed <= Long.getLong("compaction.seeds", 8); seed++) {
+        for (long seed = 1; seed <= Long.getLong("compaction.seeds", TestSize.of(3, 8)); seed++) {
             seeds.add(seed);
         }
         return seeds;

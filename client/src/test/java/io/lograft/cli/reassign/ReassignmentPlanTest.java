@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.client.LograftException;
 import io.lograft.model.TopicPartition;
+import io.lograft.testing.TestSize;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -21,7 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ReassignmentPlanTest {
-    private static final int CLUSTERS = 2_000;
+    private static final int CLUSTERS = TestSize.of(400, 2_000);
 
     @Test
     void aNewBrokerGetsItsShareAndNothingElseMoves() {

@@ -3,6 +3,7 @@ package io.lograft.client.assign;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.model.TopicPartition;
+import io.lograft.testing.TestSize;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -13,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The assignors give what Kafka's own give, on many random groups through several generations each. */
 class AssignorsTest {
-    private static final int GROUPS = Integer.getInteger("assign.groups", 1_000);
+    private static final int GROUPS = Integer.getInteger("assign.groups", TestSize.of(200, 1_000));
     private static final int GENERATIONS = 6;
 
     /** Members join again until nobody loses anything any more; then everything is assigned, and stays. */

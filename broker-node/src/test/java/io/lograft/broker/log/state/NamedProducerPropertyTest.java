@@ -21,6 +21,7 @@ import io.lograft.record.NamedProducerId;
 import io.lograft.record.RecordBatch;
 import io.lograft.record.RecordCursor;
 import io.lograft.record.SentSequences;
+import io.lograft.testing.TestSize;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * acknowledged is in the committed part, at the offset that was told.
  */
 final class NamedProducerPropertyTest {
-    private static final int SEEDS = Integer.getInteger("named.seeds", 300);
+    private static final int SEEDS = Integer.getInteger("named.seeds", TestSize.of(100, 300));
     private static final int STEPS = 600;
     private static final int RECORDS = 120;
     private static final long TIMEOUT_MS = 1_000;
