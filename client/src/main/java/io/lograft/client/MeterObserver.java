@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Turns a connection's activity into the meters that docs/clients.md lists. The meters of batches and polls are kept at
+ * Turns a connection's activity into the meters that docs/guides/java-sdk.md lists. The meters of batches and polls are kept at
  * hand; the rare ones are looked up in the registry. Safe for use by several threads.
  */
 final class MeterObserver implements ClientObserver {
