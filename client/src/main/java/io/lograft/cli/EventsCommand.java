@@ -82,7 +82,7 @@ final class EventsCommand extends ClusterVerb {
                     "text",
                     event.text()));
         } else {
-            context.out().println(event.time().truncatedTo(ChronoUnit.SECONDS) + "  " + Table.oneLine(event.text()));
+            context.out().println(event.time().truncatedTo(ChronoUnit.SECONDS) + "  " + event.text());
         }
     }
 }

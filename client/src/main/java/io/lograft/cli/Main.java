@@ -126,7 +126,7 @@ public final class Main implements Callable<Integer> {
 
     private static int run(String[] args, Map<String, String> environment, ResultStream out, PrintStream err) {
         try (GracefulExit end = new GracefulExit()) {
-            return new Main(environment, out, err, end).execute(args);
+            return new Main(environment, out, new TextStream(err), end).execute(args);
         }
     }
 
@@ -262,7 +262,7 @@ public final class Main implements Callable<Integer> {
     }
 
     private static String oneLine(String message) {
-        return String.valueOf(message).replaceAll("\\s*\\R\\s*", " ");
+        return TextStream.escapeLine(String.valueOf(message).replaceAll("\\s*\\R\\s*", " "));
     }
 
     /** Version from the jar's manifest. */

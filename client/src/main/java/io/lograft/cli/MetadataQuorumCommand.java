@@ -143,7 +143,7 @@ final class MetadataQuorumCommand extends NounCommand {
             if (context.isJson()) {
                 context.printJson(Json.object("leaderId", change.leaderId(), "voters", change.voters()));
             } else {
-                context.out().println(done);
+                done.lines().forEach(context.out()::println);
             }
         }
 

@@ -6,8 +6,6 @@ import java.io.FileOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -15,13 +13,13 @@ import java.nio.file.Path;
  * Where a command prints its results, in UTF-8. A PrintStream says that a write has failed, but not why; this one tells
  * a full disk, which is an error, from the reader of a pipe that has seen enough.
  */
-public final class ResultStream extends PrintStream {
+public final class ResultStream extends TextStream {
     private static final Path STDOUT = Path.of("/proc/self/fd/1");
 
     private final FirstFailure target;
 
     private ResultStream(FirstFailure target) {
-        super(target, true, StandardCharsets.UTF_8);
+        super(target);
         this.target = target;
     }
 

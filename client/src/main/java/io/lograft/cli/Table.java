@@ -2,7 +2,6 @@ package io.lograft.cli;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -26,23 +25,10 @@ public final class Table {
         }
         List<String> row = new ArrayList<>(values.length);
         for (Object value : values) {
-            row.add(oneLine(String.valueOf(value)));
+            row.add(TextStream.escapeLine(String.valueOf(value)));
         }
         rows.add(row);
         return this;
-    }
-
-    /** A name may hold a line break or another control character, which would split the row or steer the terminal. */
-    static String oneLine(String cell) {
-        StringBuilder text = new StringBuilder(cell.length());
-        cell.chars().forEach(c -> {
-            if (Character.isISOControl(c)) {
-                text.append(c == '\n' ? "\\n" : c == '\t' ? "\\t" : String.format(Locale.ROOT, "\\x%02x", c));
-            } else {
-                text.append((char) c);
-            }
-        });
-        return text.toString();
     }
 
     /** Numbers as one cell: {@code 1,2,3}, or {@code -} for none. */

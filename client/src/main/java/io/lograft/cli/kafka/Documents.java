@@ -7,11 +7,22 @@ import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** JSON of commands and files as the translations and shapes read it. */
 final class Documents {
+    private static final Pattern ESCAPE = Pattern.compile("\\\\(.)");
+
     private Documents() {}
+
+    /** The same document, with line breaks and tabs of its texts spelled out, so that no name can forge a row. */
+    static String withEscapedTexts(String json) {
+        return ESCAPE.matcher(json)
+                .replaceAll(escape -> Matcher.quoteReplacement(
+                        "nt".contains(escape.group(1)) ? "\\" + escape.group() : escape.group()));
+    }
 
     /** The objects of a document that is one, or an array of them. */
     static List<JsonObject> objects(String json) {

@@ -4,6 +4,7 @@ import io.lograft.cli.CliFailure;
 import io.lograft.cli.FileTrouble;
 import io.lograft.cli.Main;
 import io.lograft.cli.ResultStream;
+import io.lograft.cli.TextStream;
 import io.lograft.cli.kafka.Translation.Shape;
 import io.lograft.cli.kafka.Translation.Step;
 import io.lograft.cli.security.HolderFiles;
@@ -75,7 +76,7 @@ public final class KafkaTools {
     /** Runs one command line and returns its exit status; never exits the JVM. */
     static int run(List<String> args, Map<String, String> environment, ResultStream out, PrintStream err) {
         String tool = args.get(0).replaceFirst("\\.sh$", "");
-        return new KafkaTools(environment, out, err).run(tool, args.subList(1, args.size()));
+        return new KafkaTools(environment, out, new TextStream(err)).run(tool, args.subList(1, args.size()));
     }
 
     /** Names of all tools, without {@code .sh}. */
@@ -116,7 +117,7 @@ public final class KafkaTools {
             status = FAILED;
         } catch (WrongToolUsageException e) {
             if (e.isHelp()) {
-                out.println(e.getMessage());
+                out.print(e.getMessage() + "\n");
             } else {
                 err.println("error: USAGE: " + e.getMessage());
                 status = FAILED;
@@ -147,7 +148,7 @@ public final class KafkaTools {
         ByteArrayOutputStream captured = new ByteArrayOutputStream();
         PrintStream notes = step.areFailuresShown() ? new PrintStream(captured, true, StandardCharsets.UTF_8) : err;
         int status = status(Main.run(words(step), environment, printed, notes));
-        String output = printed.toString(StandardCharsets.UTF_8);
+        String output = Documents.withEscapedTexts(printed.toString(StandardCharsets.UTF_8));
         boolean isShown = !output.isEmpty() || status == DONE;
         if (isShown) {
             out.print(shape.print().apply(output));
