@@ -41,6 +41,7 @@ class InstalledCopyTest {
 
     private static Path archive;
     private static Path unit;
+    private static String control;
 
     @TempDir
     Path directory;
@@ -61,6 +62,7 @@ class InstalledCopyTest {
         Shell.inRoot()
                 .run(LONG, "dpkg-deb", "-x", made.get(1), packageRoot.toString())
                 .orFail();
+        control = Shell.inRoot().run(LONG, "dpkg-deb", "-f", made.get(1)).orFail();
         unit = packageRoot.resolve("usr/lib/systemd/system/lograft.service");
     }
 
@@ -69,6 +71,14 @@ class InstalledCopyTest {
         for (Process broker : brokers.values()) {
             broker.destroyForcibly().waitFor();
         }
+    }
+
+    @Test
+    void thePackageNamesItsArchitectureAndKeepsItsDataFromOtherUsers() throws Exception {
+        assertThat(control).containsPattern("Architecture: (amd64|arm64)");
+        assertThat(packageRoot.resolve("usr/lib/lograft/lib/native")).isDirectory();
+        assertThat(packageRoot.resolve("usr/share/lograft/bin/kafka-topics.sh")).isExecutable();
+        assertThat(Files.readAllLines(unit)).contains("StateDirectoryMode=0750", "UMask=0027");
     }
 
     @Test
