@@ -4,10 +4,12 @@ import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.KeySourceException;
+import com.nimbusds.jose.jwk.source.JWKSource;
 import com.nimbusds.jose.jwk.source.JWKSourceBuilder;
 import com.nimbusds.jose.jwk.source.RateLimitReachedException;
 import com.nimbusds.jose.proc.BadJOSEException;
 import com.nimbusds.jose.proc.DefaultJOSEObjectTypeVerifier;
+import com.nimbusds.jose.proc.JWSKeySelector;
 import com.nimbusds.jose.proc.JWSVerificationKeySelector;
 import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jose.util.DefaultResourceRetriever;
@@ -46,16 +48,22 @@ public final class Tokens {
         // Public keys only: with HS256 any client could sign by the published key.
         Set<JWSAlgorithm> algorithms = new HashSet<>(JWSAlgorithm.Family.RSA);
         algorithms.addAll(JWSAlgorithm.Family.EC);
-        processor.setJWSKeySelector(new JWSVerificationKeySelector<>(
-                algorithms,
-                JWKSourceBuilder.create(
-                                settings.keys(),
-                                new DefaultResourceRetriever(FETCH_MS_MAX, FETCH_MS_MAX, KEYS_BYTES_MAX))
-                        .refreshAheadCache(false)
-                        .outageTolerant(OUTAGE_MS_MAX)
-                        .build()));
-        processor.setJWSTypeVerifier(
-                new DefaultJOSEObjectTypeVerifier<>(JOSEObjectType.JWT, new JOSEObjectType("at+jwt"), null));
+        JWKSource<SecurityContext> published = JWKSourceBuilder.create(
+                        settings.keys(), new DefaultResourceRetriever(FETCH_MS_MAX, FETCH_MS_MAX, KEYS_BYTES_MAX))
+                .refreshAheadCache(false)
+                .outageTolerant(OUTAGE_MS_MAX)
+                .build();
+        JWSKeySelector<SecurityContext> usual = new JWSVerificationKeySelector<>(algorithms, published);
+        processor.setJWSKeySelector((header, context) -> EdwardsSignatures.isUsedBy(header)
+                ? EdwardsSignatures.keys(published, header)
+                : usual.selectJWSKeys(header, context));
+        processor.setJWSVerifierFactory(new EdwardsSignatures());
+        processor.setJWSTypeVerifier(new DefaultJOSEObjectTypeVerifier<>(
+                JOSEObjectType.JWT,
+                new JOSEObjectType("application/jwt"),
+                new JOSEObjectType("at+jwt"),
+                new JOSEObjectType("application/at+jwt"),
+                null));
         processor.setJWTClaimsSetVerifier(new DefaultJWTClaimsVerifier<>(
                 new HashSet<>(settings.audiences()),
                 new JWTClaimsSet.Builder().issuer(settings.issuer()).build(),

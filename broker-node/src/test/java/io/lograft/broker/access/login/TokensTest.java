@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.JWSSigner;
@@ -13,16 +14,23 @@ import com.nimbusds.jose.crypto.MACSigner;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.OctetKeyPair;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
+import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.model.ErrorCode;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.Signature;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +38,8 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TokensTest {
     private ECKey key;
@@ -46,6 +56,41 @@ class TokensTest {
     @Test
     void aGoodTokenNamesItsUser() throws Exception {
         assertThat(tokens.identify(signed(good()), "host").name()).isEqualTo("alice");
+    }
+
+    @Test
+    void anAccessTokenMayNameItsTypeInFull() throws Exception {
+        SignedJWT token = new SignedJWT(
+                new JWSHeader.Builder(JWSAlgorithm.ES256)
+                        .type(new JOSEObjectType("application/at+jwt"))
+                        .build(),
+                good().build());
+        token.sign(new ECDSASigner(key));
+
+        assertThat(tokens.identify(token.serialize(), "host").name()).isEqualTo("alice");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Ed25519", "Ed448"})
+    void edwardsCurvesSignToo(String curve) throws Exception {
+        KeyPair issuer = KeyPairGenerator.getInstance(curve).generateKeyPair();
+        byte[] encoded = issuer.getPublic().getEncoded();
+        Base64URL point = Base64URL.encode(Arrays.copyOfRange(encoded, 12, encoded.length));
+        Files.writeString(
+                published, new JWKSet(new OctetKeyPair.Builder(Curve.parse(curve), point).build()).toString());
+        String forged = signedByEdDsa(KeyPairGenerator.getInstance(curve).generateKeyPair());
+
+        assertThat(tokens.identify(signedByEdDsa(issuer), "host").name()).isEqualTo("alice");
+        assertThatThrownBy(() -> tokens.identify(forged, "host")).hasMessageContaining("signature");
+    }
+
+    private static String signedByEdDsa(KeyPair keys) throws Exception {
+        String content = new JWSHeader(JWSAlgorithm.EdDSA).toBase64URL() + "."
+                + Base64URL.encode(good().build().toString());
+        Signature signature = Signature.getInstance("EdDSA");
+        signature.initSign(keys.getPrivate());
+        signature.update(content.getBytes(StandardCharsets.UTF_8));
+        return content + "." + Base64URL.encode(signature.sign());
     }
 
     @Test
