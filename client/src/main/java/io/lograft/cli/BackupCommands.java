@@ -10,6 +10,7 @@ import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -33,7 +34,7 @@ final class BackupCommands {
     @Command(
             name = "save",
             description =
-                    "Write the metadata to a file: topics, replicas, brokers, settings; no records. Needs no controller.",
+                    "Write the metadata to a file: topics, replicas, brokers, settings, users, ACLs; no records. Needs no controller.",
             footer = {"", "Example:", "  lograft metadata save metadata.backup"})
     static final class Save extends ClusterVerb {
         @Parameters(paramLabel = "FILE", description = "Is replaced once the new content is on the disk.")
@@ -48,20 +49,28 @@ final class BackupCommands {
             if (cluster.admin().describeCluster().controllerId() < 0) {
                 context.err().println("warning: the broker reaches no controller, so others may have newer metadata");
             }
-            Path partial = Path.of(file + ".partial");
-            Files.write(
-                    partial,
-                    backup,
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.TRUNCATE_EXISTING,
-                    StandardOpenOption.SYNC);
-            Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+            writeForOwner(file, backup);
             if (context.isJson()) {
                 context.printJson(Json.object("file", file.toString(), "bytes", backup.length));
             } else {
                 context.out().println("saved the metadata in " + file + ", " + Amount.of(backup.length, "byte"));
             }
             return Main.DONE;
+        }
+    }
+
+    /** A backup has the hashes of all passwords. A temporary file has mode 600 from the first moment. */
+    static void writeForOwner(Path file, byte[] backup) throws IOException {
+        Path directory = file.toAbsolutePath().getParent();
+        if (!Files.isDirectory(directory)) {
+            throw new NoSuchFileException(directory.toString());
+        }
+        Path partial = Files.createTempFile(directory, file.getFileName() + ".", ".partial");
+        try {
+            Files.write(partial, backup, StandardOpenOption.SYNC);
+            Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(partial);
         }
     }
 
@@ -108,25 +117,61 @@ final class BackupCommands {
                         "topicCount",
                         founded.topicCount(),
                         "brokerId",
-                        founded.brokerId()));
+                        founded.brokerId(),
+                        "access",
+                        founded.access()
+                                .map(access -> Json.object(
+                                        "passwordUsers", access.passwordUsers(),
+                                        "blockedUsers", access.blockedUsers(),
+                                        "aclCount", access.aclCount()))
+                                .orElse(null)));
                 return Main.DONE;
             }
             context.out()
                     .println("metadata of cluster " + founded.clusterId() + " up to index " + founded.index() + ", of "
                             + founded.time().truncatedTo(ChronoUnit.SECONDS) + ", with "
                             + Amount.of(founded.topicCount(), "topic"));
-            context.out()
-                    .println(
-                            isMeant
-                                    ? """
-                    broker %d is the only voter now. Next:
-                      1. move metadata.dir of every other broker away; where it is a log directory, too, only its folder "metadata"
-                      2. start this broker, then all others
-                      3. lograft metadata resume
-                      4. lograft metadata add-voter ID, for two others""".formatted(founded.brokerId())
-                                    : "nothing was changed; take the metadata with the highest index, and add --execute");
+            founded.access().ifPresent(access -> warning(access).forEach(context.out()::println));
+            if (isMeant) {
+                nextSteps(founded).forEach(context.out()::println);
+            } else {
+                context.out()
+                        .println("nothing was changed; take the metadata with the highest index, and add --execute");
+            }
             return Main.DONE;
         }
+    }
+
+    /** Older metadata admit users who have been shut out since. */
+    static List<String> warning(QuorumFounder.RestoredAccess access) {
+        return List.of(
+                "warning: users, passwords, roles, ACLs and blocks return to that time, so users who lost access since then get it back",
+                "  users with a password, as it was then: " + names(access.passwordUsers()),
+                "  blocked users: " + names(access.blockedUsers())
+                        + "; every other user's certificate or token is accepted",
+                "  ACLs: " + access.aclCount());
+    }
+
+    private static String names(List<String> users) {
+        return users.isEmpty() ? "none" : String.join(", ", users);
+    }
+
+    static List<String> nextSteps(QuorumFounder.Founded founded) {
+        List<String> steps = new ArrayList<>(List.of(
+                "move metadata.dir of every other broker away; where it is a log directory, too, only its folder \"metadata\"",
+                "start this broker, then all others"));
+        if (founded.access().isPresent()) {
+            steps.add("repeat every change to users, passwords, roles, ACLs and blocks since "
+                    + founded.time().truncatedTo(ChronoUnit.SECONDS)
+                    + "; the access_changed lines in the audit logs of all brokers list them");
+        }
+        steps.add("lograft metadata resume");
+        steps.add("lograft metadata add-voter ID, for two others");
+        List<String> lines = new ArrayList<>(List.of("broker " + founded.brokerId() + " is the only voter now. Next:"));
+        for (int at = 0; at < steps.size(); at++) {
+            lines.add("  " + (at + 1) + ". " + steps.get(at));
+        }
+        return lines;
     }
 
     /** {@code metadata restore}. */

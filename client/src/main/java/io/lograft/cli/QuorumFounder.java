@@ -17,8 +17,21 @@ public interface QuorumFounder {
      */
     record Request(Optional<Path> backup, Optional<Path> configFile, List<String> sets, boolean isDryRun) {}
 
-    /** The metadata that were taken, and the broker that is the only voter now. */
-    record Founded(String clusterId, long index, Instant time, int topicCount, int brokerId) {}
+    /**
+     * The metadata that were taken, and the broker that is the only voter now.
+     *
+     * @param access empty for an open cluster without users and ACLs
+     */
+    record Founded(
+            String clusterId,
+            long index,
+            Instant time,
+            int topicCount,
+            int brokerId,
+            Optional<RestoredAccess> access) {}
+
+    /** The users and ACLs that the metadata hold. */
+    record RestoredAccess(List<String> passwordUsers, List<String> blockedUsers, long aclCount) {}
 
     /** Throws {@link CliFailure} for a wrong configuration, and while brokers of the cluster run. */
     Founded found(Request request, Map<String, String> environment) throws IOException;

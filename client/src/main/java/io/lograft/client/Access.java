@@ -3,7 +3,6 @@ package io.lograft.client;
 import io.lograft.access.AccessEntry;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
-import io.lograft.access.Scram;
 import io.lograft.access.StoredPassword;
 import io.lograft.proto.v1.DescribeAccessRequest;
 import io.lograft.proto.v1.DescribeSecurityRequest;
@@ -11,9 +10,7 @@ import io.lograft.proto.v1.ExplainAccessRequest;
 import io.lograft.proto.v1.ExplainAccessResponse;
 import io.lograft.proto.v1.SecurityServiceGrpc;
 import io.lograft.wire.AccessItems;
-import java.security.SecureRandom;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -45,8 +42,6 @@ public final class Access {
      */
     public record Protection(
             int brokerId, String mode, Optional<Instant> certificateExpiry, String note, List<String> anonymousHosts) {}
-
-    private static final SecureRandom RANDOM = new SecureRandom();
 
     private final AdminCalls calls;
 
@@ -81,14 +76,7 @@ public final class Access {
         if (password.isEmpty()) {
             throw new IllegalArgumentException("the password is empty");
         }
-        List<StoredPassword> hashed = new ArrayList<>();
-        for (Scram scram : Scram.values()) {
-            byte[] salt = new byte[StoredPassword.SALT_BYTES];
-            RANDOM.nextBytes(salt);
-            int iterations = StoredPassword.ITERATIONS_MIN;
-            hashed.add(StoredPassword.of(user, scram, iterations, salt, scram.salted(password, salt, iterations)));
-        }
-        alter(hashed, List.of());
+        alter(StoredPassword.ofEachMechanism(user, password), List.of());
     }
 
     /**

@@ -1,7 +1,10 @@
 package io.lograft.access;
 
 import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 
 /**
  * The keys that a password is checked with; the password itself is kept nowhere. Salt and keys are Base64, and empty in
@@ -16,6 +19,7 @@ public record StoredPassword(String user, Scram scram, int iterations, String sa
     public static final int SALT_BYTES = 24;
 
     private static final int SALT_LENGTH_MAX = 1_024;
+    private static final SecureRandom RANDOM = new SecureRandom();
 
     public StoredPassword {
         Names.checkUser(user);
@@ -35,6 +39,27 @@ public record StoredPassword(String user, Scram scram, int iterations, String sa
                 text.encodeToString(salt),
                 text.encodeToString(scram.hash(scram.hmac(salted, "Client Key"))),
                 text.encodeToString(scram.hmac(salted, "Server Key")));
+    }
+
+    /** One password, hashed for every SCRAM mechanism. */
+    public static List<StoredPassword> ofEachMechanism(String user, String password) {
+        List<StoredPassword> hashed = new ArrayList<>();
+        for (Scram scram : Scram.values()) {
+            byte[] salt = new byte[SALT_BYTES];
+            RANDOM.nextBytes(salt);
+            hashed.add(of(user, scram, ITERATIONS_MIN, salt, scram.salted(password, salt, ITERATIONS_MIN)));
+        }
+        return hashed;
+    }
+
+    /**
+     * True if a user's hashes have the form that {@link #ofEachMechanism} gives them, and so stand for one password.
+     * Kafka's tools store one hash at a time, with a longer salt.
+     */
+    public static boolean areOfOnePassword(List<StoredPassword> hashes) {
+        return hashes.size() == Scram.values().length
+                && hashes.stream()
+                        .allMatch(hash -> hash.iterations == ITERATIONS_MIN && bytes(hash.salt).length == SALT_BYTES);
     }
 
     /** False for one without secrets, and for keys that no password leads to. */

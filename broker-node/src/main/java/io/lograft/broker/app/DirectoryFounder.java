@@ -1,5 +1,11 @@
 package io.lograft.broker.app;
 
+import io.lograft.access.AccessEntry;
+import io.lograft.access.AccessRule;
+import io.lograft.access.BlockedUser;
+import io.lograft.access.Quota;
+import io.lograft.access.StoredPassword;
+import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.ConfigLoader;
@@ -17,7 +23,11 @@ import io.lograft.model.BrokerId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Founds a new metadata quorum in the directory of a stopped broker, for {@code metadata restore} and {@code recover}.
@@ -58,7 +68,29 @@ public final class DirectoryFounder implements QuorumFounder {
                 image.index(),
                 Instant.ofEpochMilli(source.timeMs()),
                 image.topicCount(),
-                config.brokerId().value());
+                config.brokerId().value(),
+                accessIn(image.access().values(), config.security().mode()));
+    }
+
+    /** A secure cluster without entries is reported too: a user with a certificate may have been blocked since. */
+    static Optional<RestoredAccess> accessIn(Collection<AccessEntry> entries, SecurityMode mode) {
+        if (mode == SecurityMode.OPEN && entries.stream().allMatch(Quota.class::isInstance)) {
+            return Optional.empty();
+        }
+        return Optional.of(new RestoredAccess(
+                users(entries, StoredPassword.class, StoredPassword::user),
+                users(entries, BlockedUser.class, BlockedUser::user),
+                entries.stream().filter(AccessRule.class::isInstance).count()));
+    }
+
+    private static <E> List<String> users(Collection<AccessEntry> entries, Class<E> kind, Function<E, String> user) {
+        return entries.stream()
+                .filter(kind::isInstance)
+                .map(kind::cast)
+                .map(user)
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     private static BrokerConfig configOf(Request request, Map<String, String> environment) {

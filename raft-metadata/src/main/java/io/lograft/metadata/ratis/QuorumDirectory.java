@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -19,6 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.util.ProtoUtils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The metadata directory of a voter and its {@code meta.properties}: broker id, the directory's own random id, and once
@@ -28,6 +31,8 @@ import org.apache.ratis.util.ProtoUtils;
  * <p>Owned by: the thread that starts the voter; reads may come from any.
  */
 public final class QuorumDirectory {
+    private static final Logger LOG = LoggerFactory.getLogger(QuorumDirectory.class);
+
     private static final String FILE = "meta.properties";
     private static final String FORMAT = "1";
     private static final String RAFT = "raft";
@@ -82,6 +87,7 @@ public final class QuorumDirectory {
      */
     public static QuorumDirectory open(Path dir, BrokerId broker) throws IOException {
         Files.createDirectories(dir);
+        closeToOthers(dir);
         Path file = dir.resolve(FILE);
         boolean holdsGroup = holdsRaftGroup(dir);
         if (!Files.exists(file)) {
@@ -100,6 +106,18 @@ public final class QuorumDirectory {
                 ? Optional.of(dir + " has lost its Raft log, and with it the votes of broker " + broker)
                 : Optional.empty();
         return new QuorumDirectory(dir, broker, loss, content);
+    }
+
+    /** The log and the store hold the hashes of passwords, in files whose modes Ratis and RocksDB choose. */
+    private static void closeToOthers(Path dir) {
+        try {
+            Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwx------"));
+        } catch (IOException | UnsupportedOperationException notOurs) {
+            LOG.warn(
+                    "{} holds password hashes, and its mode cannot be set to 700 ({}); make the broker's user its owner",
+                    dir,
+                    notOurs.toString());
+        }
     }
 
     private static String randomId() {

@@ -7,10 +7,12 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.control.MetadataWorld;
 import io.lograft.metadata.control.Restoration;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -61,5 +63,15 @@ class MetadataBackupTest {
         assertThat(second.nextProducerId()).isGreaterThan(first.nextProducerId());
         assertThat(second.partition(partition).orElseThrow().leaderEpoch())
                 .isGreaterThan(first.partition(partition).orElseThrow().leaderEpoch());
+    }
+
+    @Test
+    void aVotersDirectoryIsClosedToOtherUsers(@TempDir Path metadata) throws IOException {
+        Files.setPosixFilePermissions(metadata, PosixFilePermissions.fromString("rwxr-xr-x"));
+
+        QuorumDirectory.open(metadata, new BrokerId(1));
+
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(metadata)))
+                .isEqualTo("rwx------");
     }
 }
