@@ -246,6 +246,9 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule OPERATIONS = mayUseOnly(
             "api.operations",
+            ROOT + "access",
+            ROOT + "transport",
+            "io.lograft.access",
             ROOT + "api.metadata",
             ROOT + "insight",
             ROOT + "log",

@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
  * Writes who did what, a JSON document a line, and counts it. Changes are written each time. A line that would say the
@@ -45,14 +46,16 @@ public final class Audit {
 
     private static final int REMEMBERED_MAX = 10_000;
     private static final int TEXT_LENGTH_MAX = 600;
+    private static final int DETAILS_LENGTH_MAX = 8_000;
+    private static final Pattern SECRET_KEY = Pattern.compile("(?i)password|secret|jaas|keystore");
 
-    private final Consumer<String> lines;
+    private final AuditSink lines;
     private final Clock clock;
     private final Map<JsonObject, Long> quietUntilMs = new ConcurrentHashMap<>();
     private final Map<Identity, Integer> refusalCounts = new ConcurrentHashMap<>();
     private final Map<Event, LongAdder> counts = new ConcurrentHashMap<>();
 
-    public Audit(Consumer<String> lines, Clock clock) {
+    public Audit(AuditSink lines, Clock clock) {
         this.lines = lines;
         this.clock = clock;
     }
@@ -70,7 +73,10 @@ public final class Audit {
         said.addProperty("proof", who.proof().name().toLowerCase(Locale.ROOT));
         said.addProperty("host", who.host());
         for (int at = 0; at < details.length; at += 2) {
-            said.addProperty(details[at], shortened(details[at + 1]));
+            // Only a client with the right to a change gets a long line.
+            said.addProperty(
+                    details[at],
+                    shortened(details[at + 1], event == Event.CHANGE ? DETAILS_LENGTH_MAX : TEXT_LENGTH_MAX));
         }
         if (event.quietMs == 0 || isNews(said, event)) {
             if (REFUSALS.contains(event)) {
@@ -79,8 +85,18 @@ public final class Audit {
             JsonObject line = new JsonObject();
             line.addProperty("time", Instant.ofEpochMilli(clock.wallMs()).toString());
             said.asMap().forEach(line::add);
-            lines.accept(line.toString());
+            lines.write(line.toString());
         }
+    }
+
+    /** Completes once all earlier lines would survive the death of this process. */
+    public CompletableFuture<Void> whenWritten() {
+        return lines.whenWritten();
+    }
+
+    /** A setting as a line shows it. Kafka's tools may send secrets, whose values are left out. */
+    public static String setting(String key, String value) {
+        return key + "=" + (SECRET_KEY.matcher(key).find() ? "(hidden)" : value);
     }
 
     /** Ends a round, and says how many refusals were too many in it. */
@@ -112,6 +128,10 @@ public final class Audit {
 
     /** Clients choose the length of their texts. */
     static String shortened(String text) {
-        return text.length() <= TEXT_LENGTH_MAX ? text : text.substring(0, TEXT_LENGTH_MAX) + "…";
+        return shortened(text, TEXT_LENGTH_MAX);
+    }
+
+    private static String shortened(String text, int lengthMax) {
+        return text.length() <= lengthMax ? text : text.substring(0, lengthMax) + "…";
     }
 }

@@ -12,6 +12,7 @@ import io.lograft.record.BatchHeader;
 import io.lograft.record.NamedProducerId;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The sender of a request, with its rights and quotas. The methods named refusal are for what is asked for by name, and
@@ -45,18 +46,38 @@ public record Caller(Gatekeeper gatekeeper, Identity identity, String clientId, 
     }
 
     public Optional<Refusal> refusal(Operation operation, Resource resource) {
-        return isJudged() ? gatekeeper.judge(identity, operation, resource, request) : Optional.empty();
+        return refusal(operation, resource, () -> "");
     }
 
-    /** An id without a name cannot be judged. It is refused, as its topic could appear before the request is served. */
+    /** The same, with details of the change for the audit log. A broker is never refused, but is audited too. */
+    public Optional<Refusal> refusal(Operation operation, Resource resource, Supplier<String> details) {
+        return gatekeeper.mode() == SecurityMode.OPEN
+                ? Optional.empty()
+                : gatekeeper.judge(identity, operation, resource, request, details);
+    }
+
+    /**
+     * An id without a name cannot be judged. It is refused, as its topic could appear before the request is served. A
+     * refusal names the topic only to a caller who may see it.
+     */
     public Optional<Refusal> refusal(Operation operation, TopicId topic) {
-        if (!isJudged()) {
+        if (gatekeeper.mode() == SecurityMode.OPEN) {
             return Optional.empty();
         }
         Optional<TopicImage> known = gatekeeper.image().topic(topic);
-        return known.isPresent()
-                ? refusal(operation, Resource.topic(known.get().name()))
-                : Optional.of(new Refusal(ErrorCode.UNKNOWN_TOPIC, "no topic has the id " + topic));
+        if (known.isEmpty()) {
+            return isJudged()
+                    ? Optional.of(new Refusal(ErrorCode.UNKNOWN_TOPIC, "no topic has the id " + topic))
+                    : Optional.empty();
+        }
+        String name = known.get().name();
+        return refusal(operation, Resource.topic(name))
+                .map(why -> !why.code().isDenial() || maySee(name)
+                        ? why
+                        : new Refusal(
+                                why.code(),
+                                identity.principal() + " from " + identity.host() + " may not " + operation.word()
+                                        + " the topic with the id " + topic));
     }
 
     /** A producer that writes under another's name can raise its sequence, and so silence it. */

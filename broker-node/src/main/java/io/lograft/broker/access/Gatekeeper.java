@@ -6,6 +6,7 @@ import io.lograft.broker.concurrent.Clock;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,7 +14,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -54,7 +54,7 @@ public final class Gatekeeper {
             SecurityMode mode,
             Set<String> superUsers,
             Supplier<ClusterImage> image,
-            Consumer<String> auditLines,
+            AuditSink auditLines,
             Clock clock) {
         this.mode = mode;
         this.superUsers = superUsers;
@@ -155,9 +155,11 @@ public final class Gatekeeper {
         return !isEnforcing() || rights().decide(who, operation, resource).isAllowed();
     }
 
-    Optional<Refusal> judge(Identity who, Operation operation, Resource resource, String request) {
+    /** The details say what a change does; they are asked for only if the line is about one. */
+    Optional<Refusal> judge(
+            Identity who, Operation operation, Resource resource, String request, Supplier<String> details) {
         boolean isLook = operation == Operation.DESCRIBE || operation == Operation.DESCRIBE_CONFIGS;
-        if (isEnforcing() && !isLook && lackOfMetadata().isPresent()) {
+        if (isEnforcing() && !isLook && !who.isBroker() && lackOfMetadata().isPresent()) {
             // A super user may look why there are none, but may have been blocked.
             return Optional.of(NO_METADATA);
         }
@@ -171,9 +173,7 @@ public final class Gatekeeper {
         boolean isChange = !isLook && operation != Operation.READ && operation != Operation.WRITE;
         Audit.Event event = event(verdict, isChange);
         if (!isLook || !verdict.isAllowed()) {
-            audit.write(
-                    event,
-                    who,
+            List<String> fields = new ArrayList<>(List.of(
                     "request",
                     request,
                     "operation",
@@ -181,7 +181,12 @@ public final class Gatekeeper {
                     "resource",
                     resource.toString(),
                     "reason",
-                    verdict.reason());
+                    verdict.reason()));
+            String asked = isChange ? details.get() : "";
+            if (!asked.isEmpty()) {
+                fields.addAll(List.of("details", asked));
+            }
+            audit.write(event, who, fields.toArray(String[]::new));
         }
         if (event == Audit.Event.DENIED) {
             return Optional.of(denial(use, verdict));

@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Audit;
+import io.lograft.broker.access.AuditSink;
 import io.lograft.broker.access.Gatekeeper;
 import io.lograft.broker.access.Identity;
 import io.lograft.broker.access.PlaintextPeers;
@@ -88,7 +89,7 @@ final class NodeSecurity implements AutoCloseable {
                 mode,
                 security.superUsers(),
                 image,
-                line -> auditOutput.ifPresent(output -> output.accept(line)),
+                auditOutput.map(AuditSink.class::cast).orElse(line -> {}),
                 Clock.SYSTEM);
         loop = new EventLoop("security", Clock.SYSTEM, LOOP_TASKS_MAX, fatal);
         passwordWorker = new Workers("passwords", 1, fatal);

@@ -201,7 +201,7 @@ public final class ConsoleHandler implements HttpHandler, AutoCloseable {
         Admin admin = cluster.admin();
         ClusterPages brokers = new ClusterPages(admin, query);
         TopicPages topics = new TopicPages(admin, caller.gatekeeper().image(), caller, query);
-        GroupPages groups = new GroupPages(admin.groups(), query);
+        GroupPages groups = new GroupPages(admin.groups(), caller, query);
         return switch (path) {
             case "/api/cluster" -> Answer.json(brokers.cluster());
             case "/api/broker" -> Answer.json(brokers.broker());

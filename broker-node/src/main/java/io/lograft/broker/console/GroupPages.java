@@ -1,7 +1,11 @@
 package io.lograft.broker.console;
 
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.broker.access.Caller;
 import io.lograft.cli.Json;
 import io.lograft.cli.group.PartitionList;
+import io.lograft.client.LograftException;
 import io.lograft.client.group.GroupDescription;
 import io.lograft.client.group.GroupListing;
 import io.lograft.client.group.Groups;
@@ -19,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The JSON of the pages about groups, and the reset of their offsets. */
-record GroupPages(Groups groups, Query query) {
+record GroupPages(Groups groups, Caller caller, Query query) {
     private static final Logger LOG = LoggerFactory.getLogger(GroupPages.class);
 
     /** Lag is asked for the groups of one page only. */
@@ -82,6 +86,8 @@ record GroupPages(Groups groups, Query query) {
     Map<String, Object> reset() {
         String group = query.text("group");
         Map<TopicPartition, Long> offsets = PartitionList.parse(query.text("offsets"));
+        // The SDK calls a topic unknown if the user may not see it.
+        offsets.keySet().forEach(partition -> demandRead(partition.topic()));
         Map<TopicPartition, Long> former = new HashMap<>(groups.committed(group));
         former.keySet().retainAll(offsets.keySet());
         groups.alter(group, offsets);
@@ -91,6 +97,12 @@ record GroupPages(Groups groups, Query query) {
                 PartitionList.write(former),
                 PartitionList.write(offsets));
         return Json.object("former", PartitionList.write(former));
+    }
+
+    private void demandRead(String topic) {
+        caller.refusal(Operation.READ, Resource.topic(topic)).ifPresent(why -> {
+            throw new LograftException(why.code(), why.message());
+        });
     }
 
     private List<OffsetMove> plan() {

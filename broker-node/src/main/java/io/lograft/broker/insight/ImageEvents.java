@@ -1,5 +1,8 @@
 package io.lograft.broker.insight;
 
+import io.lograft.access.AccessEntry;
+import io.lograft.access.Quota;
+import io.lograft.access.Resource;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.BrokerImage;
@@ -24,8 +27,8 @@ import java.util.stream.Stream;
  * Says in sentences what changed between two images; one sentence for all partitions that had the same change. Pure.
  */
 final class ImageEvents {
-    /** The text of an event, and its kind. */
-    record Sentence(String kind, String text) {}
+    /** The text of an event, its kind, and the resource whose settings or quotas the text shows. */
+    record Sentence(String kind, String text, Optional<Resource> settingsOf) {}
 
     private final ClusterImage before;
     private final ClusterImage now;
@@ -62,8 +65,8 @@ final class ImageEvents {
                 }
             }
             case MetadataRecord.ProducerIdsRecord ids -> {}
-            case MetadataRecord.AccessRecord access -> add("access", "added: " + access.entry());
-            case MetadataRecord.RemoveAccessRecord access -> add("access", "removed: " + access.entry());
+            case MetadataRecord.AccessRecord access -> addAccess("added: ", access.entry());
+            case MetadataRecord.RemoveAccessRecord access -> addAccess("removed: ", access.entry());
             case MetadataRecord.BrokerRecord broker -> compareBroker(broker.id());
             case MetadataRecord.RemoveBrokerRecord broker -> compareBroker(broker.id());
             case MetadataRecord.TopicRecord topic -> compareTopic(topic.id());
@@ -99,7 +102,8 @@ final class ImageEvents {
         TopicImage former = before.topic(id).orElse(null);
         TopicImage topic = now.topic(id).orElse(null);
         if (former != null && topic != null) {
-            addChanges("topic " + topic.name(), former.ownSettings(), topic.ownSettings());
+            addChanges(
+                    "topic " + topic.name(), Resource.topic(topic.name()), former.ownSettings(), topic.ownSettings());
         } else if (topic != null) {
             add(
                     "topic",
@@ -117,17 +121,18 @@ final class ImageEvents {
             case BROKER -> "broker " + owner.name();
             case GROUP -> "group " + owner.name();
         };
-        addChanges(name, before.settings(owner), now.settings(owner));
+        Resource resource = owner.kind() == SettingsOwner.Kind.GROUP ? Resource.group(owner.name()) : Resource.CLUSTER;
+        addChanges(name, resource, before.settings(owner), now.settings(owner));
     }
 
-    private void addChanges(String owner, Map<String, String> former, Map<String, String> settings) {
+    private void addChanges(String owner, Resource resource, Map<String, String> former, Map<String, String> settings) {
         String changes = Stream.concat(former.keySet().stream(), settings.keySet().stream())
                 .distinct()
                 .filter(key -> !Objects.equals(former.get(key), settings.get(key)))
                 .map(key -> settings.containsKey(key) ? key + "=" + settings.get(key) : key + " was removed")
                 .collect(Collectors.joining(", "));
         if (!changes.isEmpty()) {
-            add("settings", owner + ": " + changes);
+            sentences.add(new Sentence("settings", owner + ": " + changes, Optional.of(resource)));
         }
     }
 
@@ -177,6 +182,11 @@ final class ImageEvents {
     }
 
     private void add(String kind, String text) {
-        sentences.add(new Sentence(kind, text));
+        sentences.add(new Sentence(kind, text, Optional.empty()));
+    }
+
+    private void addAccess(String change, AccessEntry entry) {
+        sentences.add(new Sentence(
+                "access", change + entry, entry instanceof Quota ? Optional.of(Resource.CLUSTER) : Optional.empty()));
     }
 }

@@ -1,5 +1,6 @@
 package io.lograft.broker.insight;
 
+import io.lograft.access.Resource;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -12,13 +13,18 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** The cluster events that this broker has seen since its start. Safe for use by several threads. */
 public final class Journal {
     static final int EVENTS_MAX = 2_000;
 
-    /** A change, with the index of the metadata and the time at which this broker learnt of it. */
-    public record Entry(long index, long timeMs, String kind, String text) {}
+    /**
+     * A change, with the index of the metadata and the time at which this broker learnt of it.
+     *
+     * @param settingsOf present if the text shows settings or quotas, which take describe-configs on this resource
+     */
+    public record Entry(long index, long timeMs, String kind, String text, Optional<Resource> settingsOf) {}
 
     private final Deque<Entry> entries = new ArrayDeque<>();
     private final Map<Problem, Long> sinceMs = new EnumMap<>(Problem.class);
@@ -30,7 +36,8 @@ public final class Journal {
             ClusterImage before, ClusterImage now, Optional<List<MetadataRecord>> records, long wallMs) {
         if (before.index() > 0) {
             ImageEvents.between(before, now, records)
-                    .forEach(sentence -> add(new Entry(now.index(), wallMs, sentence.kind(), sentence.text())));
+                    .forEach(sentence -> add(
+                            new Entry(now.index(), wallMs, sentence.kind(), sentence.text(), sentence.settingsOf())));
         }
     }
 
@@ -39,7 +46,7 @@ public final class Journal {
         if (!presentController.equals(controller)) {
             controller = presentController;
             String text = controller.map(id -> "the controller is broker " + id).orElse("no controller is reached");
-            add(new Entry(image.index(), wallMs, "controller", text));
+            add(new Entry(image.index(), wallMs, "controller", text, Optional.empty()));
         }
         note(Problem.NO_CONTROLLER, controller.isEmpty(), wallMs);
         if (image.index() == judgedIndex) {
@@ -80,6 +87,13 @@ public final class Journal {
     /** The oldest first. */
     public synchronized List<Entry> from(long index) {
         return entries.stream().filter(entry -> entry.index() >= index).toList();
+    }
+
+    /** The same without the settings and quotas that the reader may not see. */
+    public List<Entry> from(long index, Predicate<Resource> maySeeSettings) {
+        return from(index).stream()
+                .filter(entry -> entry.settingsOf().stream().allMatch(maySeeSettings))
+                .toList();
     }
 
     /** When each kind of trouble that there is now began. */

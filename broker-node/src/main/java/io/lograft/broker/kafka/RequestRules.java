@@ -17,6 +17,7 @@ import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -60,6 +61,7 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -82,8 +84,7 @@ record RequestRules(Call call) {
                     LIST_PARTITION_REASSIGNMENTS,
                     DESCRIBE_ACLS,
                     DESCRIBE_USER_SCRAM_CREDENTIALS -> demand(DESCRIBE, Resource.CLUSTER);
-            case ELECT_LEADERS, ALTER_PARTITION_REASSIGNMENTS, ALTER_REPLICA_LOG_DIRS ->
-                demand(ALTER, Resource.CLUSTER);
+            case ELECT_LEADERS, ALTER_PARTITION_REASSIGNMENTS, ALTER_REPLICA_LOG_DIRS -> demandChange(ALTER);
             case CREATE_ACLS, DELETE_ACLS, ALTER_USER_SCRAM_CREDENTIALS -> demand(ALTER_ACCESS, Resource.CLUSTER);
             case DESCRIBE_CLIENT_QUOTAS, LIST_CONFIG_RESOURCES -> demand(DESCRIBE_CONFIGS, Resource.CLUSTER);
             case ALTER_CLIENT_QUOTAS -> demand(ALTER_CONFIGS, Resource.CLUSTER);
@@ -105,31 +106,39 @@ record RequestRules(Call call) {
                 Denials.each(
                         call,
                         CreatePartitionsRequestData::topics,
-                        topic -> ofTopic(ALTER, topic.name()),
+                        topic -> ofTopic(ALTER, topic.name(), topic::toString),
                         CreatePartitionsResponseData::results);
             case DELETE_RECORDS ->
                 Denials.each(
                         call,
                         DeleteRecordsRequestData::topics,
-                        topic -> ofTopic(DELETE, topic.name()),
+                        topic -> ofTopic(DELETE, topic.name(), topic::toString),
                         DeleteRecordsResponseData::topics);
             case DESCRIBE_CONFIGS ->
                 Denials.each(
                         call,
                         DescribeConfigsRequestData::resources,
-                        owner -> ofSettings(DESCRIBE_CONFIGS, owner.resourceType(), owner.resourceName()),
+                        owner -> ofSettings(DESCRIBE_CONFIGS, owner.resourceType(), owner.resourceName(), () -> ""),
                         DescribeConfigsResponseData::results);
             case ALTER_CONFIGS ->
                 Denials.each(
                         call,
                         AlterConfigsRequestData::resources,
-                        owner -> ofSettings(ALTER_CONFIGS, owner.resourceType(), owner.resourceName()),
+                        owner -> ofSettings(
+                                ALTER_CONFIGS,
+                                owner.resourceType(),
+                                owner.resourceName(),
+                                () -> ChangeDetails.of(owner)),
                         AlterConfigsResponseData::responses);
             case INCREMENTAL_ALTER_CONFIGS ->
                 Denials.each(
                         call,
                         IncrementalAlterConfigsRequestData::resources,
-                        owner -> ofSettings(ALTER_CONFIGS, owner.resourceType(), owner.resourceName()),
+                        owner -> ofSettings(
+                                ALTER_CONFIGS,
+                                owner.resourceType(),
+                                owner.resourceName(),
+                                () -> ChangeDetails.of(owner)),
                         IncrementalAlterConfigsResponseData::responses);
             default -> applyToGroups();
         }
@@ -180,7 +189,7 @@ record RequestRules(Call call) {
         Denials.each(
                 call,
                 CreateTopicsRequestData::topics,
-                topic -> ofTopic(CREATE, topic.name()),
+                topic -> ofTopic(CREATE, topic.name(), () -> ChangeDetails.of(topic)),
                 CreateTopicsResponseData::topics);
         call.amend((CreateTopicsResponseData answer) -> answer.topics().stream()
                 .filter(topic ->
@@ -315,12 +324,22 @@ record RequestRules(Call call) {
         return call.caller().refusal(operation, Resource.group(group));
     }
 
-    private Optional<Refusal> ofSettings(Operation operation, byte type, String name) {
-        return switch (type) {
-            case ConfigDescriptions.TOPIC -> ofTopic(operation, name);
-            case ConfigDescriptions.GROUP -> ofGroup(operation, name);
-            default -> call.caller().refusal(operation, Resource.CLUSTER);
+    private Optional<Refusal> ofSettings(Operation operation, byte type, String name, Supplier<String> details) {
+        Resource resource = switch (type) {
+            case ConfigDescriptions.TOPIC -> Resource.topic(name);
+            case ConfigDescriptions.GROUP -> Resource.group(name);
+            default -> Resource.CLUSTER;
         };
+        return call.caller().refusal(operation, resource, details);
+    }
+
+    private void demandChange(Operation operation) {
+        ApiMessage request = call.request();
+        call.caller().refusal(operation, Resource.CLUSTER, request::toString).ifPresent(Refusal::raise);
+    }
+
+    private Optional<Refusal> ofTopic(Operation operation, String name, Supplier<String> details) {
+        return call.caller().refusal(operation, Resource.topic(name), details);
     }
 
     private Optional<Refusal> ofTopic(Operation operation, String name) {

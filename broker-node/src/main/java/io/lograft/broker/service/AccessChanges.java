@@ -3,16 +3,20 @@ package io.lograft.broker.service;
 import io.lograft.access.AccessEntry;
 import io.lograft.access.BlockedUser;
 import io.lograft.access.Quota;
+import io.lograft.access.StoredPassword;
 import io.lograft.broker.access.Audit;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.Refusal;
+import io.lograft.broker.access.Rights;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -31,28 +35,48 @@ public record AccessChanges(CommandSubmitter controller) {
             return CompletableFuture.completedFuture(
                     CommandReply.refused(refusal.get().code(), refusal.get().message()));
         }
-        return controller
-                .submit(new MetadataCommand.AlterAccess(List.copyOf(put), List.copyOf(remove)))
+        MetadataCommand.AlterAccess change = new MetadataCommand.AlterAccess(
+                List.copyOf(put),
+                Stream.<AccessEntry>concat(
+                                remove.stream(),
+                                outdatedBy(put, caller.gatekeeper().rights()))
+                        .distinct()
+                        .toList());
+        // A broker may die between the commit and its answer, so a line is written before the change is submitted.
+        audit(caller, change, "requested");
+        return caller.gatekeeper()
+                .audit()
+                .whenWritten()
+                .thenCompose(written -> controller.submit(change))
                 .thenApply(reply -> {
                     // Failures too: a change whose answer was lost may have been made.
-                    String outcome = reply.isOk() ? "done" : reply.error().name();
-                    Audit audit = caller.gatekeeper().audit();
-                    remove.forEach(entry -> audit.write(
-                            Audit.Event.ACCESS_CHANGED,
-                            caller.identity(),
-                            "removed",
-                            entry.toString(),
-                            "outcome",
-                            outcome));
-                    put.forEach(entry -> audit.write(
-                            Audit.Event.ACCESS_CHANGED,
-                            caller.identity(),
-                            "added",
-                            entry.toString(),
-                            "outcome",
-                            outcome));
+                    audit(caller, change, reply.isOk() ? "done" : reply.error().name());
                     return reply;
                 });
+    }
+
+    /**
+     * Lograft's own tools store a hash of one password for each mechanism. If Kafka's tool replaces only one of them,
+     * the others are removed, or the old password would still sign in.
+     */
+    private static Stream<StoredPassword> outdatedBy(List<? extends AccessEntry> put, Rights rights) {
+        Set<String> replaced = put.stream().map(AccessEntry::key).collect(Collectors.toSet());
+        return put.stream()
+                .filter(StoredPassword.class::isInstance)
+                .map(entry -> rights.passwords(((StoredPassword) entry).user()))
+                .filter(StoredPassword::areOfOnePassword)
+                .flatMap(List::stream)
+                .filter(former -> !replaced.contains(former.key()));
+    }
+
+    private static void audit(Caller caller, MetadataCommand.AlterAccess change, String outcome) {
+        Audit audit = caller.gatekeeper().audit();
+        for (AccessEntry entry : change.remove()) {
+            audit.write(Audit.Event.ACCESS_CHANGED, caller.identity(), "removed", entry.toString(), "outcome", outcome);
+        }
+        for (AccessEntry entry : change.put()) {
+            audit.write(Audit.Event.ACCESS_CHANGED, caller.identity(), "added", entry.toString(), "outcome", outcome);
+        }
     }
 
     private static Optional<Refusal> refusal(

@@ -8,6 +8,7 @@ import io.lograft.access.Operation;
 import io.lograft.access.Quota;
 import io.lograft.access.Resource;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -83,5 +84,31 @@ class GatekeeperTest {
         assertThat(peers.admitted()).containsExactly(2);
         access.pass(10_000);
         assertThat(peers.admits(2)).isFalse();
+    }
+
+    @Test
+    void changesWithABrokersCertificateAreAuditedWithTheirDetails() {
+        Caller broker = new Caller(access.gatekeeper, Identity.broker(2, "10.0.0.2"), "", "AlterTopic", false);
+
+        assertThat(broker.refusal(Operation.ALTER_CONFIGS, ORDERS, () -> "retention.ms=1"))
+                .isEmpty();
+
+        assertThat(access.audited).singleElement().asString().contains("\"change\"", "broker-2", "retention.ms=1");
+    }
+
+    @Test
+    void aRefusalByIdNamesTheTopicOnlyToUsersWhoMaySeeIt() {
+        TopicId id = access.createTopic("secret");
+        access.put(AccessRule.allow("bob", Operation.DESCRIBE, "secret"));
+
+        Refusal hidden = alice.refusal(Operation.DELETE, id).orElseThrow();
+
+        assertThat(hidden.code()).isEqualTo(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+        assertThat(hidden.message()).contains(id.toString()).doesNotContain("secret");
+        assertThat(access.caller("bob", "")
+                        .refusal(Operation.DELETE, id)
+                        .orElseThrow()
+                        .message())
+                .contains("topic:secret");
     }
 }

@@ -5,10 +5,13 @@ import io.lograft.broker.access.login.Logins;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.FlushMode;
+import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -38,11 +41,23 @@ public final class TestAccess implements Clock {
     }
 
     public void put(AccessEntry... entries) {
-        image = image.apply(
-                image.index() + 1,
-                Stream.of(entries)
-                        .<MetadataRecord>map(MetadataRecord.AccessRecord::new)
-                        .toList());
+        apply(Stream.of(entries)
+                .<MetadataRecord>map(MetadataRecord.AccessRecord::new)
+                .toList());
+    }
+
+    public TopicId createTopic(String name) {
+        TopicId id = new TopicId(1, image.index() + 1);
+        apply(List.of(new MetadataRecord.TopicRecord(id, name, 1, FlushMode.COMMIT, new TreeMap<>(), false)));
+        return id;
+    }
+
+    public void raiseMetadataVersion(int version) {
+        apply(List.of(new MetadataRecord.ClusterRecord("cluster", version)));
+    }
+
+    private void apply(List<MetadataRecord> records) {
+        image = image.apply(image.index() + 1, records);
     }
 
     public Caller caller(String name, String clientId) {

@@ -2,6 +2,9 @@ package io.lograft.broker.insight;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.access.BlockedUser;
+import io.lograft.access.Quota;
+import io.lograft.access.Resource;
 import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupStanding;
 import io.lograft.metadata.command.BrokerAddress;
@@ -54,6 +57,22 @@ class InsightTest {
         }
         submit(new MetadataCommand.CreateTopic(
                 ORDERS.topic(), "orders", 1, 2, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false));
+    }
+
+    @Test
+    void eventsShowSettingsAndQuotasOnlyToReadersWhoMayDescribeThem() {
+        long start = image.index() + 1;
+        setRetention(7_654);
+        submit(new MetadataCommand.AlterAccess(
+                List.of(
+                        new Quota(new Quota.Owner("alice", ""), Quota.Kind.PRODUCER_BYTE_RATE, 7_654),
+                        new BlockedUser("bob")),
+                List.of()));
+
+        assertThat(journal.from(start, Resource.CLUSTER::equals)).hasSize(3);
+        assertThat(journal.from(start, resource -> false))
+                .singleElement()
+                .satisfies(entry -> assertThat(entry.text()).contains("bob"));
     }
 
     private BrokerRef ref(int id) {

@@ -51,7 +51,7 @@ final class BatchChecks {
         List<NewTopic> allowed = call.each(
                 request.getTopicsList(),
                 topic -> call.caller()
-                        .refusal(Operation.CREATE, Resource.topic(topic.getName()))
+                        .refusal(Operation.CREATE, Resource.topic(topic.getName()), () -> RequestDetails.of(topic))
                         .map(why -> TopicResult.newBuilder()
                                 .setName(topic.getName())
                                 .setFailure(Failures.of(why))
@@ -97,7 +97,7 @@ final class BatchChecks {
         List<RecordDeletion> allowed = call.each(
                 request.getDeletionsList(),
                 asked -> call.caller()
-                        .refusal(DELETE, Resource.topic(asked.getTopic()))
+                        .refusal(DELETE, Resource.topic(asked.getTopic()), () -> RequestDetails.of(asked))
                         .map(why -> RecordDeletionResult.newBuilder()
                                 .setTopic(asked.getTopic())
                                 .setPartition(asked.getPartition())

@@ -38,6 +38,11 @@ final class Judging<R> {
         caller.refusal(operation, resource).ifPresent(Refusal::raise);
     }
 
+    /** The same for a change, whose request the audit log shows. */
+    void demand(Operation operation, Resource resource, Object request) {
+        caller.refusal(operation, resource, () -> RequestDetails.of(request)).ifPresent(Refusal::raise);
+    }
+
     /** The call goes on reading this without further requests, so it ends when the right does. */
     void reads(Resource resource) {
         if (caller.gatekeeper().isEnforcing()) {

@@ -61,11 +61,11 @@ final class RpcRule<Q, R> {
     }
 
     RpcRule<Q, R> onCluster(Operation operation) {
-        return checks((call, request) -> call.demand(operation, Resource.CLUSTER));
+        return checks((call, request) -> call.demand(operation, Resource.CLUSTER, request));
     }
 
     RpcRule<Q, R> onTopic(Operation operation, Function<Q, String> topic) {
-        return checks((call, request) -> call.demand(operation, Resource.topic(topic.apply(request))));
+        return checks((call, request) -> call.demand(operation, Resource.topic(topic.apply(request)), request));
     }
 
     RpcRule<Q, R> onGroup(Operation operation, Function<Q, String> group) {

@@ -2,6 +2,8 @@ package io.lograft.broker.api.operations;
 
 import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
 import io.lograft.broker.insight.Journal;
 import io.lograft.broker.insight.SettingSources;
 import io.lograft.broker.metrics.Traffic;
@@ -10,6 +12,7 @@ import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.service.RuntimeChanges;
+import io.lograft.broker.transport.Callers;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
@@ -41,6 +44,7 @@ import io.lograft.wire.GrpcErrors;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 
 /** Serves operators' requests to a running cluster. Safe for use by several threads. */
 public final class OperationsServiceApi extends OperationsServiceGrpc.OperationsServiceImplBase {
@@ -66,7 +70,9 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
     @Override
     public void listEvents(ListEventsRequest request, StreamObserver<ListEventsResponse> client) {
         ListEventsResponse.Builder response = ListEventsResponse.newBuilder();
-        for (Journal.Entry entry : known.journal().from(request.getFromIndex())) {
+        Predicate<Resource> maySeeSettings = resource ->
+                Callers.current().stream().allMatch(caller -> caller.may(Operation.DESCRIBE_CONFIGS, resource));
+        for (Journal.Entry entry : known.journal().from(request.getFromIndex(), maySeeSettings)) {
             response.addEventsBuilder()
                     .setIndex(entry.index())
                     .setTimeMs(entry.timeMs())

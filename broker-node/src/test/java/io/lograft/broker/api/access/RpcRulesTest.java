@@ -1,10 +1,12 @@
 package io.lograft.broker.api.access;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
 import io.lograft.proto.v1.AdminServiceGrpc;
+import io.lograft.proto.v1.AlterTopicRequest;
 import org.junit.jupiter.api.Test;
 
 class RpcRulesTest {
@@ -15,5 +17,27 @@ class RpcRulesTest {
                 .build());
         assertThatThrownBy(() -> rule.admit(new TestAccess(SecurityMode.REQUIRED).caller("admin", "")))
                 .hasMessageContaining("has no rule");
+    }
+
+    @Test
+    void theAuditLogSaysWhatAChangeDoesWithoutSecrets() {
+        TestAccess access = new TestAccess(SecurityMode.REQUIRED);
+        access.put();
+
+        RpcRules.of(AdminServiceGrpc.getAlterTopicMethod())
+                .judge(
+                        new Judging<>(access.caller("admin", ""), answer -> {}),
+                        AlterTopicRequest.newBuilder()
+                                .setTopic("orders")
+                                .putSet("retention.ms", "5")
+                                .putSet("ssl.key.password", "hunter2")
+                                .addRemove("segment.ms")
+                                .build());
+
+        assertThat(access.audited)
+                .singleElement()
+                .asString()
+                .contains("set: retention.ms=5", "remove: segment.ms", "ssl.key.password=(hidden)")
+                .doesNotContain("hunter2");
     }
 }

@@ -1,0 +1,44 @@
+package io.lograft.broker.api.access;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors;
+import com.google.protobuf.MapEntry;
+import com.google.protobuf.Message;
+import io.lograft.broker.access.Audit;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Describes a request for a change in the audit log. Its maps are settings. Pure. */
+final class RequestDetails {
+    private RequestDetails() {}
+
+    static String of(Object request) {
+        return fields((Message) request);
+    }
+
+    private static String fields(Message message) {
+        return message.getDescriptorForType().getFields().stream()
+                .flatMap(field -> values(message, field).map(value -> field.getName() + ": " + text(value)))
+                .collect(Collectors.joining(", "));
+    }
+
+    /** Partition 0 and broker 0 are the defaults of their fields, and are shown all the same. */
+    private static Stream<?> values(Message message, Descriptors.FieldDescriptor field) {
+        if (field.isRepeated()) {
+            return ((List<?>) message.getField(field)).stream();
+        }
+        return field.hasPresence() && !message.hasField(field) ? Stream.empty() : Stream.of(message.getField(field));
+    }
+
+    private static String text(Object value) {
+        return switch (value) {
+            case MapEntry<?, ?> setting ->
+                Audit.setting(setting.getKey().toString(), setting.getValue().toString());
+            case Message part -> "{" + fields(part) + "}";
+            case ByteString bytes -> HexFormat.of().formatHex(bytes.toByteArray());
+            default -> value.toString();
+        };
+    }
+}
