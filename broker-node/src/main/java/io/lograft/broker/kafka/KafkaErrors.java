@@ -108,8 +108,10 @@ final class KafkaErrors {
                     ErrorCode.INVALID_SESSION_TIMEOUT,
                     ErrorCode.INVALID_GROUP_ID,
                     ErrorCode.INVALID_TOPIC_NAME),
+            // Java asks another broker then.
+            new Rule(Set.of(DESCRIBE_QUORUM), Errors.NOT_CONTROLLER, transientOr()),
             // Every broker forwards to the controller, so a client has no other broker to look for.
-            new Rule(EnumSet.complementOf(EnumSet.of(DESCRIBE_QUORUM)), Errors.REQUEST_TIMED_OUT, transientOr()));
+            new Rule(EnumSet.allOf(ApiKeys.class), Errors.REQUEST_TIMED_OUT, transientOr()));
 
     /** In these requests, these causes are answered with this code. */
     private record Rule(Set<ApiKeys> requests, Errors sent, Set<ErrorCode> causes) {}

@@ -5,6 +5,7 @@ import io.lograft.broker.service.quorum.QuorumView;
 import io.lograft.broker.service.quorum.QuorumView.VoterView;
 import io.lograft.model.AddressText;
 import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeQuorumRequestData.TopicData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
@@ -34,7 +35,8 @@ final class QuorumHandler implements RequestHandler {
         call.answerWith(quorum.describe().thenApply(view -> {
             DescribeQuorumResponseData response = new DescribeQuorumResponseData();
             if (view.isEmpty()) {
-                return response.setErrorCode(Errors.NOT_CONTROLLER.code()).setErrorMessage(quorum.whyUnknown());
+                return response.setErrorCode(KafkaErrors.code(call.api(), ErrorCode.CONTROLLER_UNAVAILABLE))
+                        .setErrorMessage(quorum.whyUnknown());
             }
             for (TopicData topic : request.topics()) {
                 DescribeQuorumResponseData.TopicData answer =
