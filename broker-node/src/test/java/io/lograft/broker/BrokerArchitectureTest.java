@@ -55,6 +55,7 @@ final class BrokerArchitectureTest {
             .resideInAnyPackage(
                     ROOT + "produce",
                     "io.lograft.model",
+                    "io.lograft.metadata.setting",
                     RECORD,
                     "java.lang..",
                     "java.nio",

@@ -21,10 +21,11 @@ final class ImportRules {
 
     /** Besides these its own package, the model and the JDK, which are open to all. */
     static ArchRule mayUseOnly(String name, String... others) {
-        String[] allowed = Arrays.copyOf(others, others.length + 3);
+        String[] allowed = Arrays.copyOf(others, others.length + 4);
         allowed[others.length] = ROOT + name;
         allowed[others.length + 1] = "io.lograft.model";
         allowed[others.length + 2] = "java..";
+        allowed[others.length + 3] = "io.lograft.metadata.setting";
         return classes()
                 .that()
                 .resideInAPackage(ROOT + name)

@@ -9,26 +9,31 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.Arrays;
 
-/** Which package may use what: {@code ratis -> codec, control -> image -> command -> model}. */
+/** Which package may use what: {@code ratis -> codec, control -> image -> command -> setting -> model}. */
 @AnalyzeClasses(packages = "io.lograft.metadata", importOptions = ImportOption.DoNotIncludeTests.class)
 final class MetadataArchitectureTest {
     // What the compiler generates for switches and records is in java.lang.
     private static final String JAVA = "java.lang..";
     private static final String COLLECTIONS = "java.util..";
     private static final String MODEL = "io.lograft.[model|access]";
+    private static final String SETTING = "io.lograft.metadata.setting";
     private static final String COMMAND = "io.lograft.metadata.command..";
     private static final String IMAGE = "io.lograft.metadata.image..";
     private static final String CONTROL = "io.lograft.metadata.control..";
     private static final String CODEC = "io.lograft.metadata.codec..";
 
     @ArchTest
-    static final ArchRule COMMAND_USES_THE_MODEL_ONLY = only(COMMAND, JAVA, "java.nio.charset", COLLECTIONS, MODEL);
+    static final ArchRule SETTING_USES_THE_MODEL_ONLY = only(SETTING, JAVA, "java.time", COLLECTIONS, MODEL);
 
     @ArchTest
-    static final ArchRule IMAGE_USES_COMMAND = only(IMAGE, JAVA, COLLECTIONS, MODEL, COMMAND, "org.pcollections..");
+    static final ArchRule COMMAND_USES_SETTING = only(COMMAND, JAVA, "java.nio.charset", COLLECTIONS, MODEL, SETTING);
 
     @ArchTest
-    static final ArchRule CONTROL_USES_IMAGE = only(CONTROL, JAVA, COLLECTIONS, MODEL, COMMAND, IMAGE);
+    static final ArchRule IMAGE_USES_COMMAND =
+            only(IMAGE, JAVA, COLLECTIONS, MODEL, SETTING, COMMAND, "org.pcollections..");
+
+    @ArchTest
+    static final ArchRule CONTROL_USES_IMAGE = only(CONTROL, JAVA, COLLECTIONS, MODEL, SETTING, COMMAND, IMAGE);
 
     @ArchTest
     static final ArchRule CODEC_USES_COMMAND = only(
@@ -46,7 +51,7 @@ final class MetadataArchitectureTest {
     @ArchTest
     static final ArchRule NO_CONCURRENCY_IN_CORES = noClasses()
             .that()
-            .resideInAnyPackage(COMMAND, IMAGE, CONTROL, CODEC)
+            .resideInAnyPackage(SETTING, COMMAND, IMAGE, CONTROL, CODEC)
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("java.util.concurrent..");

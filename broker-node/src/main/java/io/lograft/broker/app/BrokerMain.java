@@ -12,6 +12,7 @@ import io.lograft.cli.CliFailure;
 import io.lograft.cli.Json;
 import io.lograft.cli.ResultStream;
 import io.lograft.cli.local.ProcessState;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.record.Compression;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -148,7 +149,9 @@ public final class BrokerMain {
         ConfigReading reading = ConfigLoader.read(file, environment);
         Map<String, String> read = new TreeMap<>(reading.changes());
         // The process in the background sees no listener that says PLAINTEXT; this one checks whether that is enough.
-        read.putIfAbsent("security.mode", reading.config().security().mode().word());
+        read.putIfAbsent(
+                SettingTable.SECURITY_MODE.key(),
+                reading.config().security().mode().word());
         List<String> sets = read.entrySet().stream()
                 .map(setting -> setting.getKey() + "=" + setting.getValue())
                 .toList();

@@ -25,6 +25,7 @@ import io.lograft.broker.host.DirectoryAdmin;
 import io.lograft.broker.host.LogStorages;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.replica.compaction.Compactor;
+import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.VoterSet;
@@ -146,6 +147,7 @@ public final class BrokerNode implements AutoCloseable {
         logService = new LogServiceApi(ownClients, fatal);
         serviceParts = new NodeServices.Parts(
                 config,
+                new SettingSources(config.brokerId(), reading.settings()),
                 session,
                 controller,
                 member.registry(),
@@ -155,7 +157,7 @@ public final class BrokerNode implements AutoCloseable {
         NodeServices.Threads threads = new NodeServices.Threads(
                 metadataLoop, fetchLoops, systemThreads.loops("codec", LOOPS, member.clocks()));
         sharedServices = SharedServices.of(serviceParts, threads);
-        insight = new NodeInsight(reading, serviceParts, sharedServices, metrics, fatal);
+        insight = new NodeInsight(serviceParts, sharedServices, metrics, fatal);
         console = new ConsoleHandler(
                 new ConsoleAccess(
                         config.operations().hasConsole(),

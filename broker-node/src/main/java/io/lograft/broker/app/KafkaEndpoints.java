@@ -84,8 +84,12 @@ final class KafkaEndpoints implements AutoCloseable {
                         services.quorum(),
                         parts.directories(),
                         new KafkaService.Topics(
-                                new TopicChanges(session::submit, config.topics()), kafka.createsTopics()),
-                        new KafkaService.Settings(new RuntimeChanges(session::submit), DefaultSettings.of(config)),
+                                new TopicChanges(
+                                        session::submit,
+                                        config.topics(),
+                                        () -> session.image().metadataVersion()),
+                                kafka.createsTopics()),
+                        new KafkaService.Settings(new RuntimeChanges(session::submit), parts.settings()),
                         security.forKafka(session::submit),
                         metrics),
                 readers);

@@ -5,7 +5,6 @@ import io.lograft.broker.api.offsets.OffsetQueries;
 import io.lograft.broker.api.operations.LeaderQuestions;
 import io.lograft.broker.api.operations.OperationsServiceApi;
 import io.lograft.broker.api.operations.PeerCalls;
-import io.lograft.broker.app.config.ConfigReading;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
@@ -14,12 +13,12 @@ import io.lograft.broker.group.GroupStanding;
 import io.lograft.broker.http.HttpEndpoints;
 import io.lograft.broker.insight.GroupLags;
 import io.lograft.broker.insight.Journal;
-import io.lograft.broker.insight.SettingSources;
 import io.lograft.broker.insight.TopicTraffic;
 import io.lograft.broker.metrics.MetricNames;
 import io.lograft.broker.metrics.MicrometerMetrics;
-import io.lograft.metadata.command.BrokerKeys;
+import io.lograft.broker.service.SettingSources;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.SettingValue;
 import java.util.List;
 import java.util.Map;
@@ -40,18 +39,10 @@ final class NodeInsight implements AutoCloseable {
     private final Workers worker;
     private final OperationsServiceApi service;
 
-    NodeInsight(
-            ConfigReading reading,
-            NodeServices.Parts parts,
-            SharedServices shared,
-            MicrometerMetrics metrics,
-            Consumer<Throwable> fatal) {
+    NodeInsight(NodeServices.Parts parts, SharedServices shared, MicrometerMetrics metrics, Consumer<Throwable> fatal) {
         this.parts = parts;
         this.metrics = metrics;
-        settings = new SettingSources(
-                shared.state().self(),
-                reading.settings(),
-                DefaultSettings.of(reading.config()).topics());
+        settings = parts.settings();
         traffic = new TopicTraffic(parts.registry(), clock.nowMs());
         worker = new Workers("operations", 1, fatal);
         PeerCalls peers = new PeerCalls(parts.peers()::channelTo);
@@ -77,8 +68,8 @@ final class NodeInsight implements AutoCloseable {
             rack.announce();
             Map<String, SettingValue> own = settings.ofBroker(now);
             LogSettings.OF_PROCESS.use(
-                    own.get(BrokerKeys.LOGGING_LEVEL).text(),
-                    own.get(BrokerKeys.LOGGING_FORMAT).text());
+                    own.get(SettingTable.LOGGING_LEVEL.key()).text(),
+                    own.get(SettingTable.LOGGING_FORMAT.key()).text());
         });
         metadata.scheduleEvery(LOOK_MS, () -> {
             journal.look(session.image(), session.controller(), clock.wallMs());

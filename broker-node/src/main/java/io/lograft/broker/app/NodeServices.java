@@ -30,6 +30,7 @@ import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.broker.service.DirectoryOperations;
 import io.lograft.broker.service.LeadershipBarrier;
 import io.lograft.broker.service.ReadBuffers;
+import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.transport.PeerChannels;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,7 @@ final class NodeServices {
     /** The parts that serve. */
     record Parts(
             BrokerConfig config,
+            SettingSources settings,
             BrokerSession session,
             ControllerNode controller,
             PartitionRegistry registry,

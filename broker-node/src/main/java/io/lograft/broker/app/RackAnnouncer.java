@@ -2,12 +2,12 @@ package io.lograft.broker.app;
 
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.cluster.BrokerSession;
-import io.lograft.metadata.command.BrokerKeys;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.BrokerId;
 import java.util.Map;
 import java.util.Set;
@@ -46,8 +46,8 @@ final class RackAnnouncer {
         if (image.metadataVersion() >= MetadataVersion.OPERATIONS) {
             asked = session.submit(new MetadataCommand.AlterSettings(
                     SettingsOwner.broker(self),
-                    new TreeMap<>(rack.isEmpty() ? Map.of() : Map.of(BrokerKeys.RACK, rack)),
-                    new TreeSet<>(rack.isEmpty() ? Set.of(BrokerKeys.RACK) : Set.of()),
+                    new TreeMap<>(rack.isEmpty() ? Map.of() : Map.of(SettingTable.RACK.key(), rack)),
+                    new TreeSet<>(rack.isEmpty() ? Set.of(SettingTable.RACK.key()) : Set.of()),
                     false));
         } else if (!hasWarned && image.topicCount() > 0) {
             hasWarned = true;

@@ -14,6 +14,7 @@ import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
@@ -21,9 +22,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Translates a partition's metadata into its replica's configuration. Pure. */
 final class Configurations {
@@ -45,7 +46,7 @@ final class Configurations {
                 topic.minimum(partition),
                 topic.flushMode(),
                 partition.lastUncleanEpoch());
-        SortedMap<String, String> settings = RuntimeSettings.effective(image, topic);
+        SortedMap<String, String> settings = RuntimeSettings.effective(image, topic, self);
         LogConfig log = logConfig(defaults.log(), settings);
         ProduceRules rules =
                 defaults.produce().with(settings, log.timestamps() == LogConfig.Timestamps.LOG_APPEND_TIME);
@@ -84,53 +85,38 @@ final class Configurations {
 
     /** A topic's own settings over the broker's; the quorum has checked their values. */
     static LogConfig logConfig(LogConfig broker, Map<String, String> topic) {
-        LogConfig config = broker;
-        Optional<Integer> segmentBytes = intSetting(topic, "segment.bytes");
-        if (segmentBytes.isPresent()) {
-            config = config.withSegmentBytes(segmentBytes.get());
-        }
-        if (topic.containsKey("segment.ms")) {
-            config = config.withSegmentAge(Duration.ofMillis(Long.parseLong(topic.get("segment.ms"))));
-        }
-        Optional<Integer> indexInterval = intSetting(topic, "index.interval.bytes");
-        if (indexInterval.isPresent()) {
-            config = config.withIndexIntervalBytes(indexInterval.get());
-        }
-        if (topic.containsKey("message.timestamp.type")) {
-            config = config.withTimestamps(
-                    topic.get("message.timestamp.type").equals("LogAppendTime")
-                            ? LogConfig.Timestamps.LOG_APPEND_TIME
-                            : LogConfig.Timestamps.CREATE_TIME);
-        }
-        return config.withCleanup(cleanup(broker.cleanup(), topic));
+        return new LogConfig(
+                SettingTable.SEGMENT_BYTES.ofTopic(topic).orElse(broker.segmentBytes()),
+                SettingTable.ROLL_MS.ofTopic(topic).map(Duration::ofMillis).orElse(broker.segmentAge()),
+                SettingTable.INDEX_INTERVAL_BYTES.ofTopic(topic).orElse(broker.indexIntervalBytes()),
+                broker.tail(),
+                broker.producerExpiry(),
+                SettingTable.TIMESTAMP_TYPE
+                        .ofTopic(topic)
+                        .map(LogConfig.Timestamps::of)
+                        .orElse(broker.timestamps()),
+                cleanup(broker.cleanup(), topic));
     }
 
     private static CleanupConfig cleanup(CleanupConfig broker, Map<String, String> topic) {
-        Optional<List<String>> policy = Optional.ofNullable(topic.get("cleanup.policy"))
-                .map(words -> Stream.of(words.split(",", -1)).map(String::strip).toList());
+        Optional<Set<String>> policy = SettingTable.CLEANUP_POLICY.ofTopic(topic);
         RetentionConfig retention = new RetentionConfig(
-                longSetting(topic, "retention.ms").orElse(broker.retention().ms()),
-                longSetting(topic, "retention.bytes").orElse(broker.retention().bytes()));
+                SettingTable.RETENTION_MS
+                        .ofTopic(topic)
+                        .orElse(broker.retention().ms()),
+                SettingTable.RETENTION_BYTES
+                        .ofTopic(topic)
+                        .orElse(broker.retention().bytes()));
         CompactionConfig former = broker.compaction();
         CompactionConfig compaction = new CompactionConfig(
-                Optional.ofNullable(topic.get("min.cleanable.dirty.ratio"))
-                        .map(Double::valueOf)
-                        .orElse(former.dirtyRatioMin()),
-                longSetting(topic, "min.compaction.lag.ms").orElse(former.lagMinMs()),
-                longSetting(topic, "max.compaction.lag.ms").orElse(former.lagMaxMs()),
-                longSetting(topic, "delete.retention.ms").orElse(former.tombstoneMs()));
+                SettingTable.CLEANER_RATIO.ofTopic(topic).orElse(former.dirtyRatioMin()),
+                SettingTable.CLEANER_LAG_MIN.ofTopic(topic).orElse(former.lagMinMs()),
+                SettingTable.CLEANER_LAG_MAX.ofTopic(topic).orElse(former.lagMaxMs()),
+                SettingTable.CLEANER_TOMBSTONES.ofTopic(topic).orElse(former.tombstoneMs()));
         return new CleanupConfig(
-                policy.map(words -> words.contains("delete")).orElse(broker.deletes()),
-                policy.map(words -> words.contains("compact")).orElse(broker.compacts()),
+                policy.map(words -> words.contains(SettingTable.DELETE)).orElse(broker.deletes()),
+                policy.map(words -> words.contains(SettingTable.COMPACT)).orElse(broker.compacts()),
                 retention,
                 compaction);
-    }
-
-    private static Optional<Long> longSetting(Map<String, String> topic, String key) {
-        return Optional.ofNullable(topic.get(key)).map(Long::valueOf);
-    }
-
-    private static Optional<Integer> intSetting(Map<String, String> topic, String key) {
-        return Optional.ofNullable(topic.get(key)).map(Integer::valueOf);
     }
 }

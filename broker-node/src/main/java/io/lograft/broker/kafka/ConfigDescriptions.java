@@ -1,16 +1,16 @@
 package io.lograft.broker.kafka;
 
-import io.lograft.metadata.command.SettingsOwner;
-import io.lograft.metadata.control.RuntimeSettings;
+import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.service.SettingSources.Layered;
+import io.lograft.broker.service.SettingSources.Source;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.Setting;
+import io.lograft.metadata.setting.SettingType;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeSet;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
@@ -27,26 +27,13 @@ final class ConfigDescriptions implements RequestHandler {
 
     static final String OWNERS = "topics, brokers and groups have settings, no others have any here";
 
-    /** Each topic has its own value of these; one that equals the broker's counts as the default. */
-    static final Set<String> OF_EVERY_TOPIC = Set.of("min.insync.replicas", "flush.mode");
-
-    private static final byte OF_TOPIC = 1;
-    private static final byte OF_RUNNING_BROKER = 2;
-    private static final byte OF_ALL_BROKERS = 3;
-    private static final byte OF_BROKERS_FILE = 4;
-    private static final byte DEFAULT = 5;
-    private static final byte OF_GROUP = 8;
-
     private final KafkaCluster cluster;
-    private final KafkaService.Defaults defaults;
+    private final SettingSources sources;
 
-    ConfigDescriptions(KafkaCluster cluster, KafkaService.Defaults defaults) {
+    ConfigDescriptions(KafkaCluster cluster, SettingSources sources) {
         this.cluster = cluster;
-        this.defaults = defaults;
+        this.sources = sources;
     }
-
-    /** Values from one place; a value counts unless an earlier place has one, too. */
-    private record Place(byte source, Map<String, String> values) {}
 
     @Override
     public void handle(Call call) {
@@ -66,6 +53,9 @@ final class ConfigDescriptions implements RequestHandler {
             if (!request.includeSynonyms()) {
                 result.configs().forEach(config -> config.setSynonyms(List.of()));
             }
+            if (!request.includeDocumentation()) {
+                result.configs().forEach(config -> config.setDocumentation(null));
+            }
             response.results().add(result);
         }
         call.answer(response);
@@ -83,73 +73,83 @@ final class ConfigDescriptions implements RequestHandler {
                 result.setConfigs(ofTopic(topic.get()));
             }
             case BROKER -> describeBroker(name, result);
-            case GROUP ->
-                result.setConfigs(configs(
-                        defaults.groups().keySet(),
-                        new Place(OF_GROUP, cluster.image().settings(SettingsOwner.group(name))),
-                        new Place(DEFAULT, defaults.groups())));
+            case GROUP -> result.setConfigs(configs(sources.groupLayers(cluster.image(), name)));
             default -> refuse(result, Errors.INVALID_REQUEST, OWNERS);
         }
     }
 
     List<DescribeConfigsResourceResult> ofTopic(TopicImage topic) {
-        SortedMap<String, String> own = topic.ownSettings();
-        // Tools copy a topic's own settings to other clusters, and delete those that they did not set.
-        OF_EVERY_TOPIC.forEach(key -> own.remove(key, defaults.topics().get(key)));
-        return configs(
-                defaults.topics().keySet(),
-                new Place(OF_TOPIC, own),
-                new Place(OF_ALL_BROKERS, RuntimeSettings.ofAllBrokers(cluster.image(), topic)),
-                new Place(DEFAULT, defaults.topics()));
+        return configs(sources.topicLayers(cluster.image(), topic));
+    }
+
+    /** For a request that only validates a new topic with these settings. */
+    List<DescribeConfigsResourceResult> ofNewTopic(Map<String, String> own) {
+        return configs(sources.newTopicLayers(cluster.image(), own));
     }
 
     private void describeBroker(String name, DescribeConfigsResult result) {
-        SortedMap<String, String> ofAll = cluster.image().settings(SettingsOwner.ALL_BROKERS);
-        if (name.isEmpty()) {
-            result.setConfigs(configs(ofAll.keySet(), new Place(OF_ALL_BROKERS, ofAll)));
-            return;
-        }
-        if (!name.equals(cluster.self().toString())) {
+        if (!name.isEmpty() && !name.equals(cluster.self().toString())) {
             refuse(result, Errors.INVALID_REQUEST, "this is broker " + cluster.self() + ", not " + name);
             return;
         }
-        SortedMap<String, String> own = cluster.image().settings(SettingsOwner.broker(cluster.self()));
-        Set<String> keys = new TreeSet<>(defaults.broker().keySet());
-        keys.addAll(ofAll.keySet());
-        keys.addAll(own.keySet());
-        result.setConfigs(configs(
-                keys,
-                new Place(OF_RUNNING_BROKER, own),
-                new Place(OF_ALL_BROKERS, ofAll),
-                new Place(OF_BROKERS_FILE, defaults.broker())));
-        result.configs()
-                .forEach(config -> config.setReadOnly(!own.containsKey(config.name())
-                        && !RuntimeSettings.topicKeys().containsKey(config.name())));
+        for (Layered layered :
+                name.isEmpty() ? sources.allBrokersLayers(cluster.image()) : sources.brokerLayers(cluster.image())) {
+            DescribeConfigsResourceResult config =
+                    config(layered).setReadOnly(layered.setting().change() == Setting.Change.AT_START);
+            result.configs().add(config);
+            String kafkaKey = layered.setting().keys().kafka();
+            if (!kafkaKey.isEmpty()) {
+                result.configs().add(config.duplicate().setName(kafkaKey));
+            }
+        }
     }
 
     private static void refuse(DescribeConfigsResult result, Errors error, String message) {
         result.setErrorCode(error.code()).setErrorMessage(message);
     }
 
-    private static List<DescribeConfigsResourceResult> configs(Set<String> keys, Place... places) {
-        List<DescribeConfigsResourceResult> configs = new ArrayList<>();
-        for (String key : keys) {
-            List<DescribeConfigsSynonym> values = new ArrayList<>();
-            for (Place place : places) {
-                if (place.values().containsKey(key)) {
-                    values.add(new DescribeConfigsSynonym()
-                            .setName(key)
-                            .setValue(place.values().get(key))
-                            .setSource(place.source()));
-                }
-            }
-            configs.add(new DescribeConfigsResourceResult()
-                    .setName(key)
-                    .setValue(values.getFirst().value())
-                    .setConfigSource(values.getFirst().source())
-                    .setConfigType(SettingType.of(key).number())
-                    .setSynonyms(values));
-        }
-        return configs;
+    private static List<DescribeConfigsResourceResult> configs(List<Layered> settings) {
+        return new ArrayList<>(settings.stream().map(ConfigDescriptions::config).toList());
+    }
+
+    private static DescribeConfigsResourceResult config(Layered layered) {
+        List<DescribeConfigsSynonym> values = layered.layers().stream()
+                .map(layer -> new DescribeConfigsSynonym()
+                        .setName(layer.key())
+                        .setValue(layer.plain())
+                        .setSource(number(layer.source())))
+                .toList();
+        return new DescribeConfigsResourceResult()
+                .setName(layered.name())
+                .setValue(values.isEmpty() ? null : values.getFirst().value())
+                .setConfigSource(
+                        values.isEmpty()
+                                ? number(Source.DEFAULT)
+                                : values.getFirst().source())
+                .setConfigType(number(layered.setting().values().type()))
+                .setDocumentation(layered.setting().description())
+                .setSynonyms(values);
+    }
+
+    private static byte number(Source source) {
+        return switch (source) {
+            case TOPIC -> 1;
+            case THIS_BROKER -> 2;
+            case ALL_BROKERS -> 3;
+            case CONFIGURATION -> 4;
+            case DEFAULT -> 5;
+            case GROUP -> 8;
+        };
+    }
+
+    private static byte number(SettingType type) {
+        return switch (type) {
+            case BOOLEAN -> 1;
+            case STRING -> 2;
+            case INT -> 3;
+            case LONG -> 5;
+            case DOUBLE -> 6;
+            case LIST -> 7;
+        };
     }
 }

@@ -1,9 +1,12 @@
 package io.lograft.broker.kafka;
 
 import io.lograft.broker.service.RuntimeChanges;
+import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.service.SettingSources.Layered;
 import io.lograft.broker.service.TopicChanges;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
@@ -36,13 +39,13 @@ final class ConfigHandlers {
     private final KafkaCluster cluster;
     private final TopicChanges topics;
     private final RuntimeChanges others;
-    private final KafkaService.Defaults defaults;
+    private final SettingSources sources;
 
-    ConfigHandlers(KafkaCluster cluster, TopicChanges topics, RuntimeChanges others, KafkaService.Defaults defaults) {
+    ConfigHandlers(KafkaCluster cluster, TopicChanges topics, RuntimeChanges others, SettingSources sources) {
         this.cluster = cluster;
         this.topics = topics;
         this.others = others;
-        this.defaults = defaults;
+        this.sources = sources;
     }
 
     /** The older request: what it does not name goes back to the default. */
@@ -51,7 +54,9 @@ final class ConfigHandlers {
         List<CompletableFuture<AlterConfigsResponseData.AlterConfigsResourceResponse>> results = new ArrayList<>();
         for (AlterConfigsRequestData.AlterConfigsResource resource : request.resources()) {
             Map<String, String> set = new HashMap<>();
-            resource.configs().forEach(config -> set.put(config.name(), MembershipHandlers.orEmpty(config.value())));
+            resource.configs().stream()
+                    .filter(config -> config.value() != null)
+                    .forEach(config -> set.put(config.name(), config.value()));
             Set<String> removed = new HashSet<>(
                     present(resource.resourceType(), resource.resourceName()).keySet());
             removed.removeAll(set.keySet());
@@ -85,13 +90,10 @@ final class ConfigHandlers {
                 continue;
             }
             for (AlterableConfig config : resource.configs()) {
-                if (config.configOperation() != DELETE) {
-                    set.put(config.name(), changed(resource, config));
-                } else if (resource.resourceType() == ConfigDescriptions.TOPIC
-                        && ConfigDescriptions.OF_EVERY_TOPIC.contains(config.name())) {
-                    set.put(config.name(), defaults.topics().get(config.name()));
-                } else {
+                if (config.configOperation() == DELETE || (config.configOperation() == SET && config.value() == null)) {
                     removed.add(config.name());
+                } else {
+                    set.put(config.name(), changed(resource, config));
                 }
             }
             results.add(alter(resource.resourceType(), resource.resourceName(), set, removed, request.validateOnly())
@@ -115,8 +117,7 @@ final class ConfigHandlers {
         if (config.configOperation() == SET) {
             return value;
         }
-        String now = present(resource.resourceType(), resource.resourceName())
-                .getOrDefault(config.name(), defaults.topics().getOrDefault(config.name(), ""));
+        String now = holding(resource, config.name());
         Set<String> words = new LinkedHashSet<>(split(now));
         if (config.configOperation() == APPEND) {
             words.addAll(split(value));
@@ -124,6 +125,29 @@ final class ConfigHandlers {
             words.removeAll(new HashSet<>(split(value)));
         }
         return String.join(",", words);
+    }
+
+    /** The value that holds now, wherever it comes from; empty for none. */
+    private String holding(AlterConfigsResource resource, String key) {
+        ClusterImage image = cluster.image();
+        List<Layered> settings = switch (resource.resourceType()) {
+            case ConfigDescriptions.TOPIC ->
+                image.topic(resource.resourceName())
+                        .map(topic -> sources.topicLayers(image, topic))
+                        .orElse(List.of());
+            case ConfigDescriptions.BROKER -> sources.brokerLayers(image);
+            default -> List.of();
+        };
+        String inherited = settings.stream()
+                .filter(setting -> setting.name().equals(key))
+                .flatMap(setting -> setting.layers().stream())
+                // The request may be about other brokers than this one.
+                .filter(layer -> resource.resourceType() == ConfigDescriptions.TOPIC
+                        || layer.source() != SettingSources.Source.THIS_BROKER)
+                .map(SettingSources.Layer::plain)
+                .findFirst()
+                .orElse("");
+        return present(resource.resourceType(), resource.resourceName()).getOrDefault(key, inherited);
     }
 
     private static List<String> split(String list) {

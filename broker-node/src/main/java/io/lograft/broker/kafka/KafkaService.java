@@ -19,6 +19,7 @@ import io.lograft.broker.service.ProduceLimits;
 import io.lograft.broker.service.ProducerIds;
 import io.lograft.broker.service.ReadJudge;
 import io.lograft.broker.service.RuntimeChanges;
+import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.service.TopicChanges;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.quorum.QuorumReader;
@@ -33,7 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -55,18 +55,8 @@ public final class KafkaService {
     /** The changes of topics that clients may ask for. */
     public record Topics(TopicChanges changes, boolean areMadeWhenUsed) {}
 
-    /**
-     * The values of settings that were never changed.
-     *
-     * @param topics for each setting that a topic can have, the value that it has by this broker
-     * @param broker those of this broker
-     * @param groups the same as for topics for a group
-     */
-    public record Defaults(
-            SortedMap<String, String> topics, SortedMap<String, String> broker, SortedMap<String, String> groups) {}
-
-    /** The settings that change while brokers run, and their defaults. */
-    public record Settings(RuntimeChanges changes, Defaults defaults) {}
+    /** The services that change settings and describe them. */
+    public record Settings(RuntimeChanges changes, SettingSources sources) {}
 
     /** The services for sign-ins and for changes of rights. */
     public record Security(Logins logins, Optional<BrokerTls> tls, AccessChanges changes) {}
@@ -157,13 +147,13 @@ public final class KafkaService {
 
     private void addAdministration(Parts parts) {
         ConfigDescriptions descriptions =
-                new ConfigDescriptions(cluster, parts.settings().defaults());
+                new ConfigDescriptions(cluster, parts.settings().sources());
         TopicHandlers topics = new TopicHandlers(cluster, parts.topics().changes(), descriptions);
         ConfigHandlers settings = new ConfigHandlers(
                 cluster,
                 parts.topics().changes(),
                 parts.settings().changes(),
-                parts.settings().defaults());
+                parts.settings().sources());
         PartitionHandlers partitions = new PartitionHandlers(cluster, parts.changes());
         LogDirHandlers directories = new LogDirHandlers(cluster, parts.directories());
         GroupAdminHandlers groups = new GroupAdminHandlers(parts.groups());

@@ -72,8 +72,7 @@ final class TopicHandlers {
     }
 
     private CompletableFuture<CreatableTopicResult> create(CreatableTopic topic, boolean validateOnly) {
-        Map<String, String> settings = new HashMap<>();
-        topic.configs().forEach(config -> settings.put(config.name(), MembershipHandlers.orEmpty(config.value())));
+        Map<String, String> settings = settingsOf(topic);
         if (!topic.assignments().isEmpty()) {
             return createAt(topic, settings, validateOnly);
         }
@@ -126,14 +125,28 @@ final class TopicHandlers {
                 .setErrorMessage(reply.isOk() ? null : reply.message());
         return reply.result() instanceof CommandReply.TopicOutcome outcome
                 ? result.setTopicId(KafkaCluster.uuid(outcome.id()))
-                        .setConfigs(settingsOf(outcome))
+                        .setConfigs(settingsOf(topic, outcome))
                         .setNumPartitions(outcome.partitionCount())
                         .setReplicationFactor((short) outcome.replicationFactor())
                 : result;
     }
 
-    private List<CreatableTopicConfigs> settingsOf(CommandReply.TopicOutcome created) {
-        return cluster.image().topic(created.id()).map(descriptions::ofTopic).orElse(List.of()).stream()
+    /** A setting without a value has its default. */
+    private static Map<String, String> settingsOf(CreatableTopic topic) {
+        Map<String, String> settings = new HashMap<>();
+        topic.configs().stream()
+                .filter(config -> config.value() != null)
+                .forEach(config -> settings.put(config.name(), config.value()));
+        return settings;
+    }
+
+    private List<CreatableTopicConfigs> settingsOf(CreatableTopic asked, CommandReply.TopicOutcome created) {
+        return cluster
+                .image()
+                .topic(created.id())
+                .map(descriptions::ofTopic)
+                .orElseGet(() -> descriptions.ofNewTopic(changes.stored(settingsOf(asked))))
+                .stream()
                 .map(setting -> new CreatableTopicConfigs()
                         .setName(setting.name())
                         .setValue(setting.value())

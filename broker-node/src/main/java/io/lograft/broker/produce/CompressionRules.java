@@ -1,9 +1,10 @@
 package io.lograft.broker.produce;
 
+import io.lograft.metadata.setting.Setting;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.record.BatchRecoder;
 import io.lograft.record.Compression;
 import java.util.EnumMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -14,14 +15,19 @@ import java.util.Optional;
  * @param levels {@code compression.gzip.level} and so on: at which level a codec is used where the broker uses it
  */
 public record CompressionRules(Optional<Compression> type, Map<Compression, Integer> levels) {
-    /** Key of the codec. */
-    public static final String TYPE_KEY = "compression.type";
-
-    /** Value of {@link #TYPE_KEY} that leaves batches as their producers made them. */
+    /** Value of {@code compression.type} that leaves batches as their producers made them. */
     public static final String PRODUCER = "producer";
 
-    /** Value of {@link #TYPE_KEY} for no codec, as Kafka has it; {@code none} means the same. */
+    /** Value of {@code compression.type} for no codec, as Kafka has it; {@code none} means the same. */
     public static final String UNCOMPRESSED = "uncompressed";
+
+    private static final Map<Compression, Setting<Integer>> LEVELS = Map.of(
+            Compression.GZIP,
+            SettingTable.GZIP_LEVEL,
+            Compression.LZ4,
+            SettingTable.LZ4_LEVEL,
+            Compression.ZSTD,
+            SettingTable.ZSTD_LEVEL);
 
     /** Batches keep the codecs of their producers. */
     public static final CompressionRules DEFAULTS = new CompressionRules(Optional.empty(), Map.of());
@@ -29,20 +35,10 @@ public record CompressionRules(Optional<Compression> type, Map<Compression, Inte
     /** Throws IllegalArgumentException for a level that the codec does not have. */
     public CompressionRules {
         levels = Map.copyOf(levels);
-        levels.forEach((codec, level) -> {
-            if (!codec.hasLevel(level)) {
-                throw new IllegalArgumentException(levelKey(codec) + "=" + level + ": must be from " + codec.levelMin()
-                        + " to " + codec.levelMax());
-            }
-        });
+        levels.forEach((codec, level) -> LEVELS.get(codec).require(level));
     }
 
-    /** Key of a codec's level. */
-    public static String levelKey(Compression codec) {
-        return "compression." + codec.label().toLowerCase(Locale.ROOT) + ".level";
-    }
-
-    /** The codec that a value of {@link #TYPE_KEY} names; empty for {@code producer}. */
+    /** The codec that a value of {@code compression.type} names; empty for {@code producer}. */
     public static Optional<Compression> typeOf(String value) {
         return switch (value) {
             case PRODUCER -> Optional.empty();
@@ -55,14 +51,13 @@ public record CompressionRules(Optional<Compression> type, Map<Compression, Inte
     CompressionRules with(Map<String, String> topic) {
         Map<Compression, Integer> merged = new EnumMap<>(Compression.class);
         merged.putAll(levels);
-        for (Compression codec : Compression.values()) {
-            String level = topic.get(levelKey(codec));
-            if (level != null) {
-                merged.put(codec, Integer.valueOf(level));
-            }
-        }
-        String own = topic.get(TYPE_KEY);
-        return new CompressionRules(own == null ? type : typeOf(own), merged);
+        LEVELS.forEach((codec, setting) -> setting.ofTopic(topic).ifPresent(level -> merged.put(codec, level)));
+        return new CompressionRules(
+                SettingTable.COMPRESSION_TYPE
+                        .ofTopic(topic)
+                        .map(CompressionRules::typeOf)
+                        .orElse(type),
+                merged);
     }
 
     /** The recoder that gives batches the topic's codec; empty where they keep their own. */

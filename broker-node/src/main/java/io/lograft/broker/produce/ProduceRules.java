@@ -1,5 +1,6 @@
 package io.lograft.broker.produce;
 
+import io.lograft.metadata.setting.SettingTable;
 import java.util.Map;
 import java.util.Objects;
 
@@ -12,13 +13,8 @@ import java.util.Objects;
  */
 public record ProduceRules(
         int batchBytesMax, CompressionRules compression, TimestampRules timestamps, boolean areKeysNeeded) {
-    /**
-     * No batch is larger, whatever the settings allow: it has to find room, with its envelope, in one message of 16 MiB
-     * to every replica and reader. Settings were taken above it before, and still are.
-     */
-    public static final int BATCH_BYTES_LIMIT = (16 << 20) - (4 << 10);
-
-    private static final String BATCH_BYTES_MAX_KEY = "max.message.bytes";
+    /** No batch is larger. The metadata of an earlier version may hold a greater setting. */
+    public static final int BATCH_BYTES_LIMIT = SettingTable.BATCH_BYTES_LIMIT;
 
     public ProduceRules {
         batchBytesMax = Math.min(batchBytesMax, BATCH_BYTES_LIMIT);
@@ -47,9 +43,8 @@ public record ProduceRules(
      * @param isAppendTime the leader stamps the records, so the producers' timestamps are not checked
      */
     public ProduceRules with(Map<String, String> topic, boolean isAppendTime) {
-        String own = topic.get(BATCH_BYTES_MAX_KEY);
         return new ProduceRules(
-                own == null ? batchBytesMax : Integer.parseInt(own),
+                SettingTable.MESSAGE_BYTES_MAX.ofTopic(topic).orElse(batchBytesMax),
                 compression.with(topic),
                 isAppendTime ? TimestampRules.ANY : timestamps.with(topic));
     }

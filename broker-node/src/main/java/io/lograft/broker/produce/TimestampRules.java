@@ -1,5 +1,6 @@
 package io.lograft.broker.produce;
 
+import io.lograft.metadata.setting.SettingTable;
 import java.util.Map;
 
 /**
@@ -10,12 +11,6 @@ import java.util.Map;
  * @param afterMaxMs {@code message.timestamp.after.max.ms}: how far ahead
  */
 public record TimestampRules(long beforeMaxMs, long afterMaxMs) {
-    /** Key of {@link #beforeMaxMs}. */
-    public static final String BEFORE_KEY = "message.timestamp.before.max.ms";
-
-    /** Key of {@link #afterMaxMs}. */
-    public static final String AFTER_KEY = "message.timestamp.after.max.ms";
-
     /** As old as they like, and at most an hour ahead, as Kafka has it since its version 4. */
     public static final TimestampRules DEFAULTS = new TimestampRules(Long.MAX_VALUE, 3_600_000);
 
@@ -24,17 +19,15 @@ public record TimestampRules(long beforeMaxMs, long afterMaxMs) {
 
     /** Throws IllegalArgumentException for a negative time. */
     public TimestampRules {
-        if (beforeMaxMs < 0 || afterMaxMs < 0) {
-            throw new IllegalArgumentException(
-                    BEFORE_KEY + "=" + beforeMaxMs + " and " + AFTER_KEY + "=" + afterMaxMs + " cannot be negative");
-        }
+        SettingTable.TIMESTAMP_BEFORE_MAX.require(beforeMaxMs);
+        SettingTable.TIMESTAMP_AFTER_MAX.require(afterMaxMs);
     }
 
     /** These rules with a topic's own settings over them; the quorum has checked their values. */
     TimestampRules with(Map<String, String> topic) {
         return new TimestampRules(
-                topic.containsKey(BEFORE_KEY) ? Long.parseLong(topic.get(BEFORE_KEY)) : beforeMaxMs,
-                topic.containsKey(AFTER_KEY) ? Long.parseLong(topic.get(AFTER_KEY)) : afterMaxMs);
+                SettingTable.TIMESTAMP_BEFORE_MAX.ofTopic(topic).orElse(beforeMaxMs),
+                SettingTable.TIMESTAMP_AFTER_MAX.ofTopic(topic).orElse(afterMaxMs));
     }
 
     /** The earliest timestamp allowed now. */

@@ -1,13 +1,12 @@
 package io.lograft.broker.service;
 
-import io.lograft.metadata.command.BrokerKeys;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.ErrorCode;
 import java.util.Collection;
 import java.util.Map;
-import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -24,19 +23,18 @@ public final class RuntimeChanges {
     /** Settings that are removed, or have an empty value, go back to the default. */
     public CompletableFuture<CommandReply> alter(
             SettingsOwner owner, Map<String, String> set, Collection<String> removed, boolean validateOnly) {
-        if (set.containsKey(BrokerKeys.RACK)) {
-            return CompletableFuture.completedFuture(
-                    CommandReply.refused(ErrorCode.INVALID_CONFIG, BrokerKeys.RACK + " is set in each broker's file"));
+        if (set.containsKey(SettingTable.RACK.key())) {
+            return CompletableFuture.completedFuture(CommandReply.refused(
+                    ErrorCode.INVALID_CONFIG, SettingTable.RACK.key() + " is set in each broker's file"));
         }
         return TopicChanges.checkSizes("'" + owner.name() + "'", set, removed)
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> {
-                    SortedSet<String> emptied = TopicSettings.emptied(set);
-                    emptied.addAll(removed);
+                    SettingChange change = SettingChange.of(owner, set, removed);
                     // Kafka's older call replaces all settings of a broker, and would take the rack away.
-                    emptied.remove(BrokerKeys.RACK);
+                    change.removed().remove(SettingTable.RACK.key());
                     return controller.submit(
-                            new MetadataCommand.AlterSettings(owner, TopicSettings.plain(set), emptied, validateOnly));
+                            new MetadataCommand.AlterSettings(owner, change.set(), change.removed(), validateOnly));
                 });
     }
 }

@@ -4,6 +4,7 @@ import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.TopicRules;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
@@ -12,9 +13,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedSet;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -26,16 +29,24 @@ public final class TopicChanges {
     /** Far above the length of any setting, and far below the limit of a command. */
     private static final int SETTING_CHARS_MAX = 1_024;
 
+    /** A list of throttled replicas grows with the partitions of its topic. Both lists must fit one command. */
+    private static final int REPLICA_LIST_CHARS_MAX = 400_000;
+
+    private static final Set<String> REPLICA_LISTS = Set.of(
+            SettingTable.LEADER_THROTTLED_REPLICAS.topicKey(), SettingTable.FOLLOWER_THROTTLED_REPLICAS.topicKey());
+
     private static final int SETTINGS_MAX = 100;
 
     private final CommandSubmitter controller;
     private final TopicDefaults defaults;
+    private final IntSupplier metadataVersion;
     private final SecureRandom random = new SecureRandom();
 
     /** {@code defaults}: for the values that a request leaves out. */
-    public TopicChanges(CommandSubmitter controller, TopicDefaults defaults) {
+    public TopicChanges(CommandSubmitter controller, TopicDefaults defaults, IntSupplier metadataVersion) {
         this.controller = controller;
         this.defaults = defaults;
+        this.metadataVersion = metadataVersion;
     }
 
     /** {@code partitionCount} and {@code replicationFactor}: 0 for the default. */
@@ -75,11 +86,17 @@ public final class TopicChanges {
                 name,
                 partitionCount,
                 replicationFactor,
-                TopicSettings.plain(settings),
+                stored(settings),
                 defaults,
                 random.nextLong(),
                 false,
                 validateOnly);
+    }
+
+    /** The settings that a topic has if it is created with these. */
+    public SortedMap<String, String> stored(Map<String, String> settings) {
+        return SettingChange.ofTopic(settings, List.of(), metadataVersion.getAsInt())
+                .set();
     }
 
     private static CompletableFuture<CommandReply> placed(
@@ -125,17 +142,14 @@ public final class TopicChanges {
                                 new MetadataCommand.AddPartitions(name, partitionCount, random.nextLong()), chosen)));
     }
 
-    /** Changes settings; those that are removed, or have an empty value, go back to the default. */
+    /** Changes settings; those that are removed, or have an empty value, go back to the default. An empty cleanup policy keeps all records. */
     public CompletableFuture<CommandReply> alter(
             String name, Map<String, String> set, Collection<String> removed, boolean validateOnly) {
-        SortedSet<String> emptied = TopicSettings.emptied(set);
-        emptied.addAll(removed);
-        emptied.removeIf(TopicSettings::isKafkaOnly);
-        return submit(
-                name,
-                set,
-                removed,
-                () -> new MetadataCommand.AlterTopic(name, TopicSettings.plain(set), emptied, validateOnly));
+        return submit(name, set, removed, () -> {
+            int version = metadataVersion.getAsInt();
+            SettingChange change = SettingChange.ofTopic(set, removed, version).withDefaults(defaults, version);
+            return new MetadataCommand.AlterTopic(name, change.set(), change.removed(), validateOnly);
+        });
     }
 
     /** Submits the command, unless the client's texts in it are too long for the metadata log. */
@@ -161,18 +175,18 @@ public final class TopicChanges {
                     settings.size() + keys.size() + " settings for " + TopicRules.abbreviate(owner) + ", at most "
                             + SETTINGS_MAX + " are allowed"));
         }
-        // The list of throttled replicas grows with the partitions, and never gets into a command.
-        List<String> values = settings.entrySet().stream()
-                .filter(setting -> !TopicSettings.isPassedOver(setting.getKey(), setting.getValue()))
-                .map(Map.Entry::getValue)
-                .toList();
-        return Stream.of(settings.keySet(), values, keys)
-                .flatMap(Collection::stream)
+        Stream<String> values = settings.entrySet().stream()
+                .filter(setting -> setting.getValue().length() > REPLICA_LIST_CHARS_MAX
+                        || !REPLICA_LISTS.contains(setting.getKey()))
+                .map(Map.Entry::getValue);
+        return Stream.of(settings.keySet().stream(), values, keys.stream())
+                .flatMap(Function.identity())
                 .filter(text -> text.length() > SETTING_CHARS_MAX)
                 .findFirst()
                 .map(text -> CommandReply.refused(
                         ErrorCode.INVALID_CONFIG,
                         "a setting of " + TopicRules.abbreviate(owner) + " has '" + TopicRules.abbreviate(text)
-                                + "', at most " + SETTING_CHARS_MAX + " characters are allowed"));
+                                + "', at most " + SETTING_CHARS_MAX + " characters are allowed, and "
+                                + REPLICA_LIST_CHARS_MAX + " in a list of throttled replicas"));
     }
 }

@@ -7,6 +7,7 @@ import io.lograft.access.Quota;
 import io.lograft.access.Resource;
 import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupStanding;
+import io.lograft.broker.service.SettingSources;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
@@ -141,8 +142,7 @@ class InsightTest {
                         "log.retention.ms",
                         new SettingValue("", "default"),
                         "log.retention.hours",
-                        new SettingValue("1", "--set")),
-                Map.of("retention.ms", "3600000"));
+                        new SettingValue("1", "--set")));
         TopicImage topic = image.topic("orders").orElseThrow();
 
         assertThat(sources.ofTopic(image, topic)).containsEntry("retention.ms", new SettingValue("3600000", "--set"));

@@ -2,7 +2,20 @@ package io.lograft.broker.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.produce.ProduceRules;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.setting.SettingTable;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
@@ -13,7 +26,10 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.Altera
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeConfigsResponse;
+import org.apache.kafka.storage.internals.log.LogConfig;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Settings that change while brokers run; by the file of this one the retention is 1000 ms. */
@@ -24,8 +40,14 @@ final class ConfigHandlersTest {
     private static final byte SET = 0;
     private static final byte DELETE = 1;
     private static final byte APPEND = 2;
+    private static final byte SUBTRACT = 3;
 
     private final ServedBroker broker = new ServedBroker();
+
+    @BeforeEach
+    void upgrade() {
+        broker.metadata().submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
+    }
 
     @AfterEach
     void stop() {
@@ -34,13 +56,14 @@ final class ConfigHandlersTest {
 
     @Test
     void aValueIsShownWithWhereItComesFrom() {
-        assertThat(described(TOPIC, "orders", "retention.ms")).isEqualTo("1000 of 5");
+        assertThat(described(TOPIC, "orders", "retention.ms")).isEqualTo("1000 of 4, 604800000 of 5");
         assertThat(alter(BROKER, "", SET, "log.retention.ms", "2000")).isEqualTo(Errors.NONE);
-        assertThat(described(TOPIC, "orders", "retention.ms")).isEqualTo("2000 of 3, 1000 of 5");
+        assertThat(described(TOPIC, "orders", "retention.ms")).isEqualTo("2000 of 3, 1000 of 4, 604800000 of 5");
         assertThat(alter(TOPIC, "orders", SET, "retention.ms", "3000")).isEqualTo(Errors.NONE);
-        assertThat(described(TOPIC, "orders", "retention.ms")).isEqualTo("3000 of 1, 2000 of 3, 1000 of 5");
+        assertThat(described(TOPIC, "orders", "retention.ms"))
+                .isEqualTo("3000 of 1, 2000 of 3, 1000 of 4, 604800000 of 5");
         assertThat(alter(TOPIC, "orders", DELETE, "retention.ms", null)).isEqualTo(Errors.NONE);
-        assertThat(described(TOPIC, "orders", "retention.ms")).isEqualTo("2000 of 3, 1000 of 5");
+        assertThat(described(TOPIC, "orders", "retention.ms")).isEqualTo("2000 of 3, 1000 of 4, 604800000 of 5");
     }
 
     @Test
@@ -65,7 +88,7 @@ final class ConfigHandlersTest {
     @Test
     void replicasToBeThrottledAreKnownByTheMove() {
         String key = "leader.replication.throttled.replicas";
-        assertThat(alter(TOPIC, "orders", SET, key, "0:1,0:2".repeat(500))).isEqualTo(Errors.NONE);
+        assertThat(alter(TOPIC, "orders", SET, key, "0:1,0:2,".repeat(500))).isEqualTo(Errors.NONE);
         assertThat(alter(TOPIC, "orders", DELETE, key, null)).isEqualTo(Errors.NONE);
         assertThat(alter(BROKER, "1", DELETE, "leader.replication.throttled.rate", null))
                 .isEqualTo(Errors.NONE);
@@ -90,11 +113,101 @@ final class ConfigHandlersTest {
                 .isEqualTo(Errors.NONE);
         assertThat(alter(TOPIC, "orders", SET, "unclean.leader.election.enable", "false"))
                 .isEqualTo(Errors.NONE);
+        assertThat(alter(TOPIC, "orders", SET, "preallocate", "banana")).isEqualTo(Errors.INVALID_CONFIG);
         assertThat(alter(TOPIC, "orders", SET, "unclean.leader.election.enable", "true"))
                 .isEqualTo(Errors.INVALID_CONFIG);
         assertThat(alter(TOPIC, "orders", SET, "flush.mode", "os")).isEqualTo(Errors.NONE);
         assertThat(alter(TOPIC, "orders", SET, "flush.messages", "1")).isEqualTo(Errors.NONE);
         assertThat(described(TOPIC, "orders", "flush.mode")).isEqualTo("commit of 5");
+    }
+
+    /** Spring's KafkaAdmin fails at a missing setting, and other tools would change it again for ever. */
+    @Test
+    void eachTopicSettingOfKafkaHasItsTypeAndReadsBackAsTheTopicsOwn() {
+        Set<String> keys = new TreeSet<>(LogConfig.nonInternalConfigNames());
+        assertThat(keys).hasSizeGreaterThan(30);
+        for (String key : keys) {
+            ConfigDef.ConfigKey kafka = LogConfig.configKeys().get(key);
+            String value = kafka.defaultValue.equals(List.of())
+                    ? "0:1"
+                    : ConfigDef.convertToString(kafka.defaultValue, kafka.type);
+            assertThat(alter(TOPIC, "orders", SET, key, value)).as(key).isEqualTo(Errors.NONE);
+            assertThat(described(TOPIC, "orders", key)).as(key).startsWith(value + " of 1");
+            assertThat(DescribeConfigsResponse.ConfigType.forId(
+                                    describe(TOPIC, "orders").get(key).configType())
+                            .name())
+                    .as(key)
+                    .isEqualTo(kafka.type.name());
+        }
+    }
+
+    @Test
+    void aMinimumThatEqualsTheBrokersIsTheTopicsOwnUntilItIsDeleted() {
+        assertThat(alter(TOPIC, "orders", SET, "min.insync.replicas", "2")).isEqualTo(Errors.NONE);
+        assertThat(described(TOPIC, "orders", "min.insync.replicas")).isEqualTo("2 of 1, 2 of 5");
+        assertThat(alter(TOPIC, "orders", SET, "min.insync.replicas", "3")).isEqualTo(Errors.NONE);
+        assertThat(alter(TOPIC, "orders", DELETE, "min.insync.replicas", null)).isEqualTo(Errors.NONE);
+        assertThat(described(TOPIC, "orders", "min.insync.replicas")).isEqualTo("2 of 5");
+    }
+
+    @Test
+    void anEmptyCleanupPolicyIsAValueButNullIsNone() {
+        assertThat(alter(TOPIC, "orders", SUBTRACT, "cleanup.policy", "delete")).isEqualTo(Errors.NONE);
+        assertThat(described(TOPIC, "orders", "cleanup.policy")).isEqualTo(" of 1, delete of 5");
+        assertThat(alter(TOPIC, "orders", SET, "cleanup.policy", null)).isEqualTo(Errors.NONE);
+        assertThat(described(TOPIC, "orders", "cleanup.policy")).isEqualTo("delete of 5");
+    }
+
+    @Test
+    void aBatchLimitThatCannotHoldReadsBackLowered() {
+        assertThat(alter(TOPIC, "orders", SET, "max.message.bytes", "52428800")).isEqualTo(Errors.NONE);
+        assertThat(described(TOPIC, "orders", "max.message.bytes"))
+                .startsWith(ProduceRules.BATCH_BYTES_LIMIT + " of 1");
+    }
+
+    @Test
+    void aBrokerShowsAllItsSettingsWithSourcesAndDocumentation() {
+        assertThat(alter(BROKER, "1", SET, "log.message.timestamp.type", "LogAppendTime"))
+                .isEqualTo(Errors.NONE);
+        assertThat(described(TOPIC, "orders", "message.timestamp.type"))
+                .isEqualTo("LogAppendTime of 2, CreateTime of 5");
+        Map<String, DescribeConfigsResourceResult> all = describe(BROKER, "1");
+        assertThat(all.keySet())
+                .containsAll(SettingTable.ofBrokers().keySet())
+                .contains("node.id", "log.dirs", "listeners");
+        assertThat(all.values())
+                .allSatisfy(config -> assertThat(config.documentation()).endsWith("."));
+        assertThat(described(BROKER, "1", "log.retention.hours")).isEqualTo("168 of 5");
+        assertThat(described(BROKER, "1", "log.message.timestamp.type")).startsWith("LogAppendTime of 2");
+        assertThat(all.get("broker.rack").value()).isNull();
+        assertThat(all.get("log.dirs").readOnly()).isTrue();
+        assertThat(all.get("log.retention.ms").readOnly()).isFalse();
+    }
+
+    @Test
+    void aTopicThatIsOnlyValidatedIsShownWithItsSettings() {
+        CreatableTopic topic =
+                new CreatableTopic().setName("new").setNumPartitions(1).setReplicationFactor((short) 1);
+        topic.configs().add(new CreatableTopicConfig().setName("segment.ms").setValue("1h"));
+        CreateTopicsRequestData request =
+                new CreateTopicsRequestData().setValidateOnly(true).setTimeoutMs(30_000);
+        request.topics().add(topic);
+        CreateTopicsResponseData response = (CreateTopicsResponseData) broker.ask(ApiKeys.CREATE_TOPICS, request);
+        assertThat(response.topics().find("new").configs())
+                .extracting(config -> config.name() + "=" + config.value() + " of " + config.configSource())
+                .contains("segment.ms=3600000 of 1", "retention.ms=1000 of 4", "cleanup.policy=delete of 5");
+    }
+
+    private Map<String, DescribeConfigsResourceResult> describe(byte type, String name) {
+        DescribeConfigsResponseData response = (DescribeConfigsResponseData) broker.ask(
+                ApiKeys.DESCRIBE_CONFIGS,
+                new DescribeConfigsRequestData()
+                        .setIncludeDocumentation(true)
+                        .setResources(List.of(new DescribeConfigsResource()
+                                .setResourceType(type)
+                                .setResourceName(name))));
+        return response.results().getFirst().configs().stream()
+                .collect(Collectors.toMap(DescribeConfigsResourceResult::name, config -> config));
     }
 
     private Errors alter(byte type, String name, byte operation, String key, String value) {

@@ -24,6 +24,7 @@ import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.ProduceLimits;
 import io.lograft.broker.service.ReadJudge;
 import io.lograft.broker.service.RuntimeChanges;
+import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.service.TopicChanges;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.quorum.QuorumReader;
@@ -32,6 +33,7 @@ import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
+import io.lograft.model.SettingValue;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -40,7 +42,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.ResponseHeaderData;
@@ -65,6 +66,10 @@ final class ServedBroker implements AutoCloseable {
         service = service(memoryBytes);
     }
 
+    FuzzedMetadata metadata() {
+        return metadata;
+    }
+
     private KafkaService service(long memoryBytes) {
         metadata.topic(FuzzedBroker.OFFSETS.topic(), CoordinatorRuntime.OFFSETS_TOPIC, 1);
         metadata.topic(FuzzedBroker.TOPIC, TOPIC, 3);
@@ -80,8 +85,8 @@ final class ServedBroker implements AutoCloseable {
         broker.registry().find(FuzzedBroker.OFFSETS).ifPresent(coordinators::added);
         OffsetsTopic offsetsTopic = new OffsetsTopic(
                 metadata::image, metadata::submit, new OffsetsTopic.Settings(1, 1, 1 << 20, TopicDefaults.STANDARD));
-        TreeMap<String, String> settings =
-                new TreeMap<>(Map.of("retention.ms", "1000", "cleanup.policy", "delete", "flush.mode", "commit"));
+        SettingSources settings =
+                new SettingSources(state.self(), Map.of("log.retention.ms", new SettingValue("1s", "--set")));
         return new KafkaService(
                 new KafkaService.Parts(
                         state,
@@ -101,10 +106,13 @@ final class ServedBroker implements AutoCloseable {
                         new PartitionChanges(state, metadata::submit),
                         new QuorumReader(new LoneVoter(), leader -> Optional.empty()),
                         new FuzzedDirectories(),
-                        new KafkaService.Topics(new TopicChanges(metadata::submit, TopicDefaults.STANDARD), true),
-                        new KafkaService.Settings(
-                                new RuntimeChanges(metadata::submit),
-                                new KafkaService.Defaults(settings, settings, settings)),
+                        new KafkaService.Topics(
+                                new TopicChanges(
+                                        metadata::submit,
+                                        TopicDefaults.STANDARD,
+                                        () -> metadata.image().metadataVersion()),
+                                true),
+                        new KafkaService.Settings(new RuntimeChanges(metadata::submit), settings),
                         new KafkaService.Security(
                                 TestAccess.logins(SecurityMode.OPEN, metadata::image),
                                 Optional.empty(),

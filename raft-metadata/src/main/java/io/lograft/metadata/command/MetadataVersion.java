@@ -1,5 +1,6 @@
 package io.lograft.metadata.command;
 
+import io.lograft.metadata.setting.SettingTable;
 import java.util.Set;
 
 /**
@@ -17,7 +18,8 @@ import java.util.Set;
  *   <tr><td>3</td><td>{@link TopicGrowth}, {@link MetadataCommand.AddMissingReplicas}, racks, settings of
  *       logging</td></tr>
  *   <tr><td>4</td><td>{@link MetadataCommand.AlterAccess}, readers of patterns in the groups' log</td></tr>
- *   <tr><td>5</td><td>what refers to {@link #KAFKA_PARITY}</td></tr>
+ *   <tr><td>5</td><td>Kafka's further topic settings, an empty cleanup policy, topic defaults of one running broker, and
+ *       what else refers to {@link #KAFKA_PARITY}</td></tr>
  * </table>
  */
 public final class MetadataVersion {
@@ -52,7 +54,7 @@ public final class MetadataVersion {
     public static final int KAFKA_PARITY = 5;
 
     static final Set<String> OPERATIONS_KEYS =
-            Set.of(BrokerKeys.RACK, BrokerKeys.LOGGING_LEVEL, BrokerKeys.LOGGING_FORMAT);
+            Set.of(SettingTable.RACK.key(), SettingTable.LOGGING_LEVEL.key(), SettingTable.LOGGING_FORMAT.key());
 
     /** The last one that this build knows. */
     public static final int LATEST = 5;

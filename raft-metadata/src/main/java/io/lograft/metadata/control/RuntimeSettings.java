@@ -1,16 +1,16 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.command.BrokerKeys;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand.AlterSettings;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.Setting;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
@@ -18,65 +18,31 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Settings of brokers and groups that are changed while they run: their names and allowed values. */
+/** Decides changes of the settings of running brokers and of groups, and says which values follow from them. */
 public final class RuntimeSettings {
-    /** The most that a leader sends, in bytes per second, to replicas that join by a reassignment. */
-    static final String LEADER_RATE = "leader.replication.throttled.rate";
-
-    /** The most that a broker receives for them. */
-    static final String FOLLOWER_RATE = "follower.replication.throttled.rate";
-
-    /** How long a member of a group is missed before it counts as gone, in milliseconds. */
-    public static final String GROUP_SESSION_MS = "consumer.session.timeout.ms";
-
-    private static final Set<String> RATES = Set.of(LEADER_RATE, FOLLOWER_RATE);
-    private static final List<String> BROKER_KEYS =
-            List.of(LEADER_RATE, FOLLOWER_RATE, BrokerKeys.LOGGING_LEVEL, BrokerKeys.LOGGING_FORMAT);
-    private static final List<String> GROUP_KEYS = List.of(GROUP_SESSION_MS);
-    private static final SortedMap<String, String> TOPIC_DEFAULTS = topicDefaults();
+    private static final Set<String> RATES = Set.of(SettingTable.LEADER_RATE.key(), SettingTable.FOLLOWER_RATE.key());
 
     private RuntimeSettings() {}
 
-    private static SortedMap<String, String> topicDefaults() {
-        SortedMap<String, String> keys = new TreeMap<>();
-        keys.put("compression.type", "compression.type");
-        keys.put("log.cleaner.delete.retention.ms", "delete.retention.ms");
-        keys.put("log.cleaner.max.compaction.lag.ms", "max.compaction.lag.ms");
-        keys.put("log.cleaner.min.cleanable.ratio", "min.cleanable.dirty.ratio");
-        keys.put("log.cleaner.min.compaction.lag.ms", "min.compaction.lag.ms");
-        keys.put("log.cleanup.policy", "cleanup.policy");
-        keys.put("log.index.interval.bytes", "index.interval.bytes");
-        keys.put("log.retention.bytes", "retention.bytes");
-        keys.put("log.retention.ms", "retention.ms");
-        keys.put("log.roll.ms", "segment.ms");
-        keys.put("log.segment.bytes", "segment.bytes");
-        keys.put("message.max.bytes", "max.message.bytes");
-        keys.put("message.timestamp.type", "message.timestamp.type");
-        return Collections.unmodifiableSortedMap(keys);
-    }
-
-    /** Settings of all brokers that hold for topics without one of their own, each with the topic's name for it. */
-    public static SortedMap<String, String> topicKeys() {
-        return TOPIC_DEFAULTS;
-    }
-
-    /** The settings of all brokers that hold for this topic where it has nothing of its own, by the topic's names. */
-    public static SortedMap<String, String> ofAllBrokers(ClusterImage image, TopicImage topic) {
+    /** The settings of one broker or of all that are defaults for this topic, by their topic keys. */
+    private static SortedMap<String, String> topicDefaults(ClusterImage image, TopicImage topic, SettingsOwner owner) {
         SortedMap<String, String> defaults = new TreeMap<>();
         // The brokers' own topics are as the brokers need them.
         if (!topic.internal()) {
-            image.settings(SettingsOwner.ALL_BROKERS).forEach((key, value) -> {
-                if (TOPIC_DEFAULTS.containsKey(key)) {
-                    defaults.put(TOPIC_DEFAULTS.get(key), value);
+            image.settings(owner).forEach((key, value) -> {
+                Setting<?> setting = SettingTable.ofBrokers().get(key);
+                if (setting != null && !setting.topicKey().isEmpty()) {
+                    defaults.put(setting.topicKey(), value);
                 }
             });
         }
         return defaults;
     }
 
-    /** The settings that a topic has by itself or by those of all brokers; a missing one is as in a broker's file. */
-    public static SortedMap<String, String> effective(ClusterImage image, TopicImage topic) {
-        SortedMap<String, String> effective = ofAllBrokers(image, topic);
+    /** The settings that the metadata give a topic on one broker. A missing one is as in that broker's file. */
+    public static SortedMap<String, String> effective(ClusterImage image, TopicImage topic, BrokerId broker) {
+        SortedMap<String, String> effective = topicDefaults(image, topic, SettingsOwner.ALL_BROKERS);
+        effective.putAll(topicDefaults(image, topic, SettingsOwner.broker(broker)));
         effective.putAll(topic.configs());
         return effective;
     }
@@ -98,13 +64,15 @@ public final class RuntimeSettings {
 
     /** How long the members of a group are missed before they count as gone; 0 where that is as for all groups. */
     public static int groupSessionMs(ClusterImage image, String groupId) {
-        return Integer.parseInt(image.settings(SettingsOwner.group(groupId)).getOrDefault(GROUP_SESSION_MS, "0"));
+        return SettingTable.CONSUMER_SESSION
+                .ofGroup(image.settings(SettingsOwner.group(groupId)))
+                .orElse(0);
     }
 
     static Decision alter(ClusterImage image, AlterSettings command) {
-        Optional<Decision> refusal = check(image, command);
+        Optional<CommandReply> refusal = check(image, command);
         if (refusal.isPresent()) {
-            return refusal.get();
+            return new Decision(List.of(), refusal.get());
         }
         SortedMap<String, String> present = image.settings(command.owner());
         NavigableMap<String, String> altered = new TreeMap<>(present);
@@ -119,74 +87,53 @@ public final class RuntimeSettings {
         return new Decision(List.of(record), CommandReply.OK);
     }
 
-    private static Optional<Decision> check(ClusterImage image, AlterSettings command) {
+    private static Optional<CommandReply> check(ClusterImage image, AlterSettings command) {
         SettingsOwner owner = command.owner();
         boolean isKnown = owner.kind() != SettingsOwner.Kind.BROKER
                 || image.brokers().keySet().stream()
                         .anyMatch(broker -> SettingsOwner.broker(broker).equals(owner));
         if (!isKnown) {
-            return refused(
-                    ErrorCode.UNKNOWN_BROKER, "no broker has registered as " + TopicRules.abbreviate(owner.name()));
+            return Optional.of(CommandReply.refused(
+                    ErrorCode.UNKNOWN_BROKER, "no broker has registered as " + TopicRules.abbreviate(owner.name())));
         }
-        for (Map.Entry<String, String> setting : command.set().entrySet()) {
-            Optional<Decision> refusal = check(owner, setting.getKey(), setting.getValue());
-            if (refusal.isPresent()) {
-                return refusal;
-            }
-        }
-        return Optional.empty();
+        return command.set().entrySet().stream()
+                .map(setting -> check(owner.kind(), setting.getKey(), setting.getValue(), image.metadataVersion()))
+                .flatMap(Optional::stream)
+                .findFirst();
     }
 
-    private static Optional<Decision> check(SettingsOwner owner, String key, String value) {
-        if (owner.kind() == SettingsOwner.Kind.ALL_BROKERS && TOPIC_DEFAULTS.containsKey(key)) {
-            return TopicRules.checkConfigs(new TreeMap<>(Map.of(TOPIC_DEFAULTS.get(key), value)))
-                    .map(refusal -> new Decision(List.of(), refusal));
+    private static Optional<CommandReply> check(SettingsOwner.Kind kind, String key, String value, int version) {
+        boolean isRack = kind == SettingsOwner.Kind.BROKER && key.equals(SettingTable.RACK.key());
+        Setting<?> setting = isRack ? SettingTable.RACK : changeable(kind).get(key);
+        if (setting == null) {
+            return Optional.of(CommandReply.refused(ErrorCode.INVALID_CONFIG, unknown(kind, key)));
         }
-        List<String> known = owner.kind() == SettingsOwner.Kind.GROUP ? GROUP_KEYS : BROKER_KEYS;
-        boolean isRack = owner.kind() == SettingsOwner.Kind.BROKER && key.equals(BrokerKeys.RACK);
-        if (!known.contains(key) && !isRack) {
-            return refused(ErrorCode.INVALID_CONFIG, unknown(owner, key, known));
-        }
-        Optional<BrokerKeys.Rule> rule = BrokerKeys.rule(key);
-        if (rule.isPresent()) {
-            return rule.get().allows(value)
-                    ? Optional.empty()
-                    : refused(
-                            ErrorCode.INVALID_CONFIG,
-                            key + " is '" + TopicRules.abbreviate(value) + "', allowed is "
-                                    + rule.get().allowed());
-        }
-        long max = owner.kind() == SettingsOwner.Kind.GROUP ? Integer.MAX_VALUE : Long.MAX_VALUE;
-        return isAmount(value, max)
-                ? Optional.empty()
-                : refused(
-                        ErrorCode.INVALID_CONFIG,
-                        key + " is '" + TopicRules.abbreviate(value) + "', allowed is a number from 1 to " + max);
-    }
-
-    private static String unknown(SettingsOwner owner, String key, List<String> known) {
-        String setting = "setting '" + TopicRules.abbreviate(key) + "'";
-        return switch (owner.kind()) {
-            case GROUP -> "a group has no " + setting + ", only " + String.join(", ", known);
+        boolean isNew = switch (kind) {
+            case GROUP -> setting.isNewInMetadata();
+            case ALL_BROKERS -> setting.change() == Setting.Change.AT_RUN_TIME_WITH_KAFKA_PARITY;
             case BROKER ->
-                setting + " cannot be changed for one running broker, only " + String.join(", ", known)
-                        + "; others are set for all brokers, or in the broker's file";
-            case ALL_BROKERS ->
-                setting + " cannot be changed while brokers run, only " + String.join(", ", known) + ", "
-                        + String.join(", ", TOPIC_DEFAULTS.keySet()) + "; others are set in each broker's file";
+                setting.change() == Setting.Change.AT_RUN_TIME_WITH_KAFKA_PARITY
+                        || !setting.topicKey().isEmpty();
         };
+        return TopicRules.checkValue(key, setting, value, version)
+                .or(() -> TopicRules.checkVersion("this change of " + key, isNew, version));
     }
 
-    private static boolean isAmount(String value, long max) {
-        try {
-            long amount = Long.parseLong(value);
-            return amount > 0 && amount <= max;
-        } catch (NumberFormatException notANumber) {
-            return false;
+    private static SortedMap<String, Setting<?>> changeable(SettingsOwner.Kind kind) {
+        if (kind == SettingsOwner.Kind.GROUP) {
+            return SettingTable.ofGroups();
         }
+        NavigableMap<String, Setting<?>> changeable = new TreeMap<>(SettingTable.ofBrokers());
+        changeable.values().removeIf(setting -> setting.change() == Setting.Change.AT_START);
+        return changeable;
     }
 
-    private static Optional<Decision> refused(ErrorCode code, String message) {
-        return Optional.of(Decision.refused(code, message));
+    private static String unknown(SettingsOwner.Kind kind, String key) {
+        String setting = "setting '" + TopicRules.abbreviate(key) + "'";
+        String known = String.join(", ", changeable(kind).keySet());
+        return kind == SettingsOwner.Kind.GROUP
+                ? "a group has no " + setting + ", only " + known
+                : setting + " cannot be changed while brokers run, only " + known
+                        + "; others are set in each broker's file";
     }
 }

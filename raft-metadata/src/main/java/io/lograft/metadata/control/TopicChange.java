@@ -43,8 +43,8 @@ final class TopicChange {
 
     private static Decision create(
             ClusterImage image, CreateTopic command, Optional<List<List<BrokerId>>> chosenReplicas) {
-        Optional<CommandReply> refusal =
-                TopicRules.checkName(command.name()).or(() -> TopicRules.checkConfigs(command.configs()));
+        Optional<CommandReply> refusal = TopicRules.checkName(command.name())
+                .or(() -> TopicRules.checkConfigs(command.configs(), image.metadataVersion()));
         if (refusal.isPresent()) {
             return new Decision(List.of(), refusal.get());
         }
@@ -95,6 +95,7 @@ final class TopicChange {
         }
         List<MetadataRecord> records = new ArrayList<>(partitionCount + 1);
         records.add(topicRecord(
+                image,
                 command,
                 chosenReplicas.isPresent() ? TopicGrowth.NONE : MissingReplicas.of(image, command, replicationFactor)));
         List<List<ReplicaAssignment>> placement = chosenReplicas
@@ -221,9 +222,10 @@ final class TopicChange {
     }
 
     /** The two settings that every topic has of its own stand in the record by themselves. */
-    private static TopicRecord topicRecord(CreateTopic command, TopicGrowth growth) {
+    private static TopicRecord topicRecord(ClusterImage image, CreateTopic command, TopicGrowth growth) {
         SortedMap<String, String> configs = new TreeMap<>(command.configs());
-        int minimum = TopicRules.takeMinimum(configs, command.defaults().minInsyncReplicas());
+        int minimum = TopicRules.minimum(configs, command.defaults().minInsyncReplicas());
+        TopicRules.dropMinimumBeforeKafkaParity(configs, image.metadataVersion());
         FlushMode flushMode =
                 TopicRules.takeFlushMode(configs, command.defaults().flushMode());
         return new TopicRecord(command.id(), command.name(), minimum, flushMode, configs, command.internal(), growth);

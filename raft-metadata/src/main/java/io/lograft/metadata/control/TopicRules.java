@@ -1,17 +1,18 @@
 package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.setting.Setting;
+import io.lograft.metadata.setting.SettingSection;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
-import java.util.Collections;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /** The rules for the names and settings of topics. */
@@ -24,11 +25,6 @@ public final class TopicRules {
      */
     public static final int REPLICAS_MAX = 64;
 
-    /** Setting that each topic has of its own: the minimum of in-sync replicas. */
-    public static final String MIN_INSYNC_REPLICAS = "min.insync.replicas";
-    /** Setting that each topic has of its own: {@code commit} or {@code os}. */
-    public static final String FLUSH_MODE = "flush.mode";
-
     /** Name of the internal topic that holds consumer groups; users neither make it nor delete it nor write to it. */
     public static final String OFFSETS_TOPIC = "__consumer_offsets";
 
@@ -36,7 +32,6 @@ public final class TopicRules {
     public static final int NAME_CHARS_MAX = 249;
 
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._-]+");
-    private static final SortedMap<String, Rule> RULES = rules();
 
     private TopicRules() {}
 
@@ -55,73 +50,84 @@ public final class TopicRules {
     }
 
     /** The refusal of the first setting that is unknown or has a value that is not allowed. */
-    public static Optional<CommandReply> checkConfigs(SortedMap<String, String> configs) {
+    public static Optional<CommandReply> checkConfigs(SortedMap<String, String> configs, int metadataVersion) {
         for (Map.Entry<String, String> config : configs.entrySet()) {
-            Rule rule = RULES.get(config.getKey());
-            if (rule == null) {
+            Setting<?> setting = SettingTable.ofTopics().get(config.getKey());
+            if (setting == null) {
                 return Optional.of(unknown(config.getKey()));
             }
-            if (!rule.allows(config.getValue())) {
-                return Optional.of(CommandReply.refused(
-                        ErrorCode.INVALID_CONFIG,
-                        "topic setting " + config.getKey() + " is '" + abbreviate(config.getValue()) + "', allowed is "
-                                + rule.allowed()));
+            String name = "topic setting " + config.getKey();
+            Optional<CommandReply> refusal = checkValue(name, setting, config.getValue(), metadataVersion)
+                    .or(() -> checkVersion(name, setting.isNewInMetadata(), metadataVersion));
+            if (refusal.isPresent()) {
+                return refusal;
             }
         }
         return Optional.empty();
     }
 
-    /**
-     * Takes the minimum of in-sync replicas, checked before, out of the settings; the other value where it is not
-     * there.
-     */
-    static int takeMinimum(SortedMap<String, String> configs, int otherwise) {
-        String minimum = configs.remove(MIN_INSYNC_REPLICAS);
-        return minimum == null ? otherwise : Integer.parseInt(minimum);
+    /** {@code name}: of the setting, for a message. */
+    static Optional<CommandReply> checkValue(String name, Setting<?> setting, String value, int metadataVersion) {
+        return setting.allows(value)
+                ? checkVersion(
+                        name + "=" + abbreviate(value), setting.values().needsKafkaParity(value), metadataVersion)
+                : Optional.of(CommandReply.refused(
+                        ErrorCode.INVALID_CONFIG,
+                        name + " is '" + abbreviate(value) + "', allowed is " + setting.allowed()));
     }
 
-    /** The same with the flush mode. */
+    /** Refuses what earlier builds refuse, as long as the cluster may have one. Old log entries then replay alike. */
+    static Optional<CommandReply> checkVersion(String what, boolean needsKafkaParity, int metadataVersion) {
+        return needsKafkaParity && metadataVersion < MetadataVersion.KAFKA_PARITY
+                ? Optional.of(CommandReply.refused(
+                        ErrorCode.INVALID_CONFIG,
+                        what + " needs metadata version " + MetadataVersion.KAFKA_PARITY + ", and the cluster has "
+                                + metadataVersion + ". Once all brokers run this version: lograft metadata upgrade"))
+                : Optional.empty();
+    }
+
+    /** The minimum of in-sync replicas among settings that were checked before; the other value if it is not there. */
+    static int minimum(SortedMap<String, String> configs, int otherwise) {
+        return SettingTable.MIN_INSYNC_REPLICAS.ofTopic(configs).orElse(otherwise);
+    }
+
+    /**
+     * The minimum has a field of its own. From metadata version 5 on it also stays among the settings if it was given,
+     * so that tools read it back as the topic's own even if it equals the broker's.
+     */
+    static void dropMinimumBeforeKafkaParity(SortedMap<String, String> configs, int metadataVersion) {
+        if (metadataVersion < MetadataVersion.KAFKA_PARITY) {
+            configs.remove(SettingTable.MIN_INSYNC_REPLICAS.topicKey());
+        }
+    }
+
+    /** Takes the flush mode, checked before, out of the settings; the other value if it is not there. */
     static FlushMode takeFlushMode(SortedMap<String, String> configs, FlushMode otherwise) {
-        String mode = configs.remove(FLUSH_MODE);
+        String mode = configs.remove(SettingTable.FLUSH_MODE.topicKey());
         return mode == null ? otherwise : FlushMode.valueOf(mode.toUpperCase(Locale.ROOT));
     }
 
     /** The refusal of the first key that no setting has. */
-    static Optional<CommandReply> checkKeys(SortedSet<String> keys) {
-        return keys.stream().filter(key -> !RULES.containsKey(key)).findFirst().map(TopicRules::unknown);
+    static Optional<CommandReply> checkKeys(SortedSet<String> keys, int metadataVersion) {
+        return keys.stream()
+                .map(key -> SettingTable.ofTopics().containsKey(key)
+                        ? checkVersion(
+                                "topic setting " + key,
+                                SettingTable.ofTopics().get(key).isNewInMetadata(),
+                                metadataVersion)
+                        : Optional.of(unknown(key)))
+                .flatMap(Optional::stream)
+                .findFirst();
     }
 
     private static CommandReply unknown(String key) {
+        List<String> effective = SettingTable.ofTopics().values().stream()
+                .filter(setting -> setting.section() != SettingSection.COMPATIBILITY)
+                .map(Setting::topicKey)
+                .toList();
         return CommandReply.refused(
                 ErrorCode.INVALID_CONFIG,
-                "unknown topic setting '" + abbreviate(key) + "'; known are " + String.join(", ", RULES.keySet()));
-    }
-
-    private static SortedMap<String, Rule> rules() {
-        SortedMap<String, Rule> rules = new TreeMap<>();
-        rules.put("cleanup.policy", new Words(true, "delete", "compact"));
-        rules.put("compression.gzip.level", new Range(-1, 9));
-        rules.put("compression.lz4.level", new Range(1, 17));
-        rules.put(
-                "compression.type",
-                new Words(false, "producer", "uncompressed", "none", "gzip", "snappy", "lz4", "zstd"));
-        rules.put("compression.zstd.level", new Range(-131_072, 22));
-        rules.put("delete.retention.ms", new Range(0, Long.MAX_VALUE));
-        rules.put(FLUSH_MODE, new Words(false, "commit", "os"));
-        rules.put("index.interval.bytes", new Range(0, Integer.MAX_VALUE));
-        rules.put("max.compaction.lag.ms", new Range(1, Long.MAX_VALUE));
-        rules.put("max.message.bytes", new Range(1, Integer.MAX_VALUE));
-        rules.put("message.timestamp.after.max.ms", new Range(0, Long.MAX_VALUE));
-        rules.put("message.timestamp.before.max.ms", new Range(0, Long.MAX_VALUE));
-        rules.put("message.timestamp.type", new Words(false, "CreateTime", "LogAppendTime"));
-        rules.put("min.cleanable.dirty.ratio", new Ratio());
-        rules.put("min.compaction.lag.ms", new Range(0, Long.MAX_VALUE));
-        rules.put(MIN_INSYNC_REPLICAS, new Range(1, Short.MAX_VALUE));
-        rules.put("retention.bytes", new Range(-1, Long.MAX_VALUE));
-        rules.put("retention.ms", new Range(-1, Long.MAX_VALUE));
-        rules.put("segment.bytes", new Range(1024, Integer.MAX_VALUE));
-        rules.put("segment.ms", new Range(1, Long.MAX_VALUE));
-        return Collections.unmodifiableSortedMap(rules);
+                "unknown topic setting '" + abbreviate(key) + "'; known are " + String.join(", ", effective));
     }
 
     /** A text that a client sent, short enough for a message. */
@@ -130,66 +136,5 @@ public final class TopicRules {
         return text.length() <= charsMax
                 ? text
                 : String.format(Locale.ROOT, "%s... (%d characters)", text.substring(0, charsMax), text.length());
-    }
-
-    /** The allowed values of a setting. */
-    private sealed interface Rule {
-        boolean allows(String value);
-
-        /** The allowed values, for a message. */
-        String allowed();
-    }
-
-    private record Range(long min, long max) implements Rule {
-        @Override
-        public boolean allows(String value) {
-            try {
-                long number = Long.parseLong(value);
-                return number >= min && number <= max;
-            } catch (NumberFormatException e) {
-                return false;
-            }
-        }
-
-        @Override
-        public String allowed() {
-            return "a number from " + min + " to " + max;
-        }
-    }
-
-    private record Ratio() implements Rule {
-        @Override
-        public boolean allows(String value) {
-            return value.length() <= 20 && value.matches("0(\\.[0-9]+)?|1(\\.0+)?");
-        }
-
-        @Override
-        public String allowed() {
-            return "a number from 0 to 1";
-        }
-    }
-
-    private record Words(boolean several, Set<String> words) implements Rule {
-        private Words(boolean several, String... words) {
-            this(several, new TreeSet<>(Set.of(words)));
-        }
-
-        @Override
-        public boolean allows(String value) {
-            if (!several) {
-                return words.contains(value);
-            }
-            for (String word : value.split(",", -1)) {
-                if (!words.contains(word.strip())) {
-                    return false;
-                }
-            }
-            return true;
-        }
-
-        @Override
-        public String allowed() {
-            return (several ? "one or more of " : "one of ") + String.join(", ", words);
-        }
     }
 }

@@ -3,20 +3,24 @@ package io.lograft.metadata.control;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand.AlterTopic;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Changes the settings of a topic that is there. */
 final class TopicSettingsChange {
-    private static final String CLEANUP_POLICY = "cleanup.policy";
+    private static final String CLEANUP_POLICY = SettingTable.CLEANUP_POLICY.topicKey();
 
     private TopicSettingsChange() {}
 
@@ -27,11 +31,11 @@ final class TopicSettingsChange {
                     ErrorCode.UNKNOWN_TOPIC, "no topic has the name '" + TopicRules.abbreviate(command.name()) + "'");
         }
         TopicImage topic = found.get();
-        Optional<CommandReply> refusal = check(topic, command);
+        Optional<CommandReply> refusal = check(topic, command, image.metadataVersion());
         if (refusal.isPresent()) {
             return new Decision(List.of(), refusal.get());
         }
-        TopicImage altered = altered(topic, command);
+        TopicImage altered = altered(topic, command, image.metadataVersion());
         CommandReply reply = CommandReply.ok(
                 new CommandReply.TopicOutcome(topic.id(), topic.partitions().size(), topic.replicationFactor()));
         if (command.validateOnly() || altered.equals(topic)) {
@@ -47,11 +51,12 @@ final class TopicSettingsChange {
         return new Decision(records, reply);
     }
 
-    private static TopicImage altered(TopicImage topic, AlterTopic command) {
+    private static TopicImage altered(TopicImage topic, AlterTopic command, int metadataVersion) {
         NavigableMap<String, String> configs = new TreeMap<>(topic.configs());
         configs.putAll(command.set());
         command.remove().forEach(configs::remove);
-        int minimum = TopicRules.takeMinimum(configs, topic.minInsyncReplicas());
+        int minimum = TopicRules.minimum(command.set(), topic.minInsyncReplicas());
+        TopicRules.dropMinimumBeforeKafkaParity(configs, metadataVersion);
         FlushMode flushMode = TopicRules.takeFlushMode(configs, topic.flushMode());
         return new TopicImage(
                 topic.id(),
@@ -75,18 +80,24 @@ final class TopicSettingsChange {
         return draft.fresh();
     }
 
-    private static Optional<CommandReply> check(TopicImage topic, AlterTopic command) {
-        Optional<CommandReply> refusal =
-                TopicRules.checkConfigs(command.set()).or(() -> TopicRules.checkKeys(command.remove()));
+    private static Optional<CommandReply> check(TopicImage topic, AlterTopic command, int metadataVersion) {
+        Optional<CommandReply> refusal = TopicRules.checkConfigs(command.set(), metadataVersion)
+                .or(() -> TopicRules.checkKeys(command.remove(), metadataVersion));
         if (refusal.isPresent()) {
             return refusal;
         }
-        for (String own : List.of(TopicRules.MIN_INSYNC_REPLICAS, TopicRules.FLUSH_MODE)) {
-            if (command.remove().contains(own)) {
+        Set<String> removed = new TreeSet<>(command.remove());
+        // A minimum that is set and removed at once goes back to the broker's value, which only the sender knows.
+        String minimum = SettingTable.MIN_INSYNC_REPLICAS.topicKey();
+        if (metadataVersion >= MetadataVersion.KAFKA_PARITY && command.set().containsKey(minimum)) {
+            removed.remove(minimum);
+        }
+        for (String own : List.of(minimum, SettingTable.FLUSH_MODE.topicKey())) {
+            if (removed.contains(own)) {
                 return invalid("topic setting " + own + " cannot be taken away, as each topic has its own; set it");
             }
         }
-        for (String key : command.remove()) {
+        for (String key : removed) {
             if (command.set().containsKey(key)) {
                 return invalid("topic setting " + key + " is to be set and removed at once");
             }

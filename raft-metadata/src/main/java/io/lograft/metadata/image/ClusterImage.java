@@ -1,11 +1,11 @@
 package io.lograft.metadata.image;
 
 import io.lograft.access.AccessEntry;
-import io.lograft.metadata.command.BrokerKeys;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.ClusterRecord;
 import io.lograft.metadata.command.MetadataRecord.ProducerIdsRecord;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -128,7 +128,7 @@ public final class ClusterImage {
 
     /** The rack that a broker has named; empty for none. */
     public String rack(BrokerId broker) {
-        return settings(SettingsOwner.broker(broker)).getOrDefault(BrokerKeys.RACK, "");
+        return settings(SettingsOwner.broker(broker)).getOrDefault(SettingTable.RACK.key(), "");
     }
 
     /** For whom something is set. */

@@ -2,6 +2,7 @@ package io.lograft.metadata.image;
 
 import io.lograft.metadata.command.MetadataRecord.TopicRecord;
 import io.lograft.metadata.command.TopicGrowth;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.FlushMode;
 import io.lograft.model.TopicId;
 import java.util.List;
@@ -44,8 +45,8 @@ public record TopicImage(
     /** A copy of the settings of the topic itself; the minimum and the flush mode always are. */
     public SortedMap<String, String> ownSettings() {
         SortedMap<String, String> own = new TreeMap<>(configs);
-        own.put("min.insync.replicas", Integer.toString(minInsyncReplicas));
-        own.put("flush.mode", flushMode.name().toLowerCase(Locale.ROOT));
+        own.put(SettingTable.MIN_INSYNC_REPLICAS.topicKey(), Integer.toString(minInsyncReplicas));
+        own.put(SettingTable.FLUSH_MODE.topicKey(), flushMode.name().toLowerCase(Locale.ROOT));
         return own;
     }
 

@@ -2,11 +2,11 @@ package io.lograft.metadata.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.metadata.command.BrokerKeys;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.BrokerId;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +23,7 @@ class RacksTest {
         for (int i = 0; i < racks.length(); i++) {
             world.submit(new MetadataCommand.AlterSettings(
                     SettingsOwner.broker(new BrokerId(i + 1)),
-                    new TreeMap<>(Map.of(BrokerKeys.RACK, racks.substring(i, i + 1))),
+                    new TreeMap<>(Map.of(SettingTable.RACK.key(), racks.substring(i, i + 1))),
                     new TreeSet<>(),
                     false));
         }

@@ -312,7 +312,7 @@ final class RandomCommandsTest {
             case 1 -> SettingsOwner.broker(new BrokerId(1 + random.nextInt(6)));
             default -> SettingsOwner.group("group-" + random.nextInt(3));
         };
-        String key = List.of("log.retention.ms", RuntimeSettings.LEADER_RATE, RuntimeSettings.GROUP_SESSION_MS)
+        String key = List.of("log.retention.ms", "leader.replication.throttled.rate", "consumer.session.timeout.ms")
                 .get(random.nextInt(3));
         return random.nextInt(3) == 0
                 ? new MetadataCommand.AlterSettings(owner, new TreeMap<>(), new TreeSet<>(Set.of(key)), false)

@@ -6,6 +6,8 @@ import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -28,7 +30,7 @@ final class RuntimeSettingsTest {
                 .isTrue();
         PartitionId orders = world.topic("orders", 1, 1, Map.of("retention.ms", "5"));
         assertThat(RuntimeSettings.effective(
-                        world.image(), world.image().topic(orders.topic()).orElseThrow()))
+                        world.image(), world.image().topic(orders.topic()).orElseThrow(), new BrokerId(1)))
                 .isEqualTo(Map.of("retention.ms", "5", "segment.bytes", "2048"));
 
         remove(SettingsOwner.ALL_BROKERS, "log.retention.ms");
@@ -38,25 +40,39 @@ final class RuntimeSettingsTest {
 
     @Test
     void eachOwnerHasItsOwnSettings() {
-        assertThat(set(BROKER_2, RuntimeSettings.LEADER_RATE, "1000000").isOk()).isTrue();
-        assertThat(set(GROUP, RuntimeSettings.GROUP_SESSION_MS, "6000").isOk()).isTrue();
-        assertThat(world.image().settings(BROKER_2)).isEqualTo(Map.of(RuntimeSettings.LEADER_RATE, "1000000"));
-        assertThat(world.image().settings(GROUP)).isEqualTo(Map.of(RuntimeSettings.GROUP_SESSION_MS, "6000"));
+        assertThat(set(BROKER_2, SettingTable.LEADER_RATE.key(), "1000000").isOk())
+                .isTrue();
+        assertThat(set(GROUP, "consumer.session.timeout.ms", "6000").isOk()).isTrue();
+        assertThat(world.image().settings(BROKER_2)).isEqualTo(Map.of(SettingTable.LEADER_RATE.key(), "1000000"));
+        assertThat(world.image().settings(GROUP)).isEqualTo(Map.of("consumer.session.timeout.ms", "6000"));
 
         assertThat(set(BROKER_2, "log.retention.ms", "5").error()).isEqualTo(ErrorCode.INVALID_CONFIG);
         assertThat(set(GROUP, "log.retention.ms", "5").error()).isEqualTo(ErrorCode.INVALID_CONFIG);
-        assertThat(set(GROUP, RuntimeSettings.GROUP_SESSION_MS, "soon").error()).isEqualTo(ErrorCode.INVALID_CONFIG);
+        assertThat(set(GROUP, "consumer.session.timeout.ms", "soon").error()).isEqualTo(ErrorCode.INVALID_CONFIG);
         assertThat(set(SettingsOwner.ALL_BROKERS, "log.retention.ms", "long").error())
                 .isEqualTo(ErrorCode.INVALID_CONFIG);
-        assertThat(set(SettingsOwner.broker(new BrokerId(9)), RuntimeSettings.LEADER_RATE, "5")
+        assertThat(set(SettingsOwner.broker(new BrokerId(9)), SettingTable.LEADER_RATE.key(), "5")
                         .error())
                 .isEqualTo(ErrorCode.UNKNOWN_BROKER);
     }
 
     @Test
+    void aDefaultForOneBrokerOverridesThatForAll() {
+        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.KAFKA_PARITY));
+        set(SettingsOwner.ALL_BROKERS, "log.retention.ms", "1000");
+        assertThat(set(BROKER_2, "log.retention.ms", "2000").isOk()).isTrue();
+        PartitionId orders = world.topic("orders", 1, 1, Map.of());
+        TopicImage topic = world.image().topic(orders.topic()).orElseThrow();
+        assertThat(RuntimeSettings.effective(world.image(), topic, new BrokerId(1)))
+                .containsEntry("retention.ms", "1000");
+        assertThat(RuntimeSettings.effective(world.image(), topic, new BrokerId(2)))
+                .containsEntry("retention.ms", "2000");
+    }
+
+    @Test
     void aBrokersSettingsGoWithIt() {
         world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
-        set(BROKER_2, RuntimeSettings.LEADER_RATE, "1000000");
+        set(BROKER_2, SettingTable.LEADER_RATE.key(), "1000000");
         world.fence(2);
         assertThat(world.submit(new MetadataCommand.ForgetBroker(world.ref(2))).isOk())
                 .isTrue();

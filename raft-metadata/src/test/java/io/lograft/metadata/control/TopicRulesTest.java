@@ -3,6 +3,7 @@ package io.lograft.metadata.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.ErrorCode;
 import java.util.Map;
 import java.util.TreeMap;
@@ -90,6 +91,7 @@ final class TopicRulesTest {
     }
 
     private static CommandReply check(String key, String value) {
-        return TopicRules.checkConfigs(new TreeMap<>(Map.of(key, value))).orElse(null);
+        return TopicRules.checkConfigs(new TreeMap<>(Map.of(key, value)), MetadataVersion.LATEST)
+                .orElse(null);
     }
 }

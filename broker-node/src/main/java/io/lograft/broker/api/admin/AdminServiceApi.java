@@ -107,7 +107,8 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
             Assignment assignment,
             Deletion deletion) {
         this.state = state;
-        this.changes = new TopicChanges(controller, defaults);
+        this.changes =
+                new TopicChanges(controller, defaults, () -> state.image().metadataVersion());
         this.defaults = defaults;
         this.quorum = quorum;
         this.leadership = leadership;

@@ -12,13 +12,16 @@ import io.lograft.broker.produce.TimestampRules;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.ratis.QuorumTimings;
 import io.lograft.metadata.ratis.VoterAddress;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.BrokerId;
+import io.lograft.model.FlushMode;
 import io.lograft.record.Compression;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -51,10 +54,10 @@ final class ConfigAssembly {
 
     private OperationsConfig operations() throws ConfigException {
         return new OperationsConfig(
-                values.optional(ConfigKeys.RACK).orElse(""),
-                values.value(ConfigKeys.LOGGING_LEVEL),
-                values.value(ConfigKeys.LOGGING_FORMAT),
-                values.value(ConfigKeys.HAS_CONSOLE));
+                values.optional(SettingTable.RACK).orElse(""),
+                values.value(SettingTable.LOGGING_LEVEL),
+                values.value(SettingTable.LOGGING_FORMAT),
+                values.value(SettingTable.HAS_CONSOLE));
     }
 
     private NetworkConfig network() throws ConfigException {
@@ -83,8 +86,8 @@ final class ConfigAssembly {
         return new KafkaConfig(
                 listeners,
                 values.isChosen(ConfigKeys.LISTENERS),
-                values.value(ConfigKeys.CREATES_TOPICS),
-                values.value(ConfigKeys.GATHER_MAX));
+                values.value(SettingTable.CREATES_TOPICS),
+                values.value(SettingTable.GATHER_MAX));
     }
 
     private MetadataConfig metadata(BrokerId brokerId, NetworkConfig network) throws ConfigException {
@@ -104,10 +107,10 @@ final class ConfigAssembly {
                     "for this broker (" + brokerId.value() + ") the port of its raft:// listener, " + raftPort);
         }
         QuorumTimings usual = voters.size() == 1 ? QuorumTimings.single() : QuorumTimings.several();
-        int min = values.optional(ConfigKeys.ELECTION_TIMEOUT_MIN).orElse(usual.electionMinMs());
-        int max = values.optional(ConfigKeys.ELECTION_TIMEOUT_MAX).orElse(Math.max(2 * min, usual.electionMaxMs()));
+        int min = values.optional(SettingTable.ELECTION_TIMEOUT_MIN).orElse(usual.electionMinMs());
+        int max = values.optional(SettingTable.ELECTION_TIMEOUT_MAX).orElse(Math.max(2 * min, usual.electionMaxMs()));
         values.require(
-                max > min, ConfigKeys.ELECTION_TIMEOUT_MAX, "above metadata.election.timeout.min.ms (" + min + ")");
+                max > min, SettingTable.ELECTION_TIMEOUT_MAX, "above metadata.election.timeout.min.ms (" + min + ")");
         QuorumTimings timings = new QuorumTimings(
                 min,
                 max,
@@ -121,92 +124,98 @@ final class ConfigAssembly {
 
     private TopicDefaults topics() throws ConfigException {
         return new TopicDefaults(
-                values.value(ConfigKeys.NUM_PARTITIONS),
-                values.value(ConfigKeys.REPLICATION_FACTOR),
-                values.value(ConfigKeys.MIN_INSYNC_REPLICAS),
-                values.value(ConfigKeys.FLUSH_MODE));
+                values.value(SettingTable.NUM_PARTITIONS),
+                values.value(SettingTable.REPLICATION_FACTOR),
+                values.value(SettingTable.MIN_INSYNC_REPLICAS),
+                FlushMode.valueOf(values.value(SettingTable.FLUSH_MODE).toUpperCase(Locale.ROOT)));
     }
 
     private StorageConfig storage() throws ConfigException {
-        int segmentBytesMax = values.value(ConfigKeys.SEGMENT_BYTES);
+        int segmentBytesMax = values.value(SettingTable.SEGMENT_BYTES);
         // May be above the size of a segment: a batch that is so large has a segment to itself.
-        int messageBytesMax = values.value(ConfigKeys.MESSAGE_BYTES_MAX);
+        int messageBytesMax = values.value(SettingTable.MESSAGE_BYTES_MAX);
         LogConfig log = new LogConfig(
                 segmentBytesMax,
-                Duration.ofMillis(values.millisOrHours(ConfigKeys.ROLL_MS, ConfigKeys.ROLL_HOURS)),
-                values.value(ConfigKeys.INDEX_INTERVAL_BYTES),
+                Duration.ofMillis(values.millisOrHours(SettingTable.ROLL_MS, SettingTable.ROLL_HOURS)),
+                values.value(SettingTable.INDEX_INTERVAL_BYTES),
                 TailConfig.DEFAULTS,
-                values.value(ConfigKeys.PRODUCER_EXPIRY),
-                values.value(ConfigKeys.TIMESTAMP_TYPE),
+                values.value(SettingTable.PRODUCER_EXPIRY),
+                LogConfig.Timestamps.of(values.value(SettingTable.TIMESTAMP_TYPE)),
                 cleanup());
         int cores = Runtime.getRuntime().availableProcessors();
         return new StorageConfig(
                 values.value(ConfigKeys.LOG_DIRS),
                 log,
                 produce(messageBytesMax),
-                values.optional(ConfigKeys.RECOVERY_THREADS).orElse(cores),
-                values.optional(ConfigKeys.OPEN_FILES_MAX),
+                values.optional(SettingTable.RECOVERY_THREADS).orElse(cores),
+                values.optional(SettingTable.OPEN_FILES_MAX),
                 new UpkeepConfig(
-                        values.value(ConfigKeys.RETENTION_CHECK_INTERVAL),
+                        values.value(SettingTable.RETENTION_CHECK_INTERVAL),
                         cleaner(),
-                        values.value(ConfigKeys.MOVE_BYTES_PER_SECOND)));
+                        values.value(SettingTable.MOVE_BYTES_PER_SECOND)));
     }
 
     private ProduceRules produce(int messageBytesMax) throws ConfigException {
         return new ProduceRules(
                 messageBytesMax,
                 new CompressionRules(
-                        values.value(ConfigKeys.COMPRESSION_TYPE),
+                        CompressionRules.typeOf(values.value(SettingTable.COMPRESSION_TYPE)),
                         Map.of(
-                                Compression.GZIP, values.value(ConfigKeys.GZIP_LEVEL),
-                                Compression.LZ4, values.value(ConfigKeys.LZ4_LEVEL),
-                                Compression.ZSTD, values.value(ConfigKeys.ZSTD_LEVEL))),
+                                Compression.GZIP, values.value(SettingTable.GZIP_LEVEL),
+                                Compression.LZ4, values.value(SettingTable.LZ4_LEVEL),
+                                Compression.ZSTD, values.value(SettingTable.ZSTD_LEVEL))),
                 new TimestampRules(
-                        values.value(ConfigKeys.TIMESTAMP_BEFORE_MAX), values.value(ConfigKeys.TIMESTAMP_AFTER_MAX)));
+                        values.value(SettingTable.TIMESTAMP_BEFORE_MAX),
+                        values.value(SettingTable.TIMESTAMP_AFTER_MAX)));
     }
 
     private CleanupConfig cleanup() throws ConfigException {
         RetentionConfig retention = new RetentionConfig(
-                values.millisOrHours(ConfigKeys.RETENTION_MS, ConfigKeys.RETENTION_HOURS),
-                values.value(ConfigKeys.RETENTION_BYTES));
+                values.millisOrHours(SettingTable.RETENTION_MS, SettingTable.RETENTION_HOURS),
+                values.value(SettingTable.RETENTION_BYTES));
         CompactionConfig compaction = new CompactionConfig(
-                values.value(ConfigKeys.CLEANER_RATIO),
-                values.value(ConfigKeys.CLEANER_LAG_MIN),
-                values.value(ConfigKeys.CLEANER_LAG_MAX),
-                values.value(ConfigKeys.CLEANER_TOMBSTONES));
-        Set<String> policies = values.value(ConfigKeys.CLEANUP_POLICY);
-        return new CleanupConfig(policies.contains("delete"), policies.contains("compact"), retention, compaction);
+                values.value(SettingTable.CLEANER_RATIO),
+                values.value(SettingTable.CLEANER_LAG_MIN),
+                values.value(SettingTable.CLEANER_LAG_MAX),
+                values.value(SettingTable.CLEANER_TOMBSTONES));
+        Set<String> policies = values.value(SettingTable.CLEANUP_POLICY);
+        return new CleanupConfig(
+                policies.contains(SettingTable.DELETE), policies.contains(SettingTable.COMPACT), retention, compaction);
     }
 
     private CleanerConfig cleaner() throws ConfigException {
-        Optional<Long> bytesPerSecondMax = values.optional(ConfigKeys.CLEANER_BYTES_PER_SECOND);
+        Optional<Long> bytesPerSecondMax = values.optional(SettingTable.CLEANER_BYTES_PER_SECOND);
         return new CleanerConfig(
-                values.value(ConfigKeys.CLEANER_MAP_BYTES),
-                values.value(ConfigKeys.CLEANER_BUFFER_BYTES),
+                values.value(SettingTable.CLEANER_MAP_BYTES),
+                values.value(SettingTable.CLEANER_BUFFER_BYTES),
                 bytesPerSecondMax.isPresent() ? bytesPerSecondMax.get() : Double.MAX_VALUE,
-                values.value(ConfigKeys.CLEANER_BACKOFF));
+                values.value(SettingTable.CLEANER_BACKOFF));
     }
 
     private LivenessConfig liveness() throws ConfigException {
-        Duration heartbeat = values.value(ConfigKeys.HEARTBEAT_INTERVAL);
-        Duration session = values.value(ConfigKeys.SESSION_TIMEOUT);
+        Duration heartbeat = values.value(SettingTable.HEARTBEAT_INTERVAL);
+        Duration session = values.value(SettingTable.SESSION_TIMEOUT);
+        if (values.optional(SettingTable.SESSION_TIMEOUT).isEmpty()
+                && session.compareTo(heartbeat.multipliedBy(2)) < 0) {
+            session = heartbeat.multipliedBy(9).dividedBy(2); // Kafka's defaults have this proportion.
+        }
         values.require(
                 session.compareTo(heartbeat.multipliedBy(2)) >= 0,
-                ConfigKeys.SESSION_TIMEOUT,
+                SettingTable.SESSION_TIMEOUT,
                 "at least twice broker.heartbeat.interval.ms (" + heartbeat.toMillis() + ")");
         return new LivenessConfig(
                 heartbeat,
                 session,
-                values.value(ConfigKeys.DISCONNECT_GRACE),
-                values.value(ConfigKeys.REPLICA_LAG_MAX));
+                values.value(SettingTable.DISCONNECT_GRACE),
+                values.value(SettingTable.REPLICA_LAG_MAX));
     }
 
     private GroupConfig groups() throws ConfigException {
-        int sessionMin = values.value(ConfigKeys.GROUP_SESSION_MIN);
-        int sessionMax = values.value(ConfigKeys.GROUP_SESSION_MAX);
+        int sessionMin = values.value(SettingTable.GROUP_SESSION_MIN);
+        int sessionMax = values.value(SettingTable.GROUP_SESSION_MAX);
         values.require(
                 sessionMax >= sessionMin,
-                ConfigKeys.GROUP_SESSION_MAX,
+                SettingTable.GROUP_SESSION_MAX,
                 "at least group.min.session.timeout.ms (" + sessionMin + ")");
         GroupSettings standard = GroupSettings.DEFAULT;
         GroupSettings settings = new GroupSettings(
@@ -214,19 +223,19 @@ final class ConfigAssembly {
                 sessionMax,
                 Math.clamp(standard.sessionMsDefault(), sessionMin, sessionMax),
                 standard.rebalanceMsDefault(),
-                values.value(ConfigKeys.GROUP_INITIAL_DELAY),
-                values.value(ConfigKeys.GROUP_MEMBERS_MAX),
-                values.value(ConfigKeys.OFFSET_METADATA_BYTES_MAX),
-                Duration.ofMinutes(values.value(ConfigKeys.OFFSETS_RETENTION_MINUTES))
+                values.value(SettingTable.GROUP_INITIAL_DELAY),
+                values.value(SettingTable.GROUP_MEMBERS_MAX),
+                values.value(SettingTable.OFFSET_METADATA_BYTES_MAX),
+                Duration.ofMinutes(values.value(SettingTable.OFFSETS_RETENTION_MINUTES))
                         .toMillis(),
-                values.value(ConfigKeys.MESSAGE_BYTES_MAX),
-                standard.consumerSessionMs(),
+                values.value(SettingTable.MESSAGE_BYTES_MAX),
+                values.value(SettingTable.CONSUMER_SESSION),
                 standard.migration());
         return new GroupConfig(
                 settings,
-                values.value(ConfigKeys.OFFSETS_PARTITIONS),
-                values.value(ConfigKeys.OFFSETS_REPLICATION),
-                values.value(ConfigKeys.OFFSETS_SEGMENT_BYTES));
+                values.value(SettingTable.OFFSETS_PARTITIONS),
+                values.value(SettingTable.OFFSETS_REPLICATION),
+                values.value(SettingTable.OFFSETS_SEGMENT_BYTES));
     }
 
     /** A name under which others reach a listener: its own, or this machine's where it listens everywhere. */

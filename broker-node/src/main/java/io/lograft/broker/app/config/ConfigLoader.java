@@ -1,5 +1,6 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.metadata.setting.Setting;
 import io.lograft.model.SettingUnit;
 import io.lograft.model.SettingValue;
 import java.nio.file.Files;
@@ -9,14 +10,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Collects the settings for a {@link BrokerConfig}: a properties file, then the environment ({@code LOGRAFT_} and the
@@ -44,10 +43,9 @@ public final class ConfigLoader {
     private static final Pattern SERVICE_LINK = Pattern.compile(
             "LOGRAFT_([A-Z0-9_]+_)?(SERVICE_HOST|SERVICE_PORT(_.*)?|PORT(_\\d+_(TCP|UDP)(_(PROTO|PORT|ADDR))?)?)");
 
-    private static final Map<String, ConfigKey<?>> KEYS =
-            ConfigKeys.ALL.stream().collect(Collectors.toUnmodifiableMap(ConfigKey::name, key -> key));
+    private static final Map<String, Setting<?>> KEYS = ConfigKeys.ALL;
 
-    private static final Set<ConfigKey<?>> PATHS =
+    private static final Set<Setting<?>> PATHS =
             Set.of(ConfigKeys.LOG_DIRS, ConfigKeys.METADATA_DIR, SecurityKeys.DIRECTORY, SecurityKeys.AUDIT_FILE);
 
     private final Map<String, String> environment;
@@ -119,15 +117,12 @@ public final class ConfigLoader {
     }
 
     private void readEnvironment() {
-        Map<String, String> names = new HashMap<>();
-        ConfigKeys.ALL.forEach(key -> names.put(key.environmentName(), key.name()));
         new TreeMap<>(environment).forEach((name, text) -> {
             // A variable that is empty is one that was not set: compose files pass on ${NAME:-} so.
             if (name.startsWith(ENVIRONMENT_PREFIX) && !text.isBlank() && !OTHER_VARIABLES.contains(name)) {
-                String dotted = name.substring(ENVIRONMENT_PREFIX.length())
+                String key = name.substring(ENVIRONMENT_PREFIX.length())
                         .toLowerCase(Locale.ROOT)
                         .replace('_', '.');
-                String key = names.getOrDefault(name, dotted);
                 if (KEYS.containsKey(key) || !SERVICE_LINK.matcher(name).matches()) {
                     put(key, name, text, "the environment");
                 }
@@ -153,7 +148,7 @@ public final class ConfigLoader {
      */
     private void put(String name, String written, String text, String origin) {
         if (KEYS.containsKey(name)) {
-            if (text.isBlank()) {
+            if (text.isBlank() && !KEYS.get(name).values().hasEmptyValue()) {
                 settings.remove(name);
             } else {
                 settings.put(name, new SettingValue(text, origin));
@@ -180,17 +175,22 @@ public final class ConfigLoader {
 
     private ConfigReading finish() throws ConfigException {
         SortedMap<String, String> changes = new TreeMap<>();
-        for (ConfigKey<?> key : ConfigKeys.ALL) {
-            SettingValue setting = settings.get(key.name());
+        for (Setting<?> key : KEYS.values()) {
+            SettingValue setting = settings.get(key.key());
             if (setting == null) {
                 continue;
             }
             try {
                 String text = meantText(key, setting);
-                settings.put(key.name(), new SettingValue(text, setting.origin()));
-                Object value = key.parse(text, setting.origin());
-                if (key.defaultText() == null || !value.equals(key.parse(key.defaultText(), "the default"))) {
-                    changes.put(key.name(), text);
+                Object value = ConfigValues.read(key, new SettingValue(text, setting.origin()));
+                if (key.isAdjusted(text)) {
+                    notes.add(key.key() + "=" + text + " from " + setting.origin() + " is changed to " + key.plain(text)
+                            + ", the nearest value that a Lograft broker can keep to");
+                    text = key.plain(text);
+                }
+                settings.put(key.key(), new SettingValue(text, setting.origin()));
+                if (!key.defaultText().map(key::read).equals(Optional.of(value))) {
+                    changes.put(key.key(), text);
                 }
             } catch (ConfigException e) {
                 faults.addAll(e.faults());
@@ -207,15 +207,17 @@ public final class ConfigLoader {
             notes.add("passed over, as a Lograft broker does without these settings of Kafka: "
                     + String.join(", ", passedOver));
         }
-        Map<String, SettingValue> all = new HashMap<>(settings);
-        ConfigKeys.ALL.forEach(key ->
-                all.putIfAbsent(key.name(), new SettingValue(Objects.toString(key.defaultText(), ""), "default")));
         BrokerConfig config = new ConfigAssembly(new ConfigValues(settings), isKafkaFile).build();
+        Map<String, String> derived = DerivedDefaults.of(config);
+        Map<String, SettingValue> all = new HashMap<>(settings);
+        KEYS.forEach((name, key) -> all.putIfAbsent(
+                name,
+                new SettingValue(derived.getOrDefault(name, key.defaultText().orElse("")), "default")));
         return new ConfigReading(config, changes, notes, all);
     }
 
     /** The text of a setting as it was meant; adds a note if that differs from the written text. */
-    private String meantText(ConfigKey<?> key, SettingValue setting) throws ConfigException {
+    private String meantText(Setting<?> key, SettingValue setting) throws ConfigException {
         String written = setting.text().strip();
         boolean isPath = PATHS.contains(key);
         String meant;
@@ -224,15 +226,16 @@ public final class ConfigLoader {
                     ? new WrittenValue(environment, path -> Files.exists(Path.of(path))).paths(written)
                     : WrittenValue.plain(written);
         } catch (IllegalArgumentException e) {
-            throw key.refusal(written, setting.origin(), " (" + e.getMessage() + ")", key.allowed());
+            throw ConfigValues.refusal(
+                    key, new SettingValue(written, setting.origin()), " (" + e.getMessage() + ")", key.allowed());
         }
         if (!meant.equals(written)) {
-            notes.add(key.name() + " from " + setting.origin() + " is read as " + meant);
+            notes.add(key.key() + " from " + setting.origin() + " is read as " + meant);
         } else if (isPath && !WrittenValue.plain(written).equals(written)) {
-            notes.add(key.name() + " from " + setting.origin()
+            notes.add(key.key() + " from " + setting.origin()
                     + " is taken literally, as there are directories of that name: " + written);
         }
-        SettingUnit.secondsNote(key.name(), meant).ifPresent(notes::add);
+        SettingUnit.secondsNote(key.key(), meant).ifPresent(notes::add);
         return meant;
     }
 }

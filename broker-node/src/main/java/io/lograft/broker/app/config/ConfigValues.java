@@ -1,7 +1,9 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.metadata.setting.Setting;
 import io.lograft.model.SettingValue;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -14,35 +16,51 @@ final class ConfigValues {
         this.settings = settings;
     }
 
-    <T> T value(ConfigKey<T> key) throws ConfigException {
-        Optional<T> given = optional(key);
-        return given.isPresent() ? given.get() : key.parse(key.defaultText(), "the default");
+    <T> T value(Setting<T> key) throws ConfigException {
+        return optional(key).orElseGet(() -> key.read(key.defaultText().orElseThrow()));
     }
 
-    <T> Optional<T> optional(ConfigKey<T> key) throws ConfigException {
-        SettingValue setting = settings.get(key.name());
-        return setting == null ? Optional.empty() : Optional.of(key.parse(setting.text(), setting.origin()));
+    <T> Optional<T> optional(Setting<T> key) throws ConfigException {
+        SettingValue setting = settings.get(key.key());
+        return setting == null ? Optional.empty() : Optional.of(read(key, setting));
     }
 
     /** Milliseconds where they are given, else hours; -1 hours are -1. */
-    long millisOrHours(ConfigKey<Long> millis, ConfigKey<Long> hours) throws ConfigException {
+    long millisOrHours(Setting<Long> millis, Setting<Integer> hours) throws ConfigException {
         Optional<Long> given = optional(millis);
         long whole = value(hours);
         return given.orElse(whole < 0 ? -1 : Duration.ofHours(whole).toMillis());
     }
 
     /** True if the key is set to another value than its default. */
-    boolean isChosen(ConfigKey<?> key) {
-        SettingValue setting = settings.get(key.name());
-        return setting != null && !setting.text().equals(key.defaultText());
+    boolean isChosen(Setting<?> key) {
+        SettingValue setting = settings.get(key.key());
+        return setting != null && !key.defaultText().equals(Optional.of(setting.text()));
     }
 
-    void require(boolean holds, ConfigKey<?> key, String allowed) throws ConfigException {
+    void require(boolean holds, Setting<?> key, String allowed) throws ConfigException {
         if (!holds) {
-            SettingValue setting = settings.getOrDefault(
-                    key.name(),
-                    new SettingValue(key.defaultText() == null ? "(none)" : key.defaultText(), "the default"));
-            throw key.refusal(setting.text(), setting.origin(), "", allowed);
+            SettingValue unset = new SettingValue(key.defaultText().orElse("(none)"), "the default");
+            throw refusal(key, settings.getOrDefault(key.key(), unset), "", allowed);
         }
+    }
+
+    static <T> T read(Setting<T> key, SettingValue setting) throws ConfigException {
+        try {
+            return key.read(setting.text());
+        } catch (IllegalArgumentException e) {
+            String detail =
+                    e.getMessage() == null || e instanceof NumberFormatException ? "" : " (" + e.getMessage() + ")";
+            throw refusal(key, setting, detail, key.allowed());
+        }
+    }
+
+    /** The refusal of a value, with the reason in brackets and the allowed values. */
+    static ConfigException refusal(Setting<?> key, SettingValue setting, String detail, String allowed) {
+        String fault = "is not allowed" + detail + "; allowed: " + allowed;
+        return new ConfigException(List.of(new ConfigException.Fault(
+                key.key(),
+                key.key() + "=" + setting.text() + " from " + setting.origin() + " " + fault,
+                "\"" + setting.text() + "\" " + fault)));
     }
 }

@@ -1,5 +1,6 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.BrokerId;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,7 +14,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /**
  * The {@code server.properties} of a Kafka broker as the configuration of one here. Settings with an equivalent are
@@ -60,7 +60,9 @@ public record KafkaServerFile(
             overridden.add(name);
         }
         kafka.replaceAll((name, value) -> value.strip());
-        kafka.values().removeIf(String::isEmpty);
+        kafka.entrySet()
+                .removeIf(setting ->
+                        setting.getValue().isEmpty() && !setting.getKey().equals(SettingTable.CLEANUP_POLICY.key()));
         KafkaServerFile translated = translate(kafka, file.toString(), machine);
         return new KafkaServerFile(translated.settings, translated.notes, translated.origin, keys(overridden));
     }
@@ -83,7 +85,8 @@ public record KafkaServerFile(
             throws ConfigException {
         checkPromises(kafka, origin);
         if (kafka.containsKey("node.id")
-                && !kafka.get("node.id").equals(kafka.getOrDefault("broker.id", kafka.get("node.id")))) {
+                && !kafka.get("node.id")
+                        .equals(kafka.getOrDefault(SettingTable.BROKER_ID.key(), kafka.get("node.id")))) {
             throw new ConfigException(
                     "node.id and broker.id from " + origin + " are not the same; leave broker.id out");
         }
@@ -98,10 +101,10 @@ public record KafkaServerFile(
         Optional.ofNullable(settings.get(DIRECTORIES))
                 .ifPresent(logs -> settings.putIfAbsent(METADATA, logs.split(",", -1)[0].strip()));
         try {
-            BrokerId self = new BrokerId(Integer.parseInt(settings.getOrDefault("broker.id", "1")));
+            BrokerId self = new BrokerId(Integer.parseInt(settings.getOrDefault(SettingTable.BROKER_ID.key(), "1")));
             settings.putAll(KafkaAddresses.of(kafka, self, past(settings, machine), machine));
         } catch (NumberFormatException notNumber) {
-            settings.putIfAbsent("broker.id", "1"); // The loader reports the bad value.
+            settings.putIfAbsent(SettingTable.BROKER_ID.key(), "1"); // The loader reports the bad value.
         } catch (IllegalArgumentException wrong) {
             throw new ConfigException(origin + ": " + wrong.getMessage());
         }
@@ -121,10 +124,12 @@ public record KafkaServerFile(
     }
 
     private static KafkaAddresses.Past past(Map<String, String> settings, OwnMachine machine) {
-        String logs = settings.getOrDefault(DIRECTORIES, ConfigKeys.LOG_DIRS.defaultText())
+        String logs = settings.getOrDefault(
+                        DIRECTORIES, SettingTable.LOG_DIRS.defaultText().orElseThrow())
                 .split(",", -1)[0]
                 .strip();
-        String metadata = settings.getOrDefault(METADATA, ConfigKeys.METADATA_DIR.defaultText());
+        String metadata = settings.getOrDefault(
+                METADATA, SettingTable.METADATA_DIR.defaultText().orElseThrow());
         String voters = metadata.equals(logs) ? metadata + "/metadata" : metadata;
         return new KafkaAddresses.Past(
                 machine.exists(logs + "/meta.properties"), machine.exists(voters + "/meta.properties"));
@@ -132,16 +137,13 @@ public record KafkaServerFile(
 
     /** The settings that are about neither places nor the cluster, each by itself. */
     private static final class Rest {
-        private static final Set<String> KEYS =
-                ConfigKeys.ALL.stream().map(ConfigKey::name).collect(Collectors.toUnmodifiableSet());
-
         private final NavigableMap<String, String> settings = new TreeMap<>();
         private final SortedSet<String> tuning = new TreeSet<>();
         private final SortedSet<String> unknown = new TreeSet<>();
         private final Map<String, List<String>> byReason = new LinkedHashMap<>();
 
         private void take(String name, String value) {
-            if (KEYS.contains(name)) {
+            if (ConfigKeys.ALL.containsKey(name)) {
                 settings.put(name, value);
                 return;
             }
@@ -163,7 +165,11 @@ public record KafkaServerFile(
             return switch (name) {
                 case "log.retention.minutes" -> Map.of(row.key(), value.startsWith("-") ? value : value + "min");
                 case "log.message.timestamp.difference.max.ms", "message.timestamp.difference.max.ms" ->
-                    Map.of("message.timestamp.before.max.ms", value, "message.timestamp.after.max.ms", value);
+                    Map.of(
+                            SettingTable.TIMESTAMP_BEFORE_MAX.key(),
+                            value,
+                            SettingTable.TIMESTAMP_AFTER_MAX.key(),
+                            value);
                 default -> Map.of(row.key(), value);
             };
         }

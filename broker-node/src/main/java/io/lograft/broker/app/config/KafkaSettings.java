@@ -1,5 +1,6 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.metadata.setting.SettingTable;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -54,43 +55,39 @@ final class KafkaSettings {
         }
     }
 
+    /** The other names that the table of settings has for a broker key: Kafka's, and the topic's. */
+    private static final List<Row> RENAMED = ConfigKeys.ALL.values().stream()
+            .filter(setting -> !setting.key().equals(SettingTable.BROKER_ID.key()))
+            .flatMap(setting -> Stream.of(setting.keys().kafka(), setting.topicKey())
+                    .filter(name -> !name.isEmpty())
+                    .map(name -> renamed(name, setting.key())))
+            .toList();
+
     /** The first row that covers a name counts. */
-    static final List<Row> ROWS = List.of(
+    private static final List<Row> ROWS = List.of(
             replaced(
-                    "metadata.voters",
+                    SettingTable.METADATA_VOTERS.key(),
                     VOTERS,
                     "zookeeper.connect",
                     "controller.quorum.voters",
                     "controller.quorum.bootstrap.servers"),
-            replaced("broker.id", "broker.id=" + NUMBER + ", another number in each broker", "node.id"),
-            replaced("listeners", LISTENERS, "host.name", "port"),
             replaced(
-                    "advertised.address",
+                    SettingTable.BROKER_ID.key(),
+                    "broker.id=" + NUMBER + ", another number in each broker",
+                    SettingTable.BROKER_ID.keys().kafka()),
+            replaced(SettingTable.LISTENERS.key(), LISTENERS, "host.name", "port"),
+            replaced(
+                    SettingTable.ADVERTISED_ADDRESS.key(),
                     "advertised.address=HOST:7400, where others reach the grpc:// listener",
                     "advertised.host.name",
                     "advertised.port"),
-            renamed("log.dir", "log.dirs"),
-            renamed("metadata.log.dir", "metadata.dir"),
-            replaced("log.retention.ms", "log.retention.ms=" + NUMBER + "min", "log.retention.minutes"),
-            renamed("log.message.timestamp.type", "message.timestamp.type"),
-            renamed("log.message.timestamp.before.max.ms", "message.timestamp.before.max.ms"),
-            renamed("log.message.timestamp.after.max.ms", "message.timestamp.after.max.ms"),
+            renamed("log.dir", SettingTable.LOG_DIRS.key()),
+            replaced(SettingTable.RETENTION_MS.key(), "log.retention.ms=" + NUMBER + "min", "log.retention.minutes"),
             replaced(
-                    "message.timestamp.before.max.ms",
+                    SettingTable.TIMESTAMP_BEFORE_MAX.key(),
                     "message.timestamp.before.max.ms and message.timestamp.after.max.ms",
                     "log.message.timestamp.difference.max.ms",
                     "message.timestamp.difference.max.ms"),
-            renamed("cleanup.policy", "log.cleanup.policy"),
-            renamed("retention.ms", "log.retention.ms"),
-            renamed("retention.bytes", "log.retention.bytes"),
-            renamed("segment.ms", "log.roll.ms"),
-            renamed("segment.bytes", "log.segment.bytes"),
-            renamed("index.interval.bytes", "log.index.interval.bytes"),
-            renamed("max.message.bytes", "message.max.bytes"),
-            renamed("min.cleanable.dirty.ratio", "log.cleaner.min.cleanable.ratio"),
-            renamed("min.compaction.lag.ms", "log.cleaner.min.compaction.lag.ms"),
-            renamed("max.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms"),
-            renamed("delete.retention.ms", "log.cleaner.delete.retention.ms"),
             missing(
                     "every process here is a broker, and those that metadata.voters names carry the metadata as well",
                     Set.of("broker", "broker,controller", "controller,broker"),
@@ -223,9 +220,9 @@ final class KafkaSettings {
     /** The row for a setting with this value; empty where Kafka has no such setting. */
     static Optional<Row> find(String name, String value) {
         String asked = value.replace(" ", "").toLowerCase(Locale.ROOT);
-        return ROWS.stream()
-                .filter(row -> row.covers(name)
-                        && ConfigKeys.ALL.stream().noneMatch(own -> own.name().equals(name)))
+        return Stream.of(RENAMED, ROWS)
+                .flatMap(List::stream)
+                .filter(row -> row.covers(name) && !ConfigKeys.ALL.containsKey(name))
                 .findFirst()
                 .map(row -> row.held().contains(asked) ? new Row(List.of(name), "", "", Set.of()) : row);
     }

@@ -2,6 +2,7 @@ package io.lograft.broker.app.config;
 
 import io.lograft.metadata.ratis.QuorumTimings;
 import io.lograft.metadata.ratis.VoterAddress;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.BrokerId;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,7 +16,7 @@ import java.util.List;
  */
 public record MetadataConfig(Path directory, List<VoterAddress> voters, QuorumTimings timings) {
     /** The key of {@link #directory}, for messages about it. */
-    public static final String DIRECTORY_KEY = "metadata.dir";
+    public static final String DIRECTORY_KEY = SettingTable.METADATA_DIR.key();
 
     /**
      * Stands among the voters for a broker of which only the address is known: a joining broker learns the real voters

@@ -3,6 +3,8 @@ package io.lograft.broker.app.config;
 import io.lograft.access.Names;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.login.Tokens;
+import io.lograft.metadata.setting.Setting;
+import io.lograft.metadata.setting.SettingTable;
 import java.net.MalformedURLException;
 import java.net.URI;
 import java.net.URL;
@@ -13,25 +15,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The keys about security. Keys that Kafka has too are named as there. */
+/** Reads the settings about security. */
 final class SecurityKeys {
-    static final ConfigKey<Path> DIRECTORY = new ConfigKey<>("security.dir", null, "a directory", Path::of);
-    static final ConfigKey<SecurityMode> MODE =
-            new ConfigKey<>("security.mode", null, "open, optional or required", SecurityKeys::mode);
-    static final ConfigKey<Set<String>> SUPER_USERS =
-            new ConfigKey<>("super.users", "User:admin", "User:NAME, several with semicolons", SecurityKeys::users);
-    static final ConfigKey<Path> AUDIT_FILE = new ConfigKey<>("security.audit.file", null, "a file", Path::of);
-    static final ConfigKey<URL> TOKEN_KEYS = new ConfigKey<>(
-            "sasl.oauthbearer.jwks.endpoint.url", null, "https://…, file:/…, or http://localhost…", SecurityKeys::url);
-    static final ConfigKey<String> TOKEN_ISSUER =
-            new ConfigKey<>("sasl.oauthbearer.expected.issuer", null, "the iss of the tokens", text -> text);
-    static final ConfigKey<Set<String>> TOKEN_AUDIENCES = new ConfigKey<>(
-            "sasl.oauthbearer.expected.audience",
-            null,
-            "the aud of the tokens, several with commas",
-            text -> Set.copyOf(List.of(text.split(" *, *"))));
-    static final ConfigKey<String> TOKEN_USER =
-            new ConfigKey<>("sasl.oauthbearer.sub.claim.name", "sub", "the name of a claim", text -> text);
+    static final Setting<Path> DIRECTORY = SettingTable.SECURITY_DIR.readAs(Path::of);
+    static final Setting<SecurityMode> MODE = SettingTable.SECURITY_MODE.readAs(SecurityKeys::mode);
+    static final Setting<Set<String>> SUPER_USERS = SettingTable.SUPER_USERS.readAs(SecurityKeys::users);
+    static final Setting<Path> AUDIT_FILE = SettingTable.AUDIT_FILE.readAs(Path::of);
+    static final Setting<URL> TOKEN_KEYS = SettingTable.TOKEN_KEYS.readAs(SecurityKeys::url);
+    static final Setting<Set<String>> TOKEN_AUDIENCES =
+            SettingTable.TOKEN_AUDIENCES.readAs(text -> Set.copyOf(List.of(text.split(" *, *"))));
 
     private SecurityKeys() {}
 
@@ -59,14 +51,17 @@ final class SecurityKeys {
         if (keys.isEmpty()) {
             return Optional.empty();
         }
-        for (ConfigKey<?> needed : List.of(TOKEN_ISSUER, TOKEN_AUDIENCES)) {
+        for (Setting<?> needed : List.of(SettingTable.TOKEN_ISSUER, TOKEN_AUDIENCES)) {
             settings.require(
                     settings.optional(needed).isPresent(),
                     needed,
                     needed.allowed() + ", or tokens for other services would count here");
         }
         return Optional.of(new Tokens.Settings(
-                keys.get(), settings.value(TOKEN_ISSUER), settings.value(TOKEN_AUDIENCES), settings.value(TOKEN_USER)));
+                keys.get(),
+                settings.value(SettingTable.TOKEN_ISSUER),
+                settings.value(TOKEN_AUDIENCES),
+                settings.value(SettingTable.TOKEN_USER)));
     }
 
     private static SecurityMode mode(String text) {

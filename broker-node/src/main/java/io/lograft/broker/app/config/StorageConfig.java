@@ -2,6 +2,7 @@ package io.lograft.broker.app.config;
 
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.produce.ProduceRules;
+import io.lograft.metadata.setting.SettingTable;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -25,10 +26,10 @@ public record StorageConfig(
         Optional<Integer> openFilesMax,
         UpkeepConfig upkeep) {
     /** The key of {@link #directories}, for messages about them. */
-    public static final String DIRECTORIES_KEY = "log.dirs";
+    public static final String DIRECTORIES_KEY = SettingTable.LOG_DIRS.key();
 
     /** The key of {@link #openFilesMax}. */
-    public static final String OPEN_FILES_KEY = "log.open.files.max";
+    public static final String OPEN_FILES_KEY = SettingTable.OPEN_FILES_MAX.key();
 
     public StorageConfig {
         directories = List.copyOf(directories);

@@ -4,6 +4,7 @@ import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
 import java.security.SecureRandom;
@@ -53,7 +54,10 @@ public final class OffsetsTopic {
                 settings.partitionCount(),
                 Math.max(1, Math.min(settings.replicationFactor(), brokerCount)),
                 new TreeMap<>(Map.of(
-                        "cleanup.policy", "compact", "segment.bytes", Integer.toString(settings.segmentBytes()))),
+                        SettingTable.CLEANUP_POLICY.topicKey(),
+                        SettingTable.COMPACT,
+                        SettingTable.SEGMENT_BYTES.topicKey(),
+                        Integer.toString(settings.segmentBytes()))),
                 settings.defaults(),
                 random.nextLong(),
                 true,

@@ -1,7 +1,7 @@
 package io.lograft.broker.log.config;
 
 /**
- * Whether and when old records are deleted or compacted.
+ * Whether and when old records are deleted or compacted. With neither, all records are kept.
  *
  * @param deletes old segments are deleted (the word "delete" in {@code cleanup.policy})
  * @param compacts of records with one key only the last is kept (the word "compact" there)
@@ -11,10 +11,4 @@ public record CleanupConfig(boolean deletes, boolean compacts, RetentionConfig r
     /** The documented defaults: records are deleted after 7 days. */
     public static final CleanupConfig DEFAULTS =
             new CleanupConfig(true, false, RetentionConfig.DEFAULTS, CompactionConfig.DEFAULTS);
-
-    public CleanupConfig {
-        if (!deletes && !compacts) {
-            throw new IllegalArgumentException("cleanup.policy is empty: must be delete, compact or both");
-        }
-    }
 }

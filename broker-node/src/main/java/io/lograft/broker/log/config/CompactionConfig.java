@@ -1,5 +1,6 @@
 package io.lograft.broker.log.config;
 
+import io.lograft.metadata.setting.SettingTable;
 import java.time.Duration;
 
 /**
@@ -17,19 +18,9 @@ public record CompactionConfig(double dirtyRatioMin, long lagMinMs, long lagMaxM
             new CompactionConfig(0.5, 0, Long.MAX_VALUE, Duration.ofDays(1).toMillis());
 
     public CompactionConfig {
-        if (!(dirtyRatioMin >= 0 && dirtyRatioMin <= 1)) {
-            throw new IllegalArgumentException("min.cleanable.dirty.ratio=" + dirtyRatioMin + ": must be from 0 to 1");
-        }
-        requireNotNegative("min.compaction.lag.ms", lagMinMs);
-        requireNotNegative("delete.retention.ms", tombstoneMs);
-        if (lagMaxMs < 1) {
-            throw new IllegalArgumentException("max.compaction.lag.ms=" + lagMaxMs + ": must be 1 or more");
-        }
-    }
-
-    private static void requireNotNegative(String key, long value) {
-        if (value < 0) {
-            throw new IllegalArgumentException(key + "=" + value + ": must be 0 or more");
-        }
+        SettingTable.CLEANER_RATIO.require(dirtyRatioMin);
+        SettingTable.CLEANER_LAG_MIN.require(lagMinMs);
+        SettingTable.CLEANER_LAG_MAX.require(lagMaxMs);
+        SettingTable.CLEANER_TOMBSTONES.require(tombstoneMs);
     }
 }

@@ -1,5 +1,6 @@
 package io.lograft.broker.log.config;
 
+import io.lograft.metadata.setting.SettingTable;
 import java.time.Duration;
 
 /**
@@ -25,7 +26,12 @@ public record LogConfig(
         /** The producer's. */
         CREATE_TIME,
         /** The leader's, when it appends. */
-        LOG_APPEND_TIME
+        LOG_APPEND_TIME;
+
+        /** The clock that a value of {@code message.timestamp.type} names. */
+        public static Timestamps of(String value) {
+            return value.equals(SettingTable.LOG_APPEND_TIME) ? LOG_APPEND_TIME : CREATE_TIME;
+        }
     }
 
     /** The documented defaults. */
@@ -39,16 +45,10 @@ public record LogConfig(
             CleanupConfig.DEFAULTS);
 
     public LogConfig {
-        require(segmentBytes >= 1024, "log.segment.bytes", segmentBytes, "1024 or more");
-        require(segmentAge.toMillis() >= 1, "log.roll.ms", segmentAge.toMillis(), "1 or more");
-        require(indexIntervalBytes >= 0, "log.index.interval.bytes", indexIntervalBytes, "0 or more");
-        require(producerExpiry.toMillis() >= 1, "producer.id.expiration.ms", producerExpiry.toMillis(), "1 or more");
-    }
-
-    private static void require(boolean holds, String key, long value, String allowed) {
-        if (!holds) {
-            throw new IllegalArgumentException(key + "=" + value + ": must be " + allowed);
-        }
+        SettingTable.SEGMENT_BYTES.require(segmentBytes);
+        SettingTable.ROLL_MS.require(segmentAge.toMillis());
+        SettingTable.INDEX_INTERVAL_BYTES.require(indexIntervalBytes);
+        SettingTable.PRODUCER_EXPIRY.require(producerExpiry.toMillis());
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.lograft.broker.log.config;
 
+import io.lograft.metadata.setting.SettingTable;
 import java.time.Duration;
 
 /**
@@ -14,11 +15,7 @@ public record RetentionConfig(long ms, long bytes) {
             new RetentionConfig(Duration.ofDays(7).toMillis(), -1);
 
     public RetentionConfig {
-        if (ms < -1) {
-            throw new IllegalArgumentException("retention.ms=" + ms + ": must be -1 or more");
-        }
-        if (bytes < -1) {
-            throw new IllegalArgumentException("retention.bytes=" + bytes + ": must be -1 or more");
-        }
+        SettingTable.RETENTION_MS.require(ms);
+        SettingTable.RETENTION_BYTES.require(bytes);
     }
 }

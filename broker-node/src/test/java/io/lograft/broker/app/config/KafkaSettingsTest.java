@@ -2,6 +2,7 @@ package io.lograft.broker.app.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.metadata.setting.Setting;
 import io.lograft.model.SettingUnit;
 import java.util.List;
 import java.util.Optional;
@@ -14,8 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Holds the table, and the suggestions for unknown keys, to every setting that a broker of Kafka has. */
 class KafkaSettingsTest {
-    private static final List<String> KEYS =
-            ConfigKeys.ALL.stream().map(ConfigKey::name).toList();
+    private static final List<String> KEYS = List.copyOf(ConfigKeys.ALL.keySet());
 
     private static final List<ConfigDef.ConfigKey> KAFKA =
             List.copyOf(new TreeMap<>(KafkaConfig.configDef().configKeys()).values());
@@ -37,22 +37,19 @@ class KafkaSettingsTest {
             if (row.isEmpty()) {
                 continue;
             }
-            ConfigKey<?> own = ConfigKeys.ALL.stream()
-                    .filter(key -> key.name().equals(row.get().key()))
-                    .findFirst()
-                    .orElseThrow();
+            Setting<?> own = ConfigKeys.ALL.get(row.get().key());
             String advice = row.get().advice("60");
             if (advice.matches(".*=60[a-z]+")) {
                 String converted = advice.substring(advice.indexOf('=') + 1);
-                assertThat(SettingUnit.of(own.name()).parse(converted))
+                assertThat(SettingUnit.of(own.key()).parse(converted))
                         .as(kafka.name)
                         .isEqualTo(SettingUnit.MILLISECONDS.parse(60 + "min"));
                 assertThat(SettingUnit.of(kafka.name)).isEqualTo(SettingUnit.MINUTES);
                 continue;
             }
-            assertThat(SettingUnit.of(own.name())).as(kafka.name).isEqualTo(SettingUnit.of(kafka.name));
-            if (advice.equals("write " + own.name()) && kafka.hasDefault() && kafka.defaultValue != null) {
-                own.parse(ConfigDef.convertToString(kafka.defaultValue, kafka.type), "Kafka's default");
+            assertThat(SettingUnit.of(own.key())).as(kafka.name).isEqualTo(SettingUnit.of(kafka.name));
+            if (advice.equals("write " + own.key()) && kafka.hasDefault() && kafka.defaultValue != null) {
+                own.read(ConfigDef.convertToString(kafka.defaultValue, kafka.type));
             }
         }
     }

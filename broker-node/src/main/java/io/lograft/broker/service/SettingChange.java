@@ -1,0 +1,94 @@
+package io.lograft.broker.service;
+
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.setting.Setting;
+import io.lograft.metadata.setting.SettingTable;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * A change of settings in the plain form that metadata commands carry. People write {@code 7d}, {@code 10GB}, {@code
+ * -1} for no limit, and nothing for the default. A key or value that is not understood stays as it is, for the quorum
+ * to refuse. Pure.
+ *
+ * @param removed the keys that go back to their defaults
+ */
+record SettingChange(SortedMap<String, String> set, SortedSet<String> removed) {
+    /** Kafka's bounds on unflushed records. The flush mode {@code commit} keeps any of them. */
+    private static final List<Setting<Long>> FLUSH_BOUNDS = List.of(SettingTable.FLUSH_MESSAGES, SettingTable.FLUSH_MS);
+
+    /** Before metadata version 5 the settings for compatibility with Kafka are checked, and then left out. */
+    static SettingChange ofTopic(Map<String, String> written, Collection<String> removed, int metadataVersion) {
+        SettingChange change = plain(SettingTable.ofTopics(), written, removed);
+        for (Setting<Long> bound : FLUSH_BOUNDS) {
+            String value = change.set.get(bound.topicKey());
+            if (value != null && !value.equals(bound.defaultText().orElseThrow())) {
+                change.set.putIfAbsent(SettingTable.FLUSH_MODE.topicKey(), "commit");
+            }
+        }
+        if (metadataVersion < MetadataVersion.KAFKA_PARITY) {
+            SettingTable.ofTopics().forEach((key, setting) -> {
+                if (setting.isNewInMetadata()) {
+                    change.set.computeIfPresent(key, (same, value) -> setting.allows(value) ? null : value);
+                    change.removed.remove(key);
+                }
+            });
+        }
+        return change;
+    }
+
+    /** Every topic has a value of two settings, so one that is removed gets the broker's value. */
+    SettingChange withDefaults(TopicDefaults defaults, int metadataVersion) {
+        SettingChange change = new SettingChange(new TreeMap<>(set), new TreeSet<>(removed));
+        String flushMode = SettingTable.FLUSH_MODE.topicKey();
+        if (change.removed.remove(flushMode)) {
+            change.set.putIfAbsent(flushMode, defaults.flushMode().name().toLowerCase(Locale.ROOT));
+        }
+        String minimum = SettingTable.MIN_INSYNC_REPLICAS.topicKey();
+        if (removed.contains(minimum) && !set.containsKey(minimum)) {
+            change.set.put(minimum, Integer.toString(defaults.minInsyncReplicas()));
+            if (metadataVersion < MetadataVersion.KAFKA_PARITY) {
+                change.removed.remove(minimum);
+            }
+        }
+        return change;
+    }
+
+    /** A broker's settings may have Kafka's names. */
+    static SettingChange of(SettingsOwner owner, Map<String, String> written, Collection<String> removed) {
+        if (owner.kind() == SettingsOwner.Kind.GROUP) {
+            return plain(SettingTable.ofGroups(), written, removed);
+        }
+        SortedMap<String, String> renamed = new TreeMap<>();
+        written.forEach((name, value) -> renamed.put(SettingTable.brokerKey(name), value));
+        return plain(
+                SettingTable.ofBrokers(),
+                renamed,
+                removed.stream()
+                        .map(SettingTable::brokerKey)
+                        .filter(key -> !renamed.containsKey(key))
+                        .toList());
+    }
+
+    private static SettingChange plain(
+            Map<String, Setting<?>> known, Map<String, String> written, Collection<String> removed) {
+        SettingChange change = new SettingChange(new TreeMap<>(), new TreeSet<>(removed));
+        written.forEach((key, value) -> {
+            Setting<?> setting = known.get(key);
+            if (value.isBlank() && (setting == null || !setting.values().hasEmptyValue())) {
+                change.removed.add(key);
+            } else {
+                change.set.put(key, setting == null ? value : setting.plainIfUnderstood(value));
+            }
+        });
+        return change;
+    }
+}

@@ -1,0 +1,100 @@
+package io.lograft.metadata.setting;
+
+import io.lograft.model.SettingUnit;
+import java.time.Duration;
+import java.util.function.LongFunction;
+import java.util.regex.Pattern;
+
+/**
+ * Whole numbers from {@code min} to {@code max}. People may write them with a unit.
+ *
+ * @param least a smaller number is accepted, and raised to this one
+ * @param most a greater number is accepted, and lowered to this one
+ * @param isLimit -1 stands for {@code max}
+ */
+public record NumberRange<T>(
+        SettingType type, long min, long max, long least, long most, boolean isLimit, LongFunction<T> conversion)
+        implements AllowedValues<T> {
+    private static final String NO_LIMIT = "-1";
+    private static final Pattern FLOATING = Pattern.compile("[0-9]*\\.?[0-9]+([eE][+-]?[0-9]+)?");
+
+    public static NumberRange<Integer> ints(int min, int max) {
+        return new NumberRange<>(SettingType.INT, min, max, min, max, false, Math::toIntExact);
+    }
+
+    public static NumberRange<Integer> intsFrom(int min) {
+        return ints(min, Integer.MAX_VALUE);
+    }
+
+    public static NumberRange<Long> longs(long min, long max) {
+        return new NumberRange<>(SettingType.LONG, min, max, min, max, false, Long::valueOf);
+    }
+
+    public static NumberRange<Long> longsFrom(long min) {
+        return longs(min, Long.MAX_VALUE);
+    }
+
+    public static NumberRange<Duration> millis(long min, long max) {
+        SettingType type = max > Integer.MAX_VALUE ? SettingType.LONG : SettingType.INT;
+        return new NumberRange<>(type, min, max, min, max, false, Duration::ofMillis);
+    }
+
+    /** The same, with -1 for no limit. */
+    public NumberRange<T> orNoLimit() {
+        return new NumberRange<>(type, min, max, least, most, true, conversion);
+    }
+
+    /** For a setting of which Kafka accepts more than a broker here can keep to. */
+    public NumberRange<T> adjustedTo(long low, long high) {
+        return new NumberRange<>(type, min, max, low, high, isLimit, conversion);
+    }
+
+    /** For a setting that Kafka writes as a floating-point number. The fraction is dropped. */
+    public NumberRange<T> floating() {
+        return new NumberRange<>(SettingType.DOUBLE, min, max, least, most, isLimit, conversion);
+    }
+
+    @Override
+    public String describe(SettingUnit unit) {
+        return "a whole number" + (max == Long.MAX_VALUE ? ", at least " + min : " from " + min + " to " + max)
+                + (unit.description().isEmpty() ? "" : " (" + unit.description() + ")")
+                + (isLimit ? ", or -1 for no limit" : "")
+                + (least > min ? "; a value below " + least + " is raised to that" : "")
+                + (most < max ? "; a value above " + most + " is lowered to that" : "");
+    }
+
+    @Override
+    public String plain(String written, SettingUnit unit) {
+        return Long.toString(Math.clamp(number(written, unit), least, most));
+    }
+
+    @Override
+    public boolean isAdjusted(String written, SettingUnit unit) {
+        long number = number(written, unit);
+        return number < least || number > most;
+    }
+
+    private long number(String written, SettingUnit unit) {
+        if (isLimit && written.equals(NO_LIMIT)) {
+            return max;
+        }
+        boolean isFloating =
+                type == SettingType.DOUBLE && FLOATING.matcher(written).matches();
+        long number = isFloating ? (long) Double.parseDouble(written) : unit.parse(written);
+        if (number < min || number > max) {
+            throw written.matches("[+-]?[0-9]+")
+                    ? new NumberFormatException("out of range")
+                    : new IllegalArgumentException("that is " + number);
+        }
+        return number;
+    }
+
+    @Override
+    public T parse(String plain) {
+        long number = Long.parseLong(plain);
+        if (number < min || number > max) {
+            throw new NumberFormatException("out of range");
+        }
+        return conversion.apply(number);
+    }
+}

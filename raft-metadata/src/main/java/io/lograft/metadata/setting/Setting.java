@@ -1,0 +1,129 @@
+package io.lograft.metadata.setting;
+
+import io.lograft.model.SettingUnit;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * One row of the table of {@link SettingTable}.
+ *
+ * @param defaultText the plain value if none is set; empty if there is none, or if it follows from other settings
+ * @param change when a new value for a broker takes effect
+ * @param isNewInMetadata the metadata hold it under its topic key or group key only from version 5 on
+ * @param description full sentences, for users
+ */
+public record Setting<T>(
+        SettingSection section,
+        Keys keys,
+        AllowedValues<T> values,
+        Optional<String> defaultText,
+        Change change,
+        boolean isNewInMetadata,
+        String description) {
+
+    /**
+     * The names of a setting. Each is empty if the setting does not have it.
+     *
+     * @param kafka the name of the broker key in Kafka, if it differs
+     * @param hours a broker key in hours, which counts if {@code broker} is not set
+     */
+    public record Keys(String broker, String topic, String group, String kafka, String hours) {}
+
+    /** When a new value for a broker takes effect. The settings of topics and groups always change at run time. */
+    public enum Change {
+        /** The broker reads it when it starts. */
+        AT_START,
+        /** The broker reads it when it starts, and a value in the metadata overrides that. */
+        AT_RUN_TIME,
+        /** The same, from metadata version 5 on. */
+        AT_RUN_TIME_WITH_KAFKA_PARITY,
+        /** Only the metadata have it, and no broker's file. */
+        ONLY_AT_RUN_TIME
+    }
+
+    /** The broker key. For a setting that brokers do not have, the topic key or the group key. */
+    public String key() {
+        return !keys.broker().isEmpty() ? keys.broker() : !keys.topic().isEmpty() ? keys.topic() : keys.group();
+    }
+
+    public String topicKey() {
+        return keys.topic();
+    }
+
+    /** True if a broker's configuration may have it. */
+    public boolean isInFile() {
+        return !keys.broker().isEmpty() && change != Change.ONLY_AT_RUN_TIME;
+    }
+
+    /** The allowed values, for a message. */
+    public String allowed() {
+        return values.describe(unit());
+    }
+
+    /** Converts a value as people write it to its plain form. May throw IllegalArgumentException. */
+    public String plain(String written) {
+        return values.plain(written.strip(), unit());
+    }
+
+    /** The plain form, or the text itself if it is not understood. */
+    public String plainIfUnderstood(String written) {
+        try {
+            return plain(written);
+        } catch (IllegalArgumentException notUnderstood) {
+            return written.strip();
+        }
+    }
+
+    /** Reads a value as people write it. Throws IllegalArgumentException if it is not allowed. */
+    public T read(String written) {
+        return values.parse(plain(written));
+    }
+
+    /** True if an allowed value is replaced with the nearest one that the broker can keep to. */
+    public boolean isAdjusted(String written) {
+        return values.isAdjusted(written.strip(), unit());
+    }
+
+    public boolean allows(String plain) {
+        try {
+            values.parse(plain);
+            return true;
+        } catch (IllegalArgumentException refused) {
+            return false;
+        }
+    }
+
+    /** Throws IllegalArgumentException for a number that is not allowed. */
+    public void require(Number value) {
+        if (!allows(value.toString())) {
+            throw new IllegalArgumentException(key() + "=" + value + ": must be " + allowed());
+        }
+    }
+
+    /** The value among a topic's settings, which the quorum has checked. */
+    public Optional<T> ofTopic(Map<String, String> settings) {
+        return Optional.ofNullable(settings.get(keys.topic())).map(values::parse);
+    }
+
+    /** The value among a group's settings, which the quorum has checked. */
+    public Optional<T> ofGroup(Map<String, String> settings) {
+        return Optional.ofNullable(settings.get(keys.group())).map(values::parse);
+    }
+
+    /** The same setting with another type. The conversion throws IllegalArgumentException for a bad value. */
+    public <U> Setting<U> readAs(Function<T, U> conversion) {
+        return new Setting<>(
+                section,
+                keys,
+                new AllowedValues.Converted<>(values, conversion),
+                defaultText,
+                change,
+                isNewInMetadata,
+                description);
+    }
+
+    private SettingUnit unit() {
+        return SettingUnit.of(key());
+    }
+}

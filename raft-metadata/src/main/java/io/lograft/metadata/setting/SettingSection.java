@@ -1,0 +1,26 @@
+package io.lograft.metadata.setting;
+
+/** The subjects under which the reference lists settings, in its order. */
+public enum SettingSection {
+    NETWORK("Identity and network"),
+    QUORUM("Metadata quorum"),
+    TOPICS("Topics"),
+    STORAGE("Logs on disk"),
+    RETENTION("Retention and compaction"),
+    RECORDS("Records"),
+    REPLICATION("Replication"),
+    GROUPS("Consumer groups"),
+    OPERATIONS("Operations"),
+    SECURITY("Security"),
+    COMPATIBILITY("Topic settings for compatibility with Kafka");
+
+    private final String title;
+
+    SettingSection(String title) {
+        this.title = title;
+    }
+
+    public String title() {
+        return title;
+    }
+}

@@ -1,0 +1,16 @@
+/**
+ * The table of all settings of brokers, topics and groups.
+ *
+ * <p>{@link io.lograft.metadata.setting.SettingTable} is the entry. Each {@link io.lograft.metadata.setting.Setting} in it
+ * has its keys, type, default, allowed values and description. The broker's configuration, the quorum's validation,
+ * DescribeConfigs, {@code config/broker.properties} and {@code docs/reference/settings.md} all follow from the table.
+ *
+ * <p>A value has two forms. People write {@code 7d} or {@code Compact}. The metadata hold the <i>plain</i> form, {@code
+ * 604800000} or {@code compact}. The broker that receives a request converts it, so that voters of different builds
+ * judge the same text.
+ *
+ * <p>Threading: everything here is immutable.
+ *
+ * <p>May use the model only.
+ */
+package io.lograft.metadata.setting;

@@ -1,0 +1,122 @@
+package io.lograft.metadata.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.BrokerId;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What voters accept at the released metadata versions. If the table changed that, old logs would replay differently. */
+final class StoredSettingsTest {
+    private static final int RELEASED = MetadataVersion.ACCESS;
+
+    @ParameterizedTest
+    @CsvSource({
+        "compression.gzip.level, -1, 9",
+        "compression.lz4.level, 1, 17",
+        "compression.zstd.level, -131072, 22",
+        "delete.retention.ms, 0, 9223372036854775807",
+        "index.interval.bytes, 0, 2147483647",
+        "max.compaction.lag.ms, 1, 9223372036854775807",
+        "max.message.bytes, 1, 2147483647",
+        "message.timestamp.after.max.ms, 0, 9223372036854775807",
+        "message.timestamp.before.max.ms, 0, 9223372036854775807",
+        "min.compaction.lag.ms, 0, 9223372036854775807",
+        "min.insync.replicas, 1, 32767",
+        "retention.bytes, -1, 9223372036854775807",
+        "retention.ms, -1, 9223372036854775807",
+        "segment.bytes, 1024, 2147483647",
+        "segment.ms, 1, 9223372036854775807",
+    })
+    void rangesStay(String key, BigInteger min, BigInteger max) {
+        assertThat(List.of(min.subtract(BigInteger.ONE), min, max, max.add(BigInteger.ONE)))
+                .map(number -> refusal(key, number.toString(), RELEASED).isEmpty())
+                .containsExactly(false, true, true, false);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"cleanup.policy, ''", "min.cleanable.dirty.ratio, 1.0E-4", "preallocate, true", "flush.ms, 5"})
+    void newKeysAndValuesWaitForTheUpgrade(String key, String value) {
+        assertThat(refusal(key, value, RELEASED)).contains(key, "lograft metadata upgrade");
+        assertThat(refusal(key, value, MetadataVersion.KAFKA_PARITY)).isEmpty();
+    }
+
+    @Test
+    void topicsKeepTheirKeys() {
+        assertThat(SettingTable.ofTopics().keySet())
+                .filteredOn(key -> TopicRules.checkKeys(new TreeSet<>(List.of(key)), RELEASED)
+                        .isEmpty())
+                .hasSize(20)
+                .contains(
+                        "cleanup.policy",
+                        "compression.type",
+                        "flush.mode",
+                        "message.timestamp.type",
+                        "min.cleanable.dirty.ratio");
+    }
+
+    @Test
+    void brokersAndGroupsKeepTheirKeys() {
+        List<String> ofAny = List.of(
+                "follower.replication.throttled.rate",
+                "leader.replication.throttled.rate",
+                "logging.format",
+                "logging.level");
+        assertThat(accepted(SettingsOwner.group("billing"))).containsExactly("consumer.session.timeout.ms");
+        assertThat(accepted(SettingsOwner.broker(new BrokerId(1))))
+                .hasSize(5)
+                .containsAll(ofAny)
+                .contains("broker.rack");
+        assertThat(accepted(SettingsOwner.ALL_BROKERS))
+                .hasSize(17)
+                .containsAll(ofAny)
+                .contains(
+                        "compression.type",
+                        "log.cleaner.delete.retention.ms",
+                        "log.cleaner.max.compaction.lag.ms",
+                        "log.cleaner.min.cleanable.ratio",
+                        "log.cleaner.min.compaction.lag.ms",
+                        "log.cleanup.policy",
+                        "log.index.interval.bytes",
+                        "log.retention.bytes",
+                        "log.retention.ms",
+                        "log.roll.ms",
+                        "log.segment.bytes",
+                        "message.max.bytes",
+                        "message.timestamp.type");
+    }
+
+    private static List<String> accepted(SettingsOwner owner) {
+        MetadataWorld world = MetadataWorld.withBrokers(1);
+        world.submit(new MetadataCommand.RaiseMetadataVersion(RELEASED));
+        return (owner.kind() == SettingsOwner.Kind.GROUP ? SettingTable.ofGroups() : SettingTable.ofBrokers())
+                .entrySet().stream()
+                        .filter(row -> world.submit(new MetadataCommand.AlterSettings(
+                                        owner,
+                                        new TreeMap<>(Map.of(
+                                                row.getKey(),
+                                                row.getValue().defaultText().orElse("5000"))),
+                                        new TreeSet<>(),
+                                        true))
+                                .isOk())
+                        .map(Map.Entry::getKey)
+                        .toList();
+    }
+
+    private static String refusal(String key, String value, int version) {
+        return TopicRules.checkConfigs(new TreeMap<>(Map.of(key, value)), version)
+                .map(CommandReply::message)
+                .orElse("");
+    }
+}
