@@ -5,14 +5,17 @@ package io.lograft.broker.controller;
  *
  * @param liveness when brokers count as gone
  * @param probeTimeoutMs how long a probe may take
- * @param preferredLeadersPeriodMs how often leadership returns to where it belongs
- * @param preferredLeadersMax how many partitions at a time
+ * @param leaderReturn when leaderships return to their preferred replicas
  */
-public record ControllerSettings(
-        LivenessSettings liveness, long probeTimeoutMs, long preferredLeadersPeriodMs, int preferredLeadersMax) {
+public record ControllerSettings(LivenessSettings liveness, long probeTimeoutMs, LeaderReturnSettings leaderReturn) {
 
     /** The defaults besides liveness. */
     public static ControllerSettings of(LivenessSettings liveness) {
-        return new ControllerSettings(liveness, 250, 5_000, 20);
+        return of(liveness, LeaderReturnSettings.STANDARD);
+    }
+
+    /** With the settings that a configuration has. */
+    public static ControllerSettings of(LivenessSettings liveness, LeaderReturnSettings leaderReturn) {
+        return new ControllerSettings(liveness, 250, leaderReturn);
     }
 }

@@ -1,9 +1,11 @@
 package io.lograft.broker.controller;
 
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.control.MissingReplicas;
-import io.lograft.metadata.control.PreferredLeaders;
+import io.lograft.model.PartitionId;
+import java.util.List;
 
 /**
  * Gives partitions their preferred leaders and their missing replicas once brokers are back. A command goes to the
@@ -21,13 +23,22 @@ final class PartitionUpkeep {
     }
 
     void start(EventLoop loop) {
-        loop.scheduleEvery(settings.preferredLeadersPeriodMs(), this::returnLeadership);
+        LeaderReturn leaders =
+                new LeaderReturn(settings.leaderReturn(), loop.clock().nowMs());
+        loop.scheduleEvery(
+                LeaderReturn.STEP_MS,
+                () -> returnLeadership(leaders, loop.clock().nowMs()));
         loop.scheduleEvery(MISSING_REPLICAS_LOOK_MS, this::addMissingReplicas);
     }
 
-    private void returnLeadership() {
-        if (controller.isController() && PreferredLeaders.count(controller.image()) > 0) {
-            controller.submitOrWarn(new MetadataCommand.ElectPreferredLeaders(settings.preferredLeadersMax()));
+    private void returnLeadership(LeaderReturn leaders, long nowMs) {
+        leaders.observe(controller.image(), nowMs);
+        if (!controller.isController()) {
+            return;
+        }
+        List<PartitionId> partitions = leaders.nextStep(controller.image(), nowMs);
+        if (!partitions.isEmpty()) {
+            controller.submitOrWarn(new MetadataCommand.ElectLeaders(partitions, ElectionKind.PREFERRED));
         }
     }
 

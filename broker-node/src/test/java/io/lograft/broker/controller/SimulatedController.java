@@ -17,7 +17,8 @@ import java.util.function.Function;
 
 /** Opens this package to the simulator: a broker's controller and its service, over another quorum than Raft's. */
 public final class SimulatedController implements ControllerServiceApi.NodeFacts, BrokerFacts {
-    private static final ControllerSettings SETTINGS = ControllerSettings.of(LivenessSettings.of(3_000, 300));
+    private static final ControllerSettings SETTINGS =
+            ControllerSettings.of(LivenessSettings.of(3_000, 300), new LeaderReturnSettings(true, 2_000, 1_500));
 
     private final Optional<Quorum> quorum;
     private final BrokerSession session;

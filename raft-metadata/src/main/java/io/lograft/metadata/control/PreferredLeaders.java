@@ -9,24 +9,32 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Returns leadership to the first replica in assignment, a few partitions at a time. */
 public final class PreferredLeaders {
     private PreferredLeaders() {}
 
-    /** How many partitions have a leader that is not the first in assignment, though that one could lead now. */
-    public static int count(ClusterImage image) {
-        int count = 0;
+    /** The partitions that the first replica in assignment could lead now and does not, by that replica's broker. */
+    public static Map<BrokerId, List<PartitionId>> misplaced(ClusterImage image) {
+        Map<BrokerId, List<PartitionId>> misplaced = new TreeMap<>();
         for (TopicImage topic : image.topics()) {
             for (PartitionImage partition : topic.partitions()) {
-                count += isMisplaced(image, partition) ? 1 : 0;
+                if (isMisplaced(image, partition)) {
+                    misplaced
+                            .computeIfAbsent(partition.replicas().get(0).broker(), first -> new ArrayList<>())
+                            .add(new PartitionId(topic.id(), partition.partition()));
+                }
             }
         }
-        return count;
+        return misplaced;
     }
 
+    /** Controllers of 0.2.0 and before submit this command; later ones name the partitions. */
     static Decision decide(ClusterImage image, ElectPreferredLeaders command) {
         List<MetadataRecord> records = new ArrayList<>();
         for (TopicImage topic : image.topics()) {

@@ -197,14 +197,14 @@ final class MetadataControlTest {
         PartitionId id = world.topic("orders", 9, 3, Map.of());
         world.fence(1);
         world.start(1);
-        assertThat(PreferredLeaders.count(world.image())).as("not in sync yet").isZero();
+        assertThat(misplacedCount()).as("not in sync yet").isZero();
         for (int partition = 0; partition < 9; partition++) {
             world.propose(world.proposal(new PartitionId(id.topic(), partition), 1, 2, 3));
         }
-        assertThat(PreferredLeaders.count(world.image())).isEqualTo(3);
+        assertThat(misplacedCount()).isEqualTo(3);
         assertThat(world.submit(new MetadataCommand.ElectPreferredLeaders(2)).result())
                 .isEqualTo(new CommandReply.PartitionsChanged(2));
-        assertThat(PreferredLeaders.count(world.image())).isEqualTo(1);
+        assertThat(misplacedCount()).isEqualTo(1);
         world.submit(new MetadataCommand.ElectPreferredLeaders(100));
         for (PartitionImage partition : world.topic("orders").orElseThrow().partitions()) {
             assertThat(partition.isLedBy(partition.replicaIds().get(0))).isTrue();
@@ -242,5 +242,11 @@ final class MetadataControlTest {
                 0,
                 false,
                 false);
+    }
+
+    private int misplacedCount() {
+        return PreferredLeaders.misplaced(world.image()).values().stream()
+                .mapToInt(List::size)
+                .sum();
     }
 }

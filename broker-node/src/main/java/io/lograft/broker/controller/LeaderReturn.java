@@ -1,0 +1,101 @@
+package io.lograft.broker.controller;
+
+import io.lograft.metadata.control.PreferredLeaders;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Decides which leaderships return to their preferred replicas, and when. A broker that has just started is slow: its
+ * code is not compiled, and its page cache is empty. So it follows for a while, and then takes over in growing steps.
+ *
+ * <pre>
+ * it returns ──it could lead, or lacks nothing──▶ the delay runs ──the next check──▶ steps of 2, 4, 8, 16, 20, 20, …
+ * </pre>
+ *
+ * <p>Every voter observes the brokers, so that a new controller knows which of them have just returned. Pure; for one
+ * thread.
+ */
+final class LeaderReturn {
+    /** The time between two steps, and between two calls of {@link #observe}. */
+    static final long STEP_MS = 1_000;
+
+    private static final int FIRST_STEP_COUNT = 2;
+    private static final int STEP_COUNT_MAX = 20;
+    private static final long CATCHING_UP = Long.MAX_VALUE;
+
+    private final LeaderReturnSettings settings;
+    private final Map<BrokerId, Stay> stays = new HashMap<>();
+    private long nextCheckMs;
+
+    /** A broker, for as long as it stays available under one registration. */
+    private static final class Stay {
+        private final long epoch;
+        private long mayLeadMs = CATCHING_UP;
+        private int stepCount = FIRST_STEP_COUNT;
+
+        private Stay(long epoch) {
+            this.epoch = epoch;
+        }
+    }
+
+    LeaderReturn(LeaderReturnSettings settings, long nowMs) {
+        this.settings = settings;
+        this.nextCheckMs = nowMs + settings.checkIntervalMs();
+    }
+
+    /** Notices the brokers that have left, returned or caught up. */
+    void observe(ClusterImage image, long nowMs) {
+        if (!settings.isEnabled()) {
+            return;
+        }
+        stays.entrySet()
+                .removeIf(stay -> image.broker(stay.getKey())
+                        .filter(broker -> broker.isAvailable() && broker.epoch() == stay.getValue().epoch)
+                        .isEmpty());
+        image.brokers().values().stream()
+                .filter(BrokerImage::isAvailable)
+                .forEach(broker -> stays.computeIfAbsent(broker.id(), id -> new Stay(broker.epoch())));
+        if (stays.values().stream().noneMatch(stay -> stay.mayLeadMs == CATCHING_UP)) {
+            return;
+        }
+        Map<BrokerId, List<PartitionId>> misplaced = PreferredLeaders.misplaced(image);
+        stays.forEach((broker, stay) -> {
+            if (stay.mayLeadMs == CATCHING_UP && (misplaced.containsKey(broker) || isInSync(broker, image))) {
+                stay.mayLeadMs = nowMs + settings.delayMs();
+            }
+        });
+    }
+
+    private static boolean isInSync(BrokerId broker, ClusterImage image) {
+        return image.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .allMatch(partition ->
+                        !partition.isReplica(broker) || partition.isr().contains(broker));
+    }
+
+    /**
+     * The partitions whose preferred replicas are to lead now. The steps that a check has begun go on until none is left,
+     * so a long interval delays a return but does not stretch it.
+     */
+    List<PartitionId> nextStep(ClusterImage image, long nowMs) {
+        if (!settings.isEnabled() || nowMs < nextCheckMs) {
+            return List.of();
+        }
+        List<PartitionId> chosen = new ArrayList<>();
+        PreferredLeaders.misplaced(image).forEach((broker, partitions) -> {
+            Stay stay = stays.get(broker);
+            if (stay != null && nowMs >= stay.mayLeadMs) {
+                chosen.addAll(partitions.subList(0, Math.min(stay.stepCount, partitions.size())));
+                stay.stepCount = Math.min(STEP_COUNT_MAX, stay.stepCount * 2);
+            }
+        });
+        nextCheckMs = chosen.isEmpty() ? nowMs + settings.checkIntervalMs() : nowMs;
+        return chosen;
+    }
+}
