@@ -49,6 +49,29 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the metadata of {{ $value }} voters stand still"
+      - alert: LograftVoterMissing
+        expr: max by (job) (lograft_missing_voters) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "the metadata quorum lacks {{ $value }} of its voters"
+      - alert: LograftLeaderUnreachable
+        expr: max by (job) (lograft_unreachable_leaders) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Kafka clients cannot reach {{ $value }} of the brokers that lead partitions"
+      - alert: LograftCertificateExpiring
+        expr: lograft_certificate_expiry_seconds < 30 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "the certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+      - alert: LograftCertificateAboutToExpire
+        expr: lograft_certificate_expiry_seconds < 7 * 86400
+        labels: {severity: critical}
+        annotations:
+          summary: "the certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
       - alert: LograftClockWrong
         expr: lograft_is_clock_sound == 0
         for: 5m

@@ -12,6 +12,11 @@ tests:
       - {series: 'lograft_under_replicated_partitions{job="lograft"}', values: 0 2+0x10 0}
       - {series: 'lograft_unclean_partitions{job="lograft"}', values: 0 1+0x10 0}
       - {series: 'lograft_stalled_voters{job="lograft"}', values: 0 1+0x10 0}
+      - {series: 'lograft_missing_voters{job="lograft"}', values: 0 1+0x10 0}
+      - {series: 'lograft_unreachable_leaders{job="lograft"}', values: 0 1+0x10 0}
+      - {series: 'lograft_certificate_expiry_seconds{job="lograft",instance="a"}', values: 2592000 2591999+0x10 2592000}
+      - {series: 'lograft_certificate_expiry_seconds{job="lograft",instance="b"}', values: 2592000 604799+0x10 2592000}
+      - {series: 'lograft_certificate_expiry_seconds{job="lograft",instance="open"}', values: Inf Inf Inf}
       - {series: 'lograft_is_clock_sound{job="lograft"}', values: 1 0+0x10 1}
       - {series: 'up{job="lograft"}', values: 1 0+0x10 1}
       - {series: 'lograft_full_log_directories{job="lograft"}', values: 0 1+0x10 0}
@@ -23,12 +28,14 @@ tests:
           - {labels: '{alertname="LograftLogDirectoryOffline"}', value: 1}
           - {labels: '{alertname="LograftUncleanLeader"}', value: 1}
           - {labels: '{alertname="LograftDiskFull"}', value: 1}
+          - {labels: '{alertname="LograftCertificateAboutToExpire"}', value: 1}
       - expr: *began
         eval_time: 2m
         exp_samples:
           - {labels: '{alertname="LograftPartitionOffline"}', value: 1}
           - {labels: '{alertname="LograftWritesRefused"}', value: 1}
           - {labels: '{alertname="LograftNoController"}', value: 1}
+          - {labels: '{alertname="LograftLeaderUnreachable"}', value: 1}
       - expr: *began
         eval_time: 3m
         exp_samples:
@@ -39,6 +46,8 @@ tests:
           - {labels: '{alertname="LograftDiskAlmostFull"}', value: 1}
           - {labels: '{alertname="LograftVoterStalled"}', value: 1}
           - {labels: '{alertname="LograftClockWrong"}', value: 1}
+          - {labels: '{alertname="LograftVoterMissing"}', value: 1}
+          - {labels: '{alertname="LograftCertificateExpiring"}', value: 2}
       - expr: *began
         eval_time: 11m
         exp_samples:

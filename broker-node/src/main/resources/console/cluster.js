@@ -35,7 +35,10 @@ export const cluster = (params, left) => [
       Port: (one) => one.port,
       Rack: (one) => one.rack ?? "–",
       State: (one) => state(one.state),
-      Disks: (one) => state(one.offlineDirectories > 0 ? "offline" : one.fullDirectories > 0 ? "full" : "ok"),
+      Disks: (one) =>
+        one.state === "fenced"
+          ? "unknown"
+          : state(one.offlineDirectories > 0 ? "offline" : one.fullDirectories > 0 ? "full" : "ok"),
       Metadata: (one) => (one.controller ? "controller" : one.voter ? "voter" : "–"),
       "#Replicas": (one) => count(one.replicaCount),
       "#Leaders": (one) => count(one.leaderCount),

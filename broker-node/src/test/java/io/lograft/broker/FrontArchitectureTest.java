@@ -92,6 +92,7 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule METADATA_FOR_CLIENTS = mayUseOnly(
             "api.metadata",
+            ROOT + "insight",
             "io.lograft.access",
             ROOT + "api",
             ROOT + "concurrent",

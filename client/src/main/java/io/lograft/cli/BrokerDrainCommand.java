@@ -4,8 +4,8 @@ import io.lograft.client.BrokerDrain;
 import io.lograft.client.Lograft;
 import io.lograft.model.Amount;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarBuilder;
 import picocli.CommandLine.Command;
@@ -23,6 +23,7 @@ import picocli.CommandLine.Parameters;
         footer = {"", "Example:", "  lograft broker drain 2"})
 final class BrokerDrainCommand extends ClusterVerb {
     private static final long PAUSE_MS = 250;
+    private static final int STANDSTILL_SECONDS_MAX = 60;
 
     @Parameters(paramLabel = "ID", description = "Id of the broker.")
     private int brokerId;
@@ -30,22 +31,26 @@ final class BrokerDrainCommand extends ClusterVerb {
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
-            defaultValue = "60",
-            description = "How long to wait until nothing is left to move. Default: 60.")
-    private int timeoutSeconds;
+            description = "How long to wait until nothing is left to move. Default: until nothing has moved for 60 s.")
+    private Integer timeoutSeconds;
 
     @Override
-    int run(CliContext context, Lograft cluster) {
-        if (timeoutSeconds < 0) {
+    int run(CliContext context, Lograft cluster) throws InterruptedException {
+        if (timeoutSeconds != null && timeoutSeconds < 0) {
             throw new CliFailure(CliFailure.USAGE, "--timeout must not be negative, as " + timeoutSeconds + " is");
         }
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
+        int seconds = timeoutSeconds == null ? STANDSTILL_SECONDS_MAX : timeoutSeconds;
+        Patience patience = new Patience(Duration.ofSeconds(seconds));
         BrokerDrain drain = cluster.admin().drainBroker(brokerId);
         int changed = drain.partitionsChanged();
         try (Progress progress = new Progress(drain, context.err())) {
-            while (!drain.isComplete() && System.nanoTime() < deadlineNs) {
+            while (!drain.isComplete() && !patience.isOver()) {
                 pause();
-                drain = cluster.admin().drainBroker(brokerId);
+                int leftBefore = drain.leadershipsLeft() + drain.inSyncLeft();
+                drain = Patience.throughOutage(() -> cluster.admin().drainBroker(brokerId));
+                if (timeoutSeconds == null && drain.leadershipsLeft() + drain.inSyncLeft() < leftBefore) {
+                    patience.renew();
+                }
                 changed += drain.partitionsChanged();
                 progress.show(drain);
             }
@@ -53,7 +58,8 @@ final class BrokerDrainCommand extends ClusterVerb {
         if (!drain.isComplete()) {
             throw new CliFailure(
                     "REQUEST_TIMED_OUT",
-                    "broker " + brokerId + " drains, but after " + timeoutSeconds + " s it still leads "
+                    "broker " + brokerId + " drains, but after " + seconds + " s"
+                            + (timeoutSeconds == null ? " without progress" : "") + " it still leads "
                             + Amount.of(drain.leadershipsLeft(), "partition") + " and is in sync in "
                             + drain.inSyncLeft()
                             + ", as no other replica of these is in sync");

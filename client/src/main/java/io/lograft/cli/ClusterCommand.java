@@ -7,6 +7,7 @@ import io.lograft.client.QuorumDescription;
 import io.lograft.model.Amount;
 import io.lograft.model.Problem;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -68,11 +69,19 @@ final class ClusterCommand extends NounCommand {
             ClusterDescription description = report.cluster();
             Optional<QuorumDescription> quorum = report.quorum();
             List<String> troubles = ClusterHealth.troubles(description, quorum, Map.of());
-            List<String> notes = context.security().isPresent() ? HealthReport.notes(cluster.admin()) : List.of();
+            List<String> notes = new ArrayList<>();
+            ClusterHealth.singleVoterNote(description).ifPresent(notes::add);
+            if (context.security().isPresent()) {
+                notes.addAll(HealthReport.notes(cluster.admin()));
+            }
             if (context.isJson()) {
                 Map<String, Object> json = Json.object("healthy", troubles.isEmpty(), "troubles", troubles);
                 json.putAll(json(description));
                 json.put("silentVoters", quorum.map(ClusterHealth::silentVoters).orElse(List.of()));
+                json.put("wantedVoterCount", description.gaps().wantedVoterCount());
+                json.put("missingVoters", description.gaps().missingVoters());
+                json.put("unreachableLeaders", description.gaps().unreachableLeaders());
+                json.put("awaitsResume", description.gaps().awaitsResume());
                 json.put("wrongClocks", quorum.map(Health::clocks).orElse(List.of()));
                 Map<Problem, Long> sinceMs = new EnumMap<>(Problem.class);
                 report.since().forEach((problem, time) -> sinceMs.put(problem, time.toEpochMilli()));

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** The problems of a cluster, in words for a person, the worst first. Pure. */
 final class ClusterHealth {
@@ -24,7 +25,8 @@ final class ClusterHealth {
      */
     static List<String> troubles(
             ClusterDescription cluster, Optional<QuorumDescription> quorum, Map<Problem, Duration> ages) {
-        Function<Problem, String> age = problem -> ages.containsKey(problem) ? " for " + text(ages.get(problem)) : "";
+        Function<Problem, String> age =
+                problem -> ages.containsKey(problem) ? " for " + Amount.of(ages.get(problem)) : "";
         List<String> troubles = new ArrayList<>();
         if (cluster.controllerId() < 0) {
             troubles.add("there is no controller" + age.apply(Problem.NO_CONTROLLER));
@@ -34,9 +36,19 @@ final class ClusterHealth {
                 .map(ClusterDescription.Broker::id)
                 .toList();
         if (!fenced.isEmpty()) {
-            troubles.add("brokers not live: " + Table.numbers(fenced) + age.apply(Problem.BROKER_NOT_LIVE));
+            troubles.add(brokers(fenced) + (fenced.size() == 1 ? " is" : " are") + " down"
+                    + age.apply(Problem.BROKER_NOT_LIVE));
         }
-        quorum.ifPresent(known -> addVoters(known, troubles));
+        quorum.ifPresent(known -> addVoters(known, fenced, troubles));
+        if (cluster.voters().size() < cluster.gaps().wantedVoterCount()) {
+            troubles.add(missingVoters(cluster, age.apply(Problem.VOTER_MISSING)));
+        }
+        if (!cluster.gaps().unreachableLeaders().isEmpty()) {
+            troubles.add("Kafka clients cannot reach the partitions led by "
+                    + brokers(cluster.gaps().unreachableLeaders())
+                    + age.apply(Problem.LEADER_UNREACHABLE)
+                    + " (each leader needs a Kafka listener with an advertised address of its own)");
+        }
         for (ClusterDescription.Broker broker : cluster.brokers()) {
             if (broker.offlineDirectories() > 0) {
                 troubles.add("broker " + broker.id() + " has " + broker.offlineDirectories()
@@ -48,7 +60,11 @@ final class ClusterHealth {
             }
         }
         ClusterDescription.Examples names = cluster.examples();
-        addPartitions(cluster.offlinePartitions(), "offline", names.offline(), age.apply(Problem.OFFLINE), troubles);
+        String cure = cluster.gaps().awaitsResume()
+                ? ", as the metadata were restored (start all brokers, then run \"lograft metadata resume\")"
+                : "";
+        addPartitions(
+                cluster.offlinePartitions(), "offline", names.offline(), age.apply(Problem.OFFLINE) + cure, troubles);
         addPartitions(
                 cluster.belowMinimumPartitions(),
                 "below their minimum of in-sync replicas and refuse records",
@@ -64,19 +80,63 @@ final class ClusterHealth {
         return troubles;
     }
 
+    /** A risk that may be intended, and so is no trouble. */
+    static Optional<String> singleVoterNote(ClusterDescription cluster) {
+        boolean isAtRisk = cluster.voters().size() == 1 && cluster.brokers().size() >= 3;
+        return isAtRisk && cluster.gaps().wantedVoterCount() <= 1
+                ? Optional.of("broker " + cluster.voters().get(0) + " is the only voter, so no leader can be elected"
+                        + " while it is down (run \"lograft metadata add-voter ID\" for two others)")
+                : Optional.empty();
+    }
+
     /** The broker was drained and has neither a replica nor a vote, so it is not missed: as after a decommission. */
     private static boolean isTakenOut(ClusterDescription.Broker broker) {
         return broker.isDraining() && broker.replicaCount() == 0 && !broker.isVoter();
     }
 
-    private static void addVoters(QuorumDescription quorum, List<String> troubles) {
-        silentVoters(quorum).forEach(id -> troubles.add("voter " + id + " is silent"));
-        quorum.voters().stream()
-                .filter(QuorumDescription.Voter::isStalled)
-                .forEach(voter -> troubles.add("voter " + voter.brokerId() + " is stalled"));
+    /** Such as "broker 2" and "brokers 2, 3 and 5". */
+    private static String brokers(List<Integer> ids) {
+        int last = ids.size() - 1;
+        return last == 0
+                ? "broker " + ids.get(0)
+                : ids.subList(0, last).stream()
+                        .map(Object::toString)
+                        .collect(Collectors.joining(", ", "brokers ", " and " + ids.get(last)));
+    }
+
+    private static String missingVoters(ClusterDescription cluster, String age) {
+        List<Integer> missing = cluster.gaps().missingVoters();
+        String count = "the metadata quorum has " + cluster.voters().size() + " of "
+                + cluster.gaps().wantedVoterCount() + " voters" + age;
+        if (missing.isEmpty()) {
+            return count + ", and survives no failure (run \"lograft metadata add-voter ID\" for another broker)";
+        }
+        boolean isOne = missing.size() == 1;
+        return count + ": " + brokers(missing) + (isOne ? " does" : " do")
+                + " not vote (run \"lograft metadata add-voter " + (isOne ? missing.get(0) + "\"" : "ID\" for each")
+                + ", or correct metadata.voters)";
+    }
+
+    private static void addVoters(QuorumDescription quorum, List<Integer> down, List<String> troubles) {
+        for (QuorumDescription.Voter voter : quorum.voters()) {
+            String name = "voter " + voter.brokerId();
+            String replace = "\"lograft metadata replace-voter " + voter.brokerId() + "\"";
+            if (voter.hasNewDirectory()) {
+                troubles.add(name + " runs with a new metadata directory, and cannot vote (if the old one is lost, run "
+                        + replace + ")");
+            } else if (voter.isSilent() && down.contains(voter.brokerId())) {
+                troubles.add(name + " is silent");
+            } else if (voter.isSilent()) {
+                troubles.add(name + " is silent although its broker is live (see that broker's /healthz, and check its"
+                        + " Raft port)");
+            }
+            if (voter.isStalled()) {
+                troubles.add(name + " is stalled");
+            }
+        }
         for (QuorumDescription.Clock clock : quorum.wrongClocks()) {
             troubles.add("the clock of broker " + clock.brokerId() + " is "
-                    + text(clock.ahead().abs()) + (clock.ahead().isNegative() ? " behind" : " ahead"));
+                    + Amount.of(clock.ahead().abs()) + (clock.ahead().isNegative() ? " behind" : " ahead"));
         }
     }
 
@@ -86,12 +146,6 @@ final class ClusterHealth {
                 .filter(QuorumDescription.Voter::isSilent)
                 .map(QuorumDescription.Voter::brokerId)
                 .toList();
-    }
-
-    private static String text(Duration time) {
-        return time.compareTo(Duration.ofHours(2)) >= 0
-                ? time.toHours() + " h"
-                : time.compareTo(Duration.ofMinutes(2)) >= 0 ? time.toMinutes() + " min" : time.toSeconds() + " s";
     }
 
     private static void addPartitions(int count, String state, List<String> names, String age, List<String> troubles) {

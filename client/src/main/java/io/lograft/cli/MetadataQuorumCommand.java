@@ -2,19 +2,8 @@ package io.lograft.cli;
 
 import io.lograft.client.Lograft;
 import io.lograft.client.QuorumDescription;
-import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code metadata …}: the Raft group that holds the cluster's metadata. */
 @Command(
@@ -22,9 +11,10 @@ import picocli.CommandLine.Spec;
         description = "Show, change, save and bring back the metadata quorum.",
         subcommands = {
             MetadataQuorumCommand.Status.class,
-            MetadataQuorumCommand.TransferLeader.class,
-            MetadataQuorumCommand.AddVoter.class,
-            MetadataQuorumCommand.RemoveVoter.class,
+            VoterCommands.TransferLeader.class,
+            VoterCommands.AddVoter.class,
+            VoterCommands.RemoveVoter.class,
+            VoterCommands.ReplaceVoter.class,
             MetadataQuorumCommand.Upgrade.class,
             BackupCommands.Save.class,
             BackupCommands.Restore.class,
@@ -75,13 +65,22 @@ final class MetadataQuorumCommand extends NounCommand {
 
         private static Map<String, Object> json(QuorumDescription.Voter voter) {
             return Json.object(
-                    "brokerId", voter.brokerId(),
-                    "address", voter.address(),
-                    "matchIndex", voter.matchIndex(),
-                    "lag", voter.lag(),
-                    "silentMs", voter.silentMs(),
-                    "stalled", voter.isStalled(),
-                    "directoryId", voter.directoryId());
+                    "brokerId",
+                    voter.brokerId(),
+                    "address",
+                    voter.address(),
+                    "matchIndex",
+                    voter.matchIndex(),
+                    "lag",
+                    voter.lag(),
+                    "silentMs",
+                    voter.silentMs(),
+                    "stalled",
+                    voter.isStalled(),
+                    "directoryId",
+                    voter.directoryId(),
+                    "hasNewDirectory",
+                    voter.hasNewDirectory());
         }
 
         private static Object numberOrNothing(long number) {
@@ -92,128 +91,10 @@ final class MetadataQuorumCommand extends NounCommand {
             if (voter.isStalled()) {
                 return "stalled";
             }
+            if (voter.hasNewDirectory()) {
+                return "new directory";
+            }
             return voter.isSilent() ? "silent" : "ok";
-        }
-    }
-
-    /** A change of the quorum; its options and how it is waited for. */
-    abstract static class Change extends ClusterVerb {
-        private static final long NOTE_MS = 2_000;
-
-        @Option(
-                names = "--timeout",
-                paramLabel = "SECONDS",
-                defaultValue = "30",
-                description = "How long it may take, 1 to 300. Default: 30.")
-        private int timeoutSeconds;
-
-        @Spec
-        private CommandSpec spec;
-
-        final Duration timeout() {
-            if (timeoutSeconds < 1 || timeoutSeconds > 300) {
-                throw new ParameterException(
-                        spec.commandLine(), "--timeout " + timeoutSeconds + " is not 1 to 300 seconds");
-            }
-            return Duration.ofSeconds(timeoutSeconds);
-        }
-
-        /** Says every few seconds that it goes on. */
-        static QuorumDescription.Change await(
-                CliContext context, String what, CompletableFuture<QuorumDescription.Change> change) {
-            long startNs = System.nanoTime();
-            while (true) {
-                try {
-                    return change.get(NOTE_MS, TimeUnit.MILLISECONDS);
-                } catch (TimeoutException goesOn) {
-                    long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs);
-                    context.err().println(what + ": " + seconds + " s so far");
-                } catch (ExecutionException failed) {
-                    throw failed.getCause() instanceof RuntimeException cause
-                            ? cause
-                            : new CompletionException(failed.getCause());
-                } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                    throw new CliFailure("UNAVAILABLE", "interrupted; the change may go on");
-                }
-            }
-        }
-
-        static void print(CliContext context, QuorumDescription.Change change, String done) {
-            if (context.isJson()) {
-                context.printJson(Json.object("leaderId", change.leaderId(), "voters", change.voters()));
-            } else {
-                done.lines().forEach(context.out()::println);
-            }
-        }
-
-        static String configurationHint(QuorumDescription.Change change) {
-            int count = change.voters().size();
-            return System.lineSeparator()
-                    + (count % 2 == 0
-                            ? "there are " + count + " voters now, which survive no more failures than " + (count - 1)
-                                    + "; add or remove another one"
-                            : "set on all brokers, for their next start: metadata.voters="
-                                    + String.join(",", change.voters()));
-        }
-    }
-
-    /** {@code metadata transfer-leader}. */
-    @Command(
-            name = "transfer-leader",
-            description = "Make another voter the controller, without an election pause.",
-            footer = {"", "Example:", "  lograft metadata transfer-leader 2"})
-    static final class TransferLeader extends Change {
-        @Parameters(
-                index = "0",
-                arity = "0..1",
-                paramLabel = "ID",
-                description = "The voter to lead. Default: any other that has caught up.")
-        private Integer id;
-
-        @Override
-        int run(CliContext context, Lograft cluster) {
-            QuorumDescription.Change change = id == null
-                    ? cluster.admin().transferMetadataLeadership(timeout())
-                    : cluster.admin().transferMetadataLeadership(id, timeout());
-            print(context, change, "the controller is broker " + change.leaderId());
-            return Main.DONE;
-        }
-    }
-
-    /** {@code metadata add-voter}. */
-    @Command(
-            name = "add-voter",
-            description = "Make a live broker a voter. It needs no restart.",
-            footer = {"", "Example:", "  lograft metadata add-voter 4"})
-    static final class AddVoter extends Change {
-        @Parameters(index = "0", paramLabel = "ID", description = "The broker.")
-        private int id;
-
-        @Override
-        int run(CliContext context, Lograft cluster) {
-            QuorumDescription.Change change =
-                    await(context, "adding voter " + id, cluster.admin().addVoterAsync(id, timeout()));
-            print(context, change, "broker " + id + " is a voter" + configurationHint(change));
-            return Main.DONE;
-        }
-    }
-
-    /** {@code metadata remove-voter}. */
-    @Command(
-            name = "remove-voter",
-            description = "Take a broker's vote away, dead or alive. A live one goes on as a broker.",
-            footer = {"", "Example:", "  lograft metadata remove-voter 1"})
-    static final class RemoveVoter extends Change {
-        @Parameters(index = "0", paramLabel = "ID", description = "The broker.")
-        private int id;
-
-        @Override
-        int run(CliContext context, Lograft cluster) {
-            QuorumDescription.Change change =
-                    await(context, "removing voter " + id, cluster.admin().removeVoterAsync(id, timeout()));
-            print(context, change, "broker " + id + " is no voter any more" + configurationHint(change));
-            return Main.DONE;
         }
     }
 

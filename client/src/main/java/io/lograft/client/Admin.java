@@ -338,6 +338,23 @@ public final class Admin {
     }
 
     /**
+     * Replaces a voter that is silent or stalled although its broker is live, as after the loss of its metadata
+     * directory: removes it, and adds the broker again. A voter that works is left alone, so the call can be repeated
+     * after any failure. Throws {@link LograftException} as {@link #removeVoter} and {@link #addVoter} do.
+     *
+     * @param timeout how long each of the two steps may take, at most five minutes
+     * @return false if the voter works, and nothing was changed
+     */
+    public boolean replaceVoter(int brokerId, Duration timeout) {
+        return join(replaceVoterAsync(brokerId, timeout));
+    }
+
+    /** The same without waiting. */
+    public CompletableFuture<Boolean> replaceVoterAsync(int brokerId, Duration timeout) {
+        return quorum.replaceVoter(brokerId, timeout, describeClusterAsync());
+    }
+
+    /**
      * Makes this voter the controller. Throws {@link LograftException} with UNKNOWN_VOTER or VOTER_NOT_CAUGHT_UP.
      *
      * @param timeout how long it may take, at most five minutes

@@ -119,7 +119,12 @@ final class AdminReplies {
                 new ClusterDescription.Examples(
                         List.copyOf(cluster.getUnderReplicatedExamplesList()),
                         List.copyOf(cluster.getOfflineExamplesList()),
-                        List.copyOf(cluster.getBelowMinimumExamplesList())));
+                        List.copyOf(cluster.getBelowMinimumExamplesList())),
+                new ClusterDescription.Gaps(
+                        cluster.getWantedVoterCount(),
+                        List.copyOf(cluster.getMissingVotersList()),
+                        List.copyOf(cluster.getUnreachableLeadersList()),
+                        cluster.getAwaitsResume()));
     }
 
     private static ClusterDescription.Broker broker(BrokerDescription broker) {
@@ -185,7 +190,8 @@ final class AdminReplies {
                                 voter.getLag(),
                                 voter.getSilentMs(),
                                 voter.getStalled(),
-                                voter.getDirectoryId()))
+                                voter.getDirectoryId(),
+                                voter.getHasNewDirectory()))
                         .toList(),
                 quorum.getWrongClocksList().stream()
                         .map(clock ->

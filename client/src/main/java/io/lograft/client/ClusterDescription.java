@@ -21,6 +21,7 @@ import java.util.List;
  * @param belowMinimumPartitions partitions that have a leader, but refuse records with {@link Acks#ALL}, as fewer
  *     replicas are in sync than {@code min.insync.replicas}
  * @param examples names of some of these partitions
+ * @param gaps what the cluster lacks besides replicas
  */
 public record ClusterDescription(
         String clusterId,
@@ -35,7 +36,39 @@ public record ClusterDescription(
         int underReplicatedPartitions,
         int offlinePartitions,
         int belowMinimumPartitions,
-        Examples examples) {
+        Examples examples,
+        Gaps gaps) {
+    /** Without gaps. */
+    public ClusterDescription(
+            String clusterId,
+            int answeredBy,
+            int controllerId,
+            List<Broker> brokers,
+            int metadataVersion,
+            long metadataIndex,
+            List<Integer> voters,
+            int topicCount,
+            int partitionCount,
+            int underReplicatedPartitions,
+            int offlinePartitions,
+            int belowMinimumPartitions,
+            Examples examples) {
+        this(
+                clusterId,
+                answeredBy,
+                controllerId,
+                brokers,
+                metadataVersion,
+                metadataIndex,
+                voters,
+                topicCount,
+                partitionCount,
+                underReplicatedPartitions,
+                offlinePartitions,
+                belowMinimumPartitions,
+                examples,
+                new Gaps(0, List.of(), List.of(), false));
+    }
 
     /** For callers written before the last components were added. */
     public ClusterDescription(
@@ -74,6 +107,26 @@ public record ClusterDescription(
      * }</pre>
      */
     public record Examples(List<String> underReplicated, List<String> offline, List<String> belowMinimum) {}
+
+    /**
+     * What keeps a cluster from being healthy although its brokers are live. Brokers before 0.3.0 report nothing here.
+     *
+     * <pre>{@code
+     * boolean lacksVoters = cluster.voters().size() < cluster.gaps().wantedVoterCount();
+     * }</pre>
+     *
+     * @param wantedVoterCount how many voters the quorum should have; 0 if the broker does not say
+     * @param missingVoters ids of the brokers that {@code metadata.voters} names and that do not vote, while the quorum
+     *     has too few voters
+     * @param unreachableLeaders ids of the brokers that lead partitions and have no Kafka address of their own, in a
+     *     cluster that serves Kafka's protocol
+     * @param awaitsResume the metadata were restored, and partitions wait for {@code lograft metadata resume}
+     */
+    public record Gaps(
+            int wantedVoterCount,
+            List<Integer> missingVoters,
+            List<Integer> unreachableLeaders,
+            boolean awaitsResume) {}
 
     /**
      * A broker.

@@ -69,6 +69,8 @@ public record QuorumDescription(
      * @param silentMs milliseconds since the leader heard from it, 0 for the leader, -1 where not known
      * @param isStalled true where its copy of the log stands still though it answers; it should be replaced
      * @param directoryId begin of its metadata directory's id, which with the broker id is its identity
+     * @param hasNewDirectory it is silent because its broker now runs with another metadata directory; it should be
+     *     replaced
      */
     public record Voter(
             int brokerId,
@@ -77,7 +79,19 @@ public record QuorumDescription(
             long lag,
             long silentMs,
             boolean isStalled,
-            String directoryId) {
+            String directoryId,
+            boolean hasNewDirectory) {
+        /** For a voter that has its directory. */
+        public Voter(
+                int brokerId,
+                String address,
+                long matchIndex,
+                long lag,
+                long silentMs,
+                boolean isStalled,
+                String directoryId) {
+            this(brokerId, address, matchIndex, lag, silentMs, isStalled, directoryId, false);
+        }
 
         /** True where the leader has not heard from it for several heartbeats: it is down or cut off. */
         public boolean isSilent() {

@@ -3,6 +3,7 @@ package io.lograft.client;
 import static io.lograft.client.AdminCalls.always;
 
 import io.grpc.MethodDescriptor;
+import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.AddVoterRequest;
 import io.lograft.proto.v1.AdminServiceGrpc;
 import io.lograft.proto.v1.ChangeQuorumResponse;
@@ -42,6 +43,29 @@ final class VoterCalls {
                 .setTimeoutMs((int) timeout.toMillis())
                 .build();
         return change(AdminServiceGrpc.getRemoveVoterMethod(), request, timeout);
+    }
+
+    /** True if it changed the quorum. Needs no call of its own, so it works with brokers of every release. */
+    CompletableFuture<Boolean> replaceVoter(
+            int brokerId, Duration timeout, CompletableFuture<ClusterDescription> cluster) {
+        return cluster.thenCombine(describeQuorum(), (known, quorum) -> VoterReplacement.of(brokerId, known, quorum))
+                .thenCompose(left -> switch (left) {
+                    case NOTHING -> CompletableFuture.completedFuture(false);
+                    case ADD -> made(addVoter(brokerId, timeout), ErrorCode.ALREADY_A_VOTER);
+                    case REMOVE_AND_ADD ->
+                        made(removeVoter(brokerId, timeout), ErrorCode.UNKNOWN_VOTER)
+                                .thenCompose(removed -> made(addVoter(brokerId, timeout), ErrorCode.ALREADY_A_VOTER));
+                });
+    }
+
+    /** An earlier attempt may have made the change meanwhile, which the refusal {@code madeAlready} tells. */
+    private static CompletableFuture<Boolean> made(
+            CompletableFuture<QuorumDescription.Change> change, ErrorCode madeAlready) {
+        return change.thenApply(done -> true)
+                .exceptionallyCompose(failure ->
+                        failure.getCause() instanceof LograftException refused && refused.code() == madeAlready
+                                ? CompletableFuture.completedFuture(true)
+                                : CompletableFuture.failedFuture(failure));
     }
 
     CompletableFuture<QuorumDescription.Change> transferTo(int brokerId, Duration timeout) {

@@ -3,6 +3,7 @@ package io.lograft.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.ClusterDescription;
+import io.lograft.client.ClusterDescription.Gaps;
 import io.lograft.client.QuorumDescription;
 import io.lograft.model.Problem;
 import java.time.Duration;
@@ -42,7 +43,10 @@ class ClusterHealthTest {
     /** One more failure, and the metadata can be changed no more. */
     @Test
     void aSilentVoterIsATrouble() {
-        assertThat(troubles(cluster(0, 0, 0, NONE), quorum(2_001))).containsExactly("voter 3 is silent");
+        assertThat(troubles(cluster(0, 0, 0, NONE), quorum(2_001)))
+                .singleElement()
+                .asString()
+                .startsWith("voter 3 is silent although its broker is live");
     }
 
     private static ClusterDescription.Broker stopped(int id, boolean isVoter, int replicas, boolean isDrained) {
@@ -68,7 +72,7 @@ class ClusterHealthTest {
                 30,
                 0,
                 0);
-        assertThat(troubles(described, Optional.empty())).containsExactly("brokers not live: 5,6,7");
+        assertThat(troubles(described, Optional.empty())).containsExactly("brokers 5, 6 and 7 are down");
     }
 
     @Test
@@ -107,6 +111,69 @@ class ClusterHealthTest {
 
         assertThat(ClusterHealth.troubles(cluster(2, 2, 2, NONE), Optional.empty(), ages))
                 .contains("2 partitions are offline for 7 min", "2 partitions are under-replicated");
+    }
+
+    private static ClusterDescription with(
+            List<Integer> voters, int offline, Gaps gaps, ClusterDescription.Broker... brokers) {
+        return new ClusterDescription("c", 1, 1, List.of(brokers), 5, 9, voters, 1, 30, 0, offline, 0, NONE, gaps);
+    }
+
+    private static List<String> troubles(List<Integer> voters, int offline, Gaps gaps) {
+        return troubles(with(voters, offline, gaps), Optional.empty());
+    }
+
+    @Test
+    void oneDeadBrokerIsNamedAndNotCounted() {
+        Gaps none = new Gaps(3, List.of(), List.of(), false);
+        assertThat(troubles(with(List.of(1, 2, 3), 0, none, stopped(3, true, 1, false)), quorum(9_000)))
+                .containsExactly("broker 3 is down", "voter 3 is silent");
+    }
+
+    @Test
+    void aMissingVoterIsATrouble() {
+        assertThat(troubles(List.of(1, 3), 0, new Gaps(3, List.of(2), List.of(), false)))
+                .containsExactly("the metadata quorum has 2 of 3 voters: broker 2 does not vote"
+                        + " (run \"lograft metadata add-voter 2\", or correct metadata.voters)");
+        assertThat(troubles(List.of(1, 3), 0, new Gaps(3, List.of(), List.of(), false)))
+                .singleElement()
+                .asString()
+                .startsWith("the metadata quorum has 2 of 3 voters, and survives no failure");
+    }
+
+    @Test
+    void aSingleVoterThatIsConfiguredSoIsOnlyNoted() {
+        ClusterDescription.Broker broker = stopped(4, false, 0, true);
+        ClusterDescription three =
+                with(List.of(1), 0, new Gaps(1, List.of(), List.of(), false), broker, broker, broker);
+        assertThat(troubles(three, Optional.empty())).isEmpty();
+        assertThat(ClusterHealth.singleVoterNote(three)).get().asString().startsWith("broker 1 is the only voter");
+    }
+
+    @Test
+    void aLeaderThatKafkaClientsCannotReachIsATrouble() {
+        assertThat(troubles(List.of(1), 0, new Gaps(1, List.of(), List.of(2), false)))
+                .singleElement()
+                .asString()
+                .startsWith("Kafka clients cannot reach the partitions led by broker 2");
+    }
+
+    @Test
+    void restoredMetadataAskForAResume() {
+        assertThat(troubles(List.of(1), 75, new Gaps(1, List.of(), List.of(), true)))
+                .singleElement()
+                .asString()
+                .startsWith("75 partitions are offline")
+                .contains("lograft metadata resume");
+    }
+
+    @Test
+    void aVoterWithANewDirectoryIsToBeReplaced() {
+        QuorumDescription.Voter empty =
+                new QuorumDescription.Voter(2, "b:7401", 9, 0, 9_000, false, "0123456789ab", true);
+        assertThat(troubles(cluster(0, 0, 0, NONE), Optional.of(new QuorumDescription(1, 1, 9, 9, -1, List.of(empty)))))
+                .singleElement()
+                .asString()
+                .contains("voter 2 runs with a new metadata directory", "metadata replace-voter 2");
     }
 
     private static List<String> troubles(ClusterDescription cluster, Optional<QuorumDescription> quorum) {

@@ -91,6 +91,7 @@ class EveryCommandTest {
                 new Row(Cluster.TOPICS, "metadata status", "leader 1, term 7"),
                 new Row(Cluster.TOPICS, "metadata transfer-leader 2", "the controller is broker 2\n"),
                 new Row(Cluster.TOPICS, "metadata add-voter 4", "broker 4 is a voter\n"),
+                new Row(Cluster.TOPICS, "metadata replace-voter 1", "voter 1 works; nothing was changed\n"),
                 new Row(Cluster.TOPICS, "metadata remove-voter 2", "broker 2 is no voter any more\n"),
                 new Row(Cluster.TOPICS, "metadata upgrade", "the metadata version is 3\n"),
                 new Row(Cluster.TOPICS, "metadata save DIR/größe", "größe, 5 bytes\n"),

@@ -74,11 +74,24 @@ class LostQuorumTest {
         assertHas("orders", 120);
         assertHas("later", 9);
         operator.sees("group describe billing", "orders +1 +4 +40 ");
+        replaceVoterThatLostItsDirectory(3);
+    }
+
+    private void replaceVoterThatLostItsDirectory(int id) throws IOException {
+        loseMetadata(id);
+        brokers.restart(List.of(id));
+        operator.sees("cluster health", "voter " + id + " runs with a new metadata directory");
+        assertThat(operator.runs("metadata replace-voter " + id)).contains("was replaced");
+        assertThat(operator.runs("metadata replace-voter " + id)).contains("nothing was changed");
+        operator.awaitsHealth();
     }
 
     private void resumeWithVoters(int first, int second) {
+        assertThat(operator.tries("cluster health").err()).contains("lograft metadata resume");
         operator.sees("metadata resume", "leaders were elected");
+        operator.sees("cluster health", "the metadata quorum has 1 of 3 voters");
         operator.runs("metadata add-voter " + first);
+        operator.sees("cluster health", "2 of 3 voters.*: broker " + second + " does not vote");
         operator.runs("metadata add-voter " + second);
         operator.awaitsHealth();
     }

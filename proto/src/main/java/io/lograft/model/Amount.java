@@ -1,5 +1,6 @@
 package io.lograft.model;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,6 +11,14 @@ public final class Amount {
     /** Such as {@code 1 record} and {@code 2 records}. */
     public static String of(long count, String noun) {
         return count + " " + noun + (count == 1 ? "" : "s");
+    }
+
+    /** Such as {@code 90 s}, {@code 7 min} and {@code 2 h}. */
+    public static String of(Duration time) {
+        if (time.toHours() >= 2) {
+            return time.toHours() + " h";
+        }
+        return time.toMinutes() >= 2 ? time.toMinutes() + " min" : time.toSeconds() + " s";
     }
 
     /** Such as {@code 1 partition is} and {@code 2 partitions are}. */

@@ -10,5 +10,9 @@ public enum Problem {
     OFFLINE,
     /** A partition refuses records with acks=all. */
     BELOW_MINIMUM,
-    UNDER_REPLICATED
+    UNDER_REPLICATED,
+    /** The metadata quorum has fewer voters than it should. */
+    VOTER_MISSING,
+    /** Kafka clients cannot reach a broker that leads partitions. */
+    LEADER_UNREACHABLE
 }

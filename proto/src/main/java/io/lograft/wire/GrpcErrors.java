@@ -9,8 +9,11 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.lograft.model.ErrorCode;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Error codes as gRPC statuses, and back. A status carries a {@code google.rpc.ErrorInfo} with our domain, the name of
@@ -25,6 +28,8 @@ public final class GrpcErrors {
      * base64, and a client that gets more than 8 KiB of these sees neither the code nor the message.
      */
     static final int TEXT_BYTES_MAX = 1_000;
+
+    private static final Pattern WAITED_SECONDS = Pattern.compile("exceeded after ([0-9]{1,9}[.][0-9]+)s");
 
     private GrpcErrors() {}
 
@@ -74,7 +79,10 @@ public final class GrpcErrors {
         String message = status.getDescription() == null ? describe(status, failure) : status.getDescription();
         Optional<ErrorInfo> info = errorInfo(failure);
         if (info.isEmpty()) {
-            return new RemoteError(codeWithoutInfo(status.getCode(), message), message, Map.of());
+            boolean isOwnDeadline = status.getCode() == Code.DEADLINE_EXCEEDED
+                    && message.toLowerCase(Locale.ROOT).contains("deadline");
+            String plain = isOwnDeadline ? lateness(message) : message;
+            return new RemoteError(codeWithoutInfo(status.getCode(), message), plain, Map.of());
         }
         ErrorCode code = codeOf(info.get().getReason());
         if (code == null) {
@@ -84,6 +92,13 @@ public final class GrpcErrors {
                     info.get().getMetadataMap());
         }
         return new RemoteError(code, message, info.get().getMetadataMap());
+    }
+
+    /** gRPC describes a deadline by its own classes and timers; only the time matters to a person. */
+    private static String lateness(String description) {
+        Matcher waited = WAITED_SECONDS.matcher(description);
+        long seconds = waited.find() ? Math.round(Double.parseDouble(waited.group(1))) : 0;
+        return seconds > 0 ? "no answer within " + seconds + " s" : "no answer in time";
     }
 
     /** The gRPC status of an error code. */

@@ -5,8 +5,11 @@ import io.lograft.broker.app.config.HostPort;
 import io.lograft.broker.app.config.MetadataConfig;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Json;
+import io.lograft.cli.Patience;
 import io.lograft.cli.local.BrokerLauncher;
 import io.lograft.cli.local.ReadyProbe;
+import io.lograft.cli.local.StartProgress;
+import io.lograft.metadata.ratis.QuorumFormation;
 import io.lograft.model.AddressText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,8 +29,8 @@ import java.util.stream.Collectors;
 
 /** Starts a broker as a process of its own, and waits until it can be left to itself. */
 final class BackgroundStart {
-    private static final Duration READY_MAX = Duration.ofSeconds(60);
-    private static final Duration WAIT_UNTOLD_MAX = Duration.ofSeconds(5);
+    private static final Duration STANDSTILL_MAX = Duration.ofMinutes(2);
+    private static final Duration PROGRESS_LOOK = Duration.ofSeconds(5);
     private static final long POLL_MS = 20;
 
     /** When a command leaves a broker in the background to itself. */
@@ -42,6 +45,7 @@ final class BackgroundStart {
     private final Return when;
     private final PrintStream out;
     private final PrintStream err;
+    private String lastNews = "";
 
     BackgroundStart(BrokerConfig config, Path output, Return when, PrintStream out, PrintStream err) {
         this.config = config;
@@ -54,13 +58,13 @@ final class BackgroundStart {
     /**
      * Returns the exit status of the command.
      *
-     * @throws CliFailure if a port is taken, or the broker is not ready in time
+     * @throws CliFailure if a port is taken, or the broker stops making progress
      */
     int run(BrokerArguments arguments) throws IOException, InterruptedException {
         checkPorts();
         long position = Files.exists(output) ? Files.size(output) : 0;
         Process process = BrokerLauncher.start(arguments.withoutDaemon(), output, Set.of());
-        return await(process, position, READY_MAX, arguments.isJson());
+        return await(process, position, STANDSTILL_MAX, arguments.isJson());
     }
 
     /** A process that listens there would be asked in place of the new broker whether it is ready. */
@@ -74,11 +78,12 @@ final class BackgroundStart {
         }
     }
 
-    /** As {@link #run}, for a process that was started when the output file ended at this position. */
+    /** As {@link #run}, for a process that was started when the output file ended at this position. The timeout counts from the broker's last progress. */
     int await(Process process, long position, Duration timeout, boolean isJson)
             throws IOException, InterruptedException {
-        long startNs = System.nanoTime();
-        boolean isWaitTold = false;
+        Patience patience = new Patience(timeout);
+        Patience nextLook = new Patience(PROGRESS_LOOK);
+        StartProgress progress = new StartProgress();
         while (!ReadyProbe.isReady(local(config.network().http()))) {
             if (process.waitFor(POLL_MS, TimeUnit.MILLISECONDS)) {
                 err.println(firstError(position)
@@ -94,15 +99,11 @@ final class BackgroundStart {
                     return 0;
                 }
             }
-            long waitedNs = System.nanoTime() - startNs;
-            if (when == Return.ONCE_READY && waitedNs > WAIT_UNTOLD_MAX.toNanos() && !isWaitTold) {
-                isWaitTold = true;
-                String silent = silentVoters(config, ReadyProbe::isTaken);
-                if (!silent.isEmpty()) {
-                    err.println("waiting for " + silent + "; the voters of a new cluster start together");
-                }
+            if (nextLook.isOver()) {
+                look(process, progress, patience);
+                nextLook.renew();
             }
-            if (waitedNs > timeout.toNanos()) {
+            if (patience.isOver()) {
                 throw notReady(process, timeout);
             }
         }
@@ -110,13 +111,33 @@ final class BackgroundStart {
         return 0;
     }
 
+    private void look(Process process, StartProgress progress, Patience patience) {
+        String state = ReadyProbe.state(local(config.network().http()));
+        if (progress.observe(state, StartProgress.cpuOf(process.toHandle()))) {
+            patience.renew();
+        }
+        String news = news(state, silentVoters(config, ReadyProbe::isTaken));
+        if (when == Return.ONCE_READY && !news.equals(lastNews)) {
+            lastNews = news;
+            err.println(news);
+        }
+    }
+
+    /** Only a quorum that is being formed needs all its voters; a restored or an existing one does not. */
+    static String news(String state, String silentVoters) {
+        return state.contains(QuorumFormation.FORMING) && !silentVoters.isEmpty()
+                ? "waiting for " + silentVoters + "; the voters of a new cluster start together"
+                : "the broker is still starting: " + state;
+    }
+
     private CliFailure notReady(Process process, Duration timeout) {
         String state = ReadyProbe.state(local(config.network().http()));
         String silent = silentVoters(config, ReadyProbe::isTaken);
         return new CliFailure(
                 "UNAVAILABLE",
-                "the broker (process " + process.pid() + ") is not ready after " + timeout.toSeconds() + " s (" + state
-                        + "); " + (silent.isEmpty() ? "" : "it goes on waiting for " + silent + ", start them; ")
+                "the broker (process " + process.pid() + ") is not ready, and has made no progress for "
+                        + timeout.toSeconds() + " s (" + state
+                        + "); " + (silent.isEmpty() ? "" : "it keeps running; not up: " + silent + "; ")
                         + "its output is in " + output);
     }
 

@@ -1,7 +1,9 @@
 package io.lograft.broker.app;
 
 import io.lograft.broker.http.HttpEndpoints;
+import io.lograft.cli.local.StartProgress;
 import io.lograft.model.BrokerId;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Whether the broker works, and whether it serves. Safe for use by several threads. */
@@ -12,6 +14,7 @@ final class BrokerReadiness {
     private volatile Supplier<String> note = () -> "";
     private volatile Supplier<String> quorumMissing = () -> "";
     private volatile Supplier<String> voterObstacle = () -> "";
+    private volatile boolean isRecovering;
     private volatile boolean isFinal;
 
     BrokerReadiness(BrokerId broker) {
@@ -33,6 +36,12 @@ final class BrokerReadiness {
     void alsoAwaits(Supplier<String> missing, Supplier<String> obstacle) {
         quorumMissing = missing;
         voterObstacle = obstacle;
+    }
+
+    /** The broker reads its logs until this is done, which explains any other obstacle. */
+    void recovering(CompletableFuture<?> recovery) {
+        isRecovering = true;
+        var unused = recovery.whenComplete((logs, failure) -> isRecovering = false);
     }
 
     /** It serves, unless it is stopping or broken. True where it did not before. */
@@ -78,8 +87,9 @@ final class BrokerReadiness {
         String now = obstacle;
         if (now.isEmpty()) {
             now = voterObstacle.get();
-        } else if (!isFinal && !quorumMissing.get().isEmpty()) {
-            now += ": " + quorumMissing.get();
+        } else if (!isFinal) {
+            String missing = quorumMissing.get();
+            now = (isRecovering ? StartProgress.RECOVERING : now) + (missing.isEmpty() ? "" : ": " + missing);
         }
         return new HttpEndpoints.State(now.isEmpty(), now.isEmpty() ? "broker " + broker + " is ready" + noted() : now);
     }

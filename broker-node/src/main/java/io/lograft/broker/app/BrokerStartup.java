@@ -78,6 +78,7 @@ final class BrokerStartup implements ImageListener {
         session.addListener(feed);
         long startMs = loop.clock().nowMs();
         replicas.recover(logConfig);
+        readiness.recovering(replicas.recovered());
         replicas.recovered()
                 .thenAccept(found -> LOG.info(
                         "{} logs are recovered, {} are damaged, after {} ms",

@@ -14,8 +14,11 @@ import io.lograft.broker.http.HttpEndpoints;
 import io.lograft.broker.insight.GroupLags;
 import io.lograft.broker.insight.Journal;
 import io.lograft.broker.insight.TopicTraffic;
+import io.lograft.broker.insight.UnreachableLeaders;
+import io.lograft.broker.insight.VoterShortage;
 import io.lograft.broker.metrics.MetricNames;
 import io.lograft.broker.metrics.MicrometerMetrics;
+import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.SettingSources;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.SettingTable;
@@ -30,6 +33,7 @@ final class NodeInsight implements AutoCloseable {
     private static final long GROUPS_MS_MAX = 1_000;
 
     private final NodeServices.Parts parts;
+    private final ClusterState state;
     private final MicrometerMetrics metrics;
     private final Journal journal = new Journal();
     private final Clock clock = Clock.SYSTEM;
@@ -41,6 +45,7 @@ final class NodeInsight implements AutoCloseable {
 
     NodeInsight(NodeServices.Parts parts, SharedServices shared, MicrometerMetrics metrics, Consumer<Throwable> fatal) {
         this.parts = parts;
+        this.state = shared.state();
         this.metrics = metrics;
         settings = parts.settings();
         traffic = new TopicTraffic(parts.registry(), clock.nowMs());
@@ -57,6 +62,19 @@ final class NodeInsight implements AutoCloseable {
                 MetricNames.OLDEST_PROBLEM,
                 "How long the oldest trouble of the cluster has lasted",
                 () -> journal.oldestProblemMs(clock.wallMs()) / 1_000.0);
+        metrics.gauge(
+                MetricNames.MISSING_VOTERS,
+                "Voters that the metadata quorum lacks, compared with metadata.voters",
+                () -> voterShortage().missingCount());
+        metrics.gauge(
+                MetricNames.UNREACHABLE_LEADERS,
+                "Brokers that lead partitions and have no Kafka address of their own, in a cluster that serves Kafka"
+                        + " clients",
+                () -> UnreachableLeaders.of(state.image()).size());
+    }
+
+    private VoterShortage voterShortage() {
+        return VoterShortage.of(state.configuredVoters(), state.voters(), state.image());
     }
 
     /** To be called before the session starts. */
@@ -73,6 +91,7 @@ final class NodeInsight implements AutoCloseable {
         });
         metadata.scheduleEvery(LOOK_MS, () -> {
             journal.look(session.image(), session.controller(), clock.wallMs());
+            journal.lookAtVoters(voterShortage(), clock.wallMs());
             traffic.sample(session.image(), clock.nowMs());
             rack.announce();
         });

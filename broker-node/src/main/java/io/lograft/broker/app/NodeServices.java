@@ -14,6 +14,7 @@ import io.lograft.broker.api.metadata.LogStates;
 import io.lograft.broker.api.metadata.MetadataServiceApi;
 import io.lograft.broker.api.metadata.MetadataWatches;
 import io.lograft.broker.api.offsets.OffsetQueries;
+import io.lograft.broker.api.operations.PeerCalls;
 import io.lograft.broker.api.produce.ProduceBacklog;
 import io.lograft.broker.api.produce.ProduceServiceApi;
 import io.lograft.broker.api.quorum.QuorumAdmin;
@@ -107,7 +108,10 @@ final class NodeServices {
                         state,
                         session::submit,
                         parts.config().topics(),
-                        new QuorumAdmin(shared.quorum(), session::changeVoters),
+                        new QuorumAdmin(
+                                shared.quorum(),
+                                new AskedVoters(state, new PeerCalls(parts.peers()::channelTo)),
+                                session::changeVoters),
                         new LeadershipOperations(state, session::submit, shared.changes(), fencing),
                         new AssignmentOperations(shared.changes()),
                         new RecordDeletions(state, parts.registry(), barrier, parts.peers()::channelTo)),

@@ -350,13 +350,17 @@ public final class ControllerNode implements AutoCloseable {
         if (voters.has(running.self())) {
             hasVoted = true;
         }
-        if (VoterRules.isRemoved(running.self(), hasVoted || running.isMember(), running.voters(), voters)) {
+        if (isRemoved(running, voters)) {
             try {
                 starter.execute(() -> leave(running));
             } catch (RejectedExecutionException closed) {
                 LOG.debug("closed while this voter was removed", closed);
             }
         }
+    }
+
+    private boolean isRemoved(MetadataQuorum running, VoterSet told) {
+        return VoterRules.isRemoved(running.self(), hasVoted || running.isMember(), running.voters(), told);
     }
 
     private void leave(MetadataQuorum running) {
@@ -399,7 +403,20 @@ public final class ControllerNode implements AutoCloseable {
         return ready;
     }
 
+    /** A voter that is added right after its removal must leave first, or it would leave once it is a voter again. */
+    private void completeRemoval() {
+        MetadataQuorum running = quorum;
+        VoterSet told = heard;
+        if (running != null && told.has(running.self())) {
+            throw GrpcErrors.exception(ErrorCode.BUSY, "it has not learnt of its removal yet");
+        }
+        if (running != null && isRemoved(running, told)) {
+            leave(running);
+        }
+    }
+
     private Voter prepareHere(List<Voter> formation) throws IOException {
+        completeRemoval();
         MetadataQuorum running = quorum;
         if (running == null) {
             QuorumDirectory opened = directory == null ? QuorumDirectory.open(config.dir(), self) : directory;

@@ -37,7 +37,10 @@ final class VoterChanges {
     private static final long LOOK_MS = 50;
     private static final long FIRST_ANSWERS_MS_MAX = 2_000;
     /** A pause of the successor spoils a hand-over. The quorum takes no commands during one, so the tries are few. */
-    private static final int HAND_OVER_TRIES = 3;
+    private static final Tries HAND_OVER_TRIES = new Tries(3, 0);
+
+    /** A try lasts as long as the new voter answers, so these are used up only by a minute or so of silence. */
+    private static final Tries ADD_TRIES = new Tries(5, 500);
 
     private final EventLoop loop;
     private final BrokerId self;
@@ -59,7 +62,7 @@ final class VoterChanges {
     /** Makes the broker a voter. */
     void add(Quorum quorum, BrokerId broker, long timeoutMs, Consumer<CommandReply> done) {
         Rule rule = status -> VoterRules.refuseAdding(broker, status, image.get());
-        begin(quorum, rule, 1, timeoutMs, done, (status, leftMs, finish) -> {
+        begin(quorum, rule, ADD_TRIES, timeoutMs, done, (status, leftMs, finish) -> {
             long deadlineMs = loop.clock().nowMs() + leftMs;
             LOG.info("broker {} is to become a voter", broker);
             prepare(broker, quorum.formation(), Math.min(leftMs, PREPARE_MS_MAX), new Prepared() {
@@ -73,9 +76,10 @@ final class VoterChanges {
 
                 @Override
                 public void failed(RemoteError failure) {
+                    ErrorCode code = codeOf(failure);
+                    String advice = code == ErrorCode.VOTER_NOT_CAUGHT_UP ? "; try again" : "";
                     finish.accept(CommandReply.refused(
-                            codeOf(failure),
-                            "broker " + broker + " could not get ready to vote: " + failure.message()));
+                            code, "broker " + broker + " could not get ready to vote: " + failure.message() + advice));
                 }
             });
         });
@@ -101,7 +105,7 @@ final class VoterChanges {
                     (status, leftMs, finish) -> leave(quorum, leftMs, finish));
             return;
         }
-        begin(quorum, rule, 1, timeoutMs, done, (status, leftMs, finish) -> {
+        begin(quorum, rule, Tries.ONE, timeoutMs, done, (status, leftMs, finish) -> {
             LOG.info("broker {} is to stop being a voter", broker);
             VoterSet present = quorum.voters();
             List<Voter> wanted = present.voters().stream()
@@ -149,7 +153,12 @@ final class VoterChanges {
         Optional<CommandReply> refusal(QuorumStatus status);
     }
 
-    private void begin(Quorum quorum, Rule rule, int tries, long timeoutMs, Consumer<CommandReply> done, Step step) {
+    /** How often a step is tried that fails because a voter is late, and the pause before each further try. */
+    private record Tries(int count, long pauseMs) {
+        static final Tries ONE = new Tries(1, 0);
+    }
+
+    private void begin(Quorum quorum, Rule rule, Tries tries, long timeoutMs, Consumer<CommandReply> done, Step step) {
         long nowMs = loop.clock().nowMs();
         long patientUntilMs = nowMs + Math.min(FIRST_ANSWERS_MS_MAX, timeoutMs / 2);
         look(new Request(quorum, rule, step, patientUntilMs, nowMs + timeoutMs), tries, done);
@@ -158,7 +167,7 @@ final class VoterChanges {
     /** A refusal waits until {@code patientUntilMs} for voters that have not answered a new controller yet. */
     private record Request(Quorum quorum, Rule rule, Step step, long patientUntilMs, long deadlineMs) {}
 
-    private void look(Request request, int tries, Consumer<CommandReply> done) {
+    private void look(Request request, Tries tries, Consumer<CommandReply> done) {
         long nowMs = loop.clock().nowMs();
         QuorumStatus status = request.quorum().status();
         Optional<CommandReply> refusal = request.rule().refusal(status);
@@ -177,9 +186,10 @@ final class VoterChanges {
             request.step().run(status, Math.max(1, request.deadlineMs() - nowMs), reply -> {
                 isBusy = false;
                 LOG.info("change of the voters: {}", reply.isOk() ? "done" : reply.error() + ": " + reply.message());
-                boolean hasTime = loop.clock().nowMs() < request.deadlineMs();
-                if (reply.error() == ErrorCode.VOTER_NOT_CAUGHT_UP && tries > 1 && hasTime) {
-                    look(request, tries - 1, done);
+                boolean hasTime = loop.clock().nowMs() + tries.pauseMs() < request.deadlineMs();
+                if (reply.error() == ErrorCode.VOTER_NOT_CAUGHT_UP && tries.count() > 1 && hasTime) {
+                    Tries left = new Tries(tries.count() - 1, tries.pauseMs());
+                    loop.schedule(tries.pauseMs(), () -> look(request, left, done));
                 } else {
                     done.accept(reply);
                 }

@@ -67,6 +67,12 @@ public final class Journal {
         note(Problem.OFFLINE, image.offlineCount() > 0, wallMs);
         note(Problem.BELOW_MINIMUM, image.belowMinimumCount() > 0, wallMs);
         note(Problem.UNDER_REPLICATED, image.underReplicatedCount() > 0, wallMs);
+        note(Problem.LEADER_UNREACHABLE, !UnreachableLeaders.of(image).isEmpty(), wallMs);
+    }
+
+    /** Records whether the quorum lacks voters, which the metadata do not show. */
+    public synchronized void lookAtVoters(VoterShortage shortage, long wallMs) {
+        note(Problem.VOTER_MISSING, shortage.missingCount() > 0, wallMs);
     }
 
     private void note(Problem problem, boolean isThere, long wallMs) {

@@ -34,6 +34,8 @@ public final class MetricNames {
     public static final String UNCLEAN = "lograft_unclean_partitions";
     public static final String STALLED_VOTERS = "lograft_stalled_voters";
     public static final String SILENT_VOTERS = "lograft_silent_voters";
+    public static final String MISSING_VOTERS = "lograft_missing_voters";
+    public static final String UNREACHABLE_LEADERS = "lograft_unreachable_leaders";
     public static final String IS_WITHOUT_ITS_VOTE = "lograft_is_without_its_vote";
 
     public static final String COMPACTION_DIRTY_RATIO = "lograft_compaction_dirty_ratio";

@@ -19,4 +19,7 @@ public interface ClusterState {
 
     /** Brokers that vote in the metadata quorum, ascending. */
     List<BrokerId> voters();
+
+    /** Brokers that this broker's {@code metadata.voters} names, ascending. */
+    List<BrokerId> configuredVoters();
 }

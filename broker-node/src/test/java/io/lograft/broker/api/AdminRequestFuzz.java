@@ -44,6 +44,7 @@ public final class AdminRequestFuzz {
                 new TopicDefaults(4, 3, 2, FlushMode.OS),
                 new QuorumAdmin(
                         new QuorumReader(new Facts(cluster), broker -> Optional.empty()),
+                        broker -> CompletableFuture.completedFuture(Optional.empty()),
                         change -> CompletableFuture.completedFuture(ChangeVotersResponse.getDefaultInstance())),
                 new LeadershipOperations(
                         cluster, cluster, new PartitionChanges(cluster, cluster), new FencingHistory()),

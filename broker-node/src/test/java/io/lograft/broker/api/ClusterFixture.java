@@ -95,4 +95,9 @@ public final class ClusterFixture implements ClusterState, CommandSubmitter {
     public List<BrokerId> voters() {
         return List.of(new BrokerId(1), new BrokerId(2));
     }
+
+    @Override
+    public List<BrokerId> configuredVoters() {
+        return List.of(new BrokerId(1), new BrokerId(2), new BrokerId(3));
+    }
 }

@@ -11,6 +11,7 @@ import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.ConfigLoader;
 import io.lograft.cli.CliFailure;
+import io.lograft.metadata.ratis.QuorumFormation;
 import io.lograft.testing.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -74,8 +75,8 @@ class BackgroundStartTest {
         assertThatThrownBy(() -> start(Return.ONCE_READY).await(process, 0, Duration.ZERO, false))
                 .isInstanceOf(CliFailure.class)
                 .hasMessage(
-                        "the broker (process %d) is not ready after 0 s (the quorum has no leader); it goes on waiting"
-                                + " for %s, start them; its output is in %s",
+                        "the broker (process %d) is not ready, and has made no progress for 0 s (the quorum has no leader);"
+                                + " it keeps running; not up: %s; its output is in %s",
                         process.pid(), others, output);
         assertThat(process.isAlive()).isTrue();
     }
@@ -116,6 +117,15 @@ class BackgroundStartTest {
                         config, address -> address.getHostString().equals("b2") && address.getPort() == 7400))
                 .isEqualTo("voter 3 at [::1]:7400");
         assertThat(BackgroundStart.silentVoters(config, address -> true)).isEmpty();
+    }
+
+    @Test
+    void onlyAQuorumThatFormsIsCalledANewCluster() {
+        assertThat(BackgroundStart.news("starting: " + QuorumFormation.FORMING, "voter 2"))
+                .isEqualTo("waiting for voter 2; the voters of a new cluster start together");
+        assertThat(BackgroundStart.news("recovering its logs", "voter 2"))
+                .as("on restored metadata")
+                .isEqualTo("the broker is still starting: recovering its logs");
     }
 
     private void answer(int status, String reason) throws IOException {

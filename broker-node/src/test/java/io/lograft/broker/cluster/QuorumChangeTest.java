@@ -228,7 +228,7 @@ final class QuorumChangeTest {
 
             TestBroker empty = cluster.startVoter(victim);
             TestCluster.await("it says so", () -> empty.node.note().contains("votes are lost"));
-            assertThat(empty.node.note()).contains("metadata remove-voter " + victim, "metadata add-voter " + victim);
+            assertThat(empty.node.note()).contains("metadata replace-voter " + victim);
             cluster.awaitLive(1, 2, 3);
             assertThat(empty.node.quorum())
                     .as("it must not vote under its old id")
@@ -259,7 +259,7 @@ final class QuorumChangeTest {
             deleteTree(cluster.dir(victim).resolve("raft"));
 
             TestBroker broken = cluster.startVoter(victim);
-            assertThat(broken.node.note()).contains("lost its Raft log", "metadata remove-voter " + victim);
+            assertThat(broken.node.note()).contains("lost its Raft log", "metadata replace-voter " + victim);
             cluster.awaitLive(1, 2, 3);
             change(broken, remove(victim));
             assertThat(ids(change(broken, add(victim)))).containsExactly(1, 2, 3);

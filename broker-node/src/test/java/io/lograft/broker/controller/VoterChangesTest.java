@@ -2,6 +2,8 @@ package io.lograft.broker.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Metadata;
+import io.grpc.Status;
 import io.lograft.broker.concurrent.ManualLoop;
 import io.lograft.broker.fuzz.AnsweringChannel;
 import io.lograft.broker.fuzz.FuzzedBroker;
@@ -12,9 +14,12 @@ import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.PrepareVoterResponse;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -132,5 +137,41 @@ final class VoterChangesTest {
         assertThat(reply.error()).isEqualTo(ErrorCode.INVALID_REQUEST);
         assertThat(reply.message()).contains("it says that it is 9@host-2");
         assertThat(quorum.voters()).isEqualTo(before);
+    }
+
+    @Test
+    void aBrokerThatIsSlowToGetReadyIsAskedAgain() {
+        byte[] ready = PrepareVoterResponse.newBuilder()
+                .setSelf("2@host-2:7401#" + DIRECTORY)
+                .build()
+                .toByteArray();
+        Deque<AnsweringChannel> answers = new ArrayDeque<>(List.of(late(), late(), new AnsweringChannel(ready)));
+
+        assertThat(addOver(answers::remove)).isEqualTo(CommandReply.OK);
+    }
+
+    @Test
+    void aBrokerThatNeverAnswersIsGivenUpInPlainWords() {
+        assertThat(addOver(VoterChangesTest::late))
+                .isEqualTo(CommandReply.refused(
+                        ErrorCode.VOTER_NOT_CAUGHT_UP,
+                        "broker 2 could not get ready to vote: no answer within 15 s; try again"));
+    }
+
+    private static AnsweringChannel late() {
+        return new AnsweringChannel(Status.DEADLINE_EXCEEDED
+                .withDescription(
+                        "CallOptions deadline exceeded after 14.961s. Name resolution delay 0.000000000 seconds.")
+                .asRuntimeException(new Metadata()));
+    }
+
+    private CommandReply addOver(Supplier<AnsweringChannel> channels) {
+        ManualLoop time = new ManualLoop();
+        VoterChanges changes = new VoterChanges(
+                FuzzedBroker.SELF, time.loop(), broker -> Optional.of(channels.get()), metadata::image);
+        time.loop().execute(() -> changes.add(quorum, FuzzedBroker.OTHER, 300_000, replies::add));
+        time.pass(5_000);
+        assertThat(replies).hasSize(1);
+        return replies.get(0);
     }
 }

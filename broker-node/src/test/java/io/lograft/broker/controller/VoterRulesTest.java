@@ -94,8 +94,7 @@ final class VoterRulesTest {
                 new BrokerId(3),
                 quorum(leader(), voter(2, 1_000, ANSWERS), voter(3, 900, SILENT)),
                 image(false, 1, 2, 3));
-        assertThat(refusal.orElseThrow().message())
-                .contains("silent", "metadata remove-voter 3", "metadata add-voter 3");
+        assertThat(refusal.orElseThrow().message()).contains("silent", "metadata replace-voter 3");
     }
 
     @Test

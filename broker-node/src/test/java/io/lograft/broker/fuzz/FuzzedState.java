@@ -27,4 +27,9 @@ public record FuzzedState(FuzzedMetadata metadata) implements ClusterState {
     public List<BrokerId> voters() {
         return List.of(FuzzedBroker.SELF);
     }
+
+    @Override
+    public List<BrokerId> configuredVoters() {
+        return voters();
+    }
 }

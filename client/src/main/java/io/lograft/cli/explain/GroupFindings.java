@@ -6,6 +6,7 @@ import io.lograft.model.Amount;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -96,20 +97,36 @@ final class GroupFindings {
     private void addStuck(GroupDescription before, Duration passed) {
         Map<TopicPartition, OptionalLong> formerly =
                 before.partitions().stream().collect(Collectors.toMap(Partition::topicPartition, Partition::committed));
-        Map<String, List<TopicPartition>> stuck = now.partitions().stream()
+        Map<String, List<Partition>> stuck = now.partitions().stream()
                 .filter(partition -> partition.memberId().isPresent()
                         && isBehind(partition)
                         && partition.committed().equals(formerly.get(partition.topicPartition())))
-                .collect(Collectors.groupingBy(
-                        partition -> partition.memberId().orElseThrow(),
-                        Collectors.mapping(Partition::topicPartition, Collectors.toList())));
+                .sorted(Comparator.comparing(
+                                (Partition partition) -> partition.lagTime().orElse(Duration.ZERO))
+                        .reversed())
+                .collect(Collectors.groupingBy(partition -> partition.memberId().orElseThrow()));
         Map<String, GroupDescription.Member> members = now.members().stream()
                 .collect(Collectors.toMap(GroupDescription.Member::memberId, Function.identity()));
         stuck.forEach((id, partitions) -> findings.add(new Finding(
-                "stands still in " + Amount.some(partitions) + ": records wait, and member " + id
+                "stands still in "
+                        + Amount.some(partitions.stream()
+                                .map(GroupFindings::standstill)
+                                .toList()) + ": member " + id
                         + (members.containsKey(id) ? " at " + members.get(id).host() : "")
-                        + " has committed nothing for " + passed.toSeconds() + " s",
+                        + " committed nothing there in the " + passed.toSeconds() + " s of this check",
                 "look at that consumer: it is busy with a record, or does not commit")));
+    }
+
+    /** The partition with its committed offset, and the age of the record that waits there. */
+    private static String standstill(Partition partition) {
+        return partition.topicPartition()
+                + (partition.committed().isPresent()
+                        ? " at offset " + partition.committed().getAsLong()
+                        : "")
+                + partition
+                        .lagTime()
+                        .map(age -> " (the next record has waited " + Amount.of(age) + ")")
+                        .orElse("");
     }
 
     private void addSilentLeaders() {

@@ -1,6 +1,7 @@
 package io.lograft.cli.local;
 
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.Patience;
 import io.lograft.cli.security.SecurityDirectory;
 import io.lograft.client.Credentials;
 import io.lograft.model.Amount;
@@ -12,7 +13,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
@@ -29,6 +32,7 @@ public final class LocalCluster {
     private static final String KAFKA_PORT = "kafka.port";
     private static final long POLL_MS = 20;
     private static final long READY_POLL_MS = 50;
+    private static final Duration PROGRESS_LOOK = Duration.ofSeconds(5);
     private static final int LAST_WORDS = 5;
     private static final int TRACE_LINES = 300;
 
@@ -168,7 +172,11 @@ public final class LocalCluster {
         return addresses.isEmpty() ? Optional.empty() : Optional.of(String.join(",", addresses));
     }
 
-    /** Starts the brokers that do not run, and returns once all brokers are ready; says which of them it started. */
+    /**
+     * Starts the brokers that do not run, and returns once all brokers are ready; says which of them it started.
+     *
+     * @param timeout how long to wait while no broker makes progress
+     */
     public List<Integer> start(Duration timeout) throws IOException, InterruptedException {
         List<Integer> started = new ArrayList<>();
         for (int id : layout.brokerIds()) {
@@ -316,7 +324,9 @@ public final class LocalCluster {
     }
 
     private void awaitReady(List<Integer> brokerIds, Duration timeout) throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + timeout.toNanos();
+        Patience patience = new Patience(timeout);
+        Patience nextLook = new Patience(PROGRESS_LOOK);
+        Map<Integer, StartProgress> starts = new HashMap<>();
         Queue<Integer> waiting = new ArrayDeque<>(brokerIds);
         while (true) {
             // Each probe takes CPU time from the starting brokers, so only the first that is not ready gets one.
@@ -331,17 +341,35 @@ public final class LocalCluster {
                     throw new CliFailure("UNAVAILABLE", "broker " + id + " ended while it started: " + lastOutput(id));
                 }
             }
-            if (System.nanoTime() > deadline) {
+            if (nextLook.isOver()) {
+                if (observe(waiting, starts)) {
+                    patience.renew();
+                }
+                nextLook.renew();
+            }
+            if (patience.isOver()) {
                 int late = waiting.element();
                 String state =
                         ReadyProbe.state(ReadyProbe.loopback(layout.ports().http(late)));
                 throw new CliFailure(
                         "UNAVAILABLE",
-                        "broker " + late + " is not ready after " + timeout.toSeconds() + " s (" + state
-                                + "); its output is in " + layout.outputFile(late));
+                        "broker " + late + " is not ready, and has made no progress for " + timeout.toSeconds() + " s ("
+                                + state + "); its output is in " + layout.outputFile(late));
             }
             Thread.sleep(READY_POLL_MS);
         }
+    }
+
+    /** True if any of the brokers has made progress, for which the others may be waiting. */
+    private boolean observe(Queue<Integer> waiting, Map<Integer, StartProgress> starts) throws IOException {
+        boolean isProgress = false;
+        for (int id : waiting) {
+            String state = ReadyProbe.state(ReadyProbe.loopback(layout.ports().http(id)));
+            Duration cpu = process(id).map(StartProgress::cpuOf).orElse(Duration.ZERO);
+            isProgress |=
+                    starts.computeIfAbsent(id, first -> new StartProgress()).observe(state, cpu);
+        }
+        return isProgress;
     }
 
     /** Waits until the broker's process has ended, and kills it when the time is over. */

@@ -15,6 +15,8 @@ import java.nio.charset.StandardCharsets;
  * it must not keep the port from the broker afterwards.
  */
 public final class ReadyProbe {
+    static final String NO_ANSWER = "its HTTP port does not answer";
+
     private static final int TIMEOUT_MS = 1000;
     private static final int STATUS_LINE_BYTES = 12; // "HTTP/1.1 200"
     private static final int ANSWER_BYTES_MAX = 4096;
@@ -70,7 +72,7 @@ public final class ReadyProbe {
                     .findFirst()
                     .orElse("its HTTP port gives no reason");
         } catch (IOException e) {
-            return "its HTTP port does not answer: " + e.getMessage();
+            return NO_ANSWER;
         }
     }
 

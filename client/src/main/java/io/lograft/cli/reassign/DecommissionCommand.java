@@ -3,6 +3,7 @@ package io.lograft.cli.reassign;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Json;
+import io.lograft.cli.Patience;
 import io.lograft.client.Admin;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
@@ -67,9 +68,10 @@ public final class DecommissionCommand extends ReassignVerb {
             throw wrongUsage("--timeout " + timeoutSeconds + " is not 1 second or more");
         }
         Admin admin = cluster.admin();
+        leaving(admin.describeCluster()); // A cluster that cannot be reached at all is not waited for.
         moveAway(context, admin, options);
         if (!leaving(admin.describeCluster()).isFenced()) {
-            admin.drainBroker(brokerId);
+            Patience.throughOutage(() -> admin.drainBroker(brokerId));
             moveAway(context, admin, options); // Replicas may have been made on the broker before it drained.
         }
         printResult(context, admin.describeCluster());
@@ -88,15 +90,17 @@ public final class DecommissionCommand extends ReassignVerb {
         long startNs = System.nanoTime();
         try (MoveProgress progress = new MoveProgress("decommission broker " + brokerId, context.err())) {
             while (true) {
-                ClusterDescription cluster = admin.describeCluster();
-                List<TopicDescription> topics = Moves.topics(admin);
+                ClusterDescription cluster = Patience.throughOutage(admin::describeCluster);
+                List<TopicDescription> topics = Patience.throughOutage(() -> Moves.topics(admin));
                 DecommissionPlan plan = checked(cluster, topics);
                 if (!plan.targets().isEmpty()) {
                     begin(admin, plan, options);
                 } else if (topics.stream().allMatch(this::hasNoReplicaOnBroker)) {
                     return;
                 }
-                progress.show(Moves.underWay(admin, partition -> hasReplicaOnBroker(topics, partition)), cluster);
+                List<Move> moves = Patience.throughOutage(
+                        () -> Moves.underWay(admin, partition -> hasReplicaOnBroker(topics, partition)));
+                progress.show(moves, cluster);
                 checkTime(startNs, topics);
             }
         }

@@ -118,11 +118,8 @@ final class ExecuteCommand extends ReassignVerb {
     static void await(CliContext context, Lograft cluster, Map<TopicPartition, List<Integer>> targets)
             throws InterruptedException {
         try (MoveProgress progress = new MoveProgress("reassign", context.err())) {
-            List<Move> moves = Moves.underWay(cluster.admin(), targets::containsKey);
-            while (!moves.isEmpty()) {
-                progress.show(moves, cluster.admin().describeCluster());
-                moves = Moves.underWay(cluster.admin(), targets::containsKey);
-            }
+            progress.await(
+                    cluster.admin(), Moves.underWay(cluster.admin(), targets::containsKey), targets::containsKey);
         }
         List<TopicPartition> others = targets.keySet().stream().toList();
         Map<TopicPartition, List<Integer>> now = settled(cluster, others);

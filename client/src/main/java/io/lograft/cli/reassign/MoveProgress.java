@@ -1,12 +1,16 @@
 package io.lograft.cli.reassign;
 
+import io.lograft.cli.Patience;
 import io.lograft.cli.Terminal;
+import io.lograft.client.Admin;
 import io.lograft.client.ClusterDescription;
 import io.lograft.model.Amount;
+import io.lograft.model.TopicPartition;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarBuilder;
 
@@ -28,6 +32,15 @@ final class MoveProgress implements AutoCloseable {
     MoveProgress(String task, PrintStream err) {
         this.task = task;
         this.err = err;
+    }
+
+    /** Shows these moves until all have ended. */
+    void await(Admin admin, List<Move> begun, Predicate<TopicPartition> isAsked) throws InterruptedException {
+        List<Move> moves = begun;
+        while (!moves.isEmpty()) {
+            show(moves, Patience.throughOutage(admin::describeCluster));
+            moves = Patience.throughOutage(() -> Moves.underWay(admin, isAsked));
+        }
     }
 
     /** Shows the remaining moves, and waits a moment before the next look, longer from time to time. */

@@ -54,11 +54,9 @@ final class StatusCommand extends ReassignVerb {
         List<Move> moves = Moves.underWay(cluster.admin(), isAsked);
         if (isWaiting) {
             try (MoveProgress progress = new MoveProgress("reassign", context.err())) {
-                while (!moves.isEmpty()) {
-                    progress.show(moves, cluster.admin().describeCluster());
-                    moves = Moves.underWay(cluster.admin(), isAsked);
-                }
+                progress.await(cluster.admin(), moves, isAsked);
             }
+            moves = List.of();
         }
         Map<TopicPartition, List<Integer>> checked = new LinkedHashMap<>(wanted);
         checked.keySet().removeIf(isAsked.negate());

@@ -2,6 +2,7 @@ package io.lograft.cli.storage;
 
 import io.lograft.cli.CliContext;
 import io.lograft.cli.Json;
+import io.lograft.cli.Patience;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.storage.LogDirectories;
@@ -79,7 +80,9 @@ final class MoveDirectoryCommand implements Callable<Integer> {
     private LogDirectories.Move await(CliContext context, Lograft cluster) throws InterruptedException {
         long told = System.nanoTime();
         while (true) {
-            List<LogDirectories.Move> own = cluster.admin().describeLogDirectories(broker).moves().stream()
+            LogDirectories directories =
+                    Patience.throughOutage(() -> cluster.admin().describeLogDirectories(broker));
+            List<LogDirectories.Move> own = directories.moves().stream()
                     .filter(move -> move.topic().equals(topic) && move.partition() == partition)
                     .toList();
             if (own.isEmpty()) {

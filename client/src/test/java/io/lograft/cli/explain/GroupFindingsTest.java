@@ -37,7 +37,7 @@ class GroupFindingsTest {
                 OptionalLong.of(committed),
                 OptionalLong.of(100),
                 OptionalLong.of(100 - committed),
-                Optional.empty(),
+                Optional.of(Duration.ofMinutes(10)),
                 isOwned ? Optional.of("m-1") : Optional.empty(),
                 Optional.empty());
     }
@@ -60,8 +60,9 @@ class GroupFindingsTest {
     void aMemberThatCommitsNothingIsNamed() {
         GroupDescription stuck = group("Stable", true, read(40, true));
         assertThat(explained(stuck, stuck, 0))
-                .containsExactly("stands still in orders-0: records wait, and member m-1 at 10.0.0.7 has committed"
-                        + " nothing for 5 s");
+                .containsExactly(
+                        "stands still in orders-0 at offset 40 (the next record has waited 10 min): member m-1 at"
+                                + " 10.0.0.7 committed nothing there in the 5 s of this check");
     }
 
     @Test

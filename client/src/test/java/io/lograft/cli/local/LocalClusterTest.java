@@ -100,8 +100,9 @@ class LocalClusterTest {
         Files.writeString(directory.resolve("broker-2/log/unready"), "it recovers its logs\n");
         assertThatThrownBy(() -> cluster.start(Duration.ZERO))
                 .isInstanceOf(CliFailure.class)
-                .hasMessageStartingWith("broker 2 is not ready after 0 s (it recovers its logs); its output is in "
-                        + directory.resolve("broker-2"));
+                .hasMessageStartingWith(
+                        "broker 2 is not ready, and has made no progress for 0 s (it recovers its logs); its output is in "
+                                + directory.resolve("broker-2"));
     }
 
     @Test

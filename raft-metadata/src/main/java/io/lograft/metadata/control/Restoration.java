@@ -26,6 +26,9 @@ public final class Restoration {
     /** Far more than a cluster uses of indexes or producer ids. */
     private static final long NUMBERS_PER_SECOND = 100_000;
 
+    /** In 2023, before any restore. A cluster that was never restored does not reach such an index. */
+    private static final long EARLIEST_SECONDS = 100_000_000;
+
     private Restoration() {}
 
     /**
@@ -46,6 +49,20 @@ public final class Restoration {
                             records.add(leaderless(partition, seconds).toRecord(topic.id())));
         }
         return old.apply(index, records);
+    }
+
+    /**
+     * True if partitions have had no leader since a restore. Such a partition still has the epoch that the restore gave
+     * it, which the index tells, too, as both come from the same second.
+     */
+    public static boolean awaitsResume(ClusterImage image) {
+        long seconds = image.index() / NUMBERS_PER_SECOND;
+        return seconds >= EARLIEST_SECONDS
+                && image.topics().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .anyMatch(partition -> !partition.hasLeader()
+                                && partition.leaderEpoch() == seconds
+                                && partition.lastUncleanEpoch() < seconds);
     }
 
     private static BrokerImage fenced(BrokerImage broker, long index) {

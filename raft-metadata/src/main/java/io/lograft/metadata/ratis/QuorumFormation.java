@@ -16,6 +16,8 @@ import java.util.Map;
  * <p>Each voter remembers one formation for good, so two different ones can never both have a majority.
  */
 public final class QuorumFormation {
+    /** Begins the reason of a voter that waits for the others to form a new quorum. */
+    public static final String FORMING = "the quorum forms once all voters are up";
 
     /**
      * A voter's report about itself.
@@ -86,7 +88,7 @@ public final class QuorumFormation {
         }
         return missing.isEmpty()
                 ? new Outcome.Formed(Voter.sorted(voters))
-                : new Outcome.Waiting("the quorum forms once all voters are up; no answer yet from " + missing);
+                : new Outcome.Waiting(FORMING + "; no answer yet from " + missing);
     }
 
     private static Outcome join(Voter self, Report report) {
@@ -115,6 +117,6 @@ public final class QuorumFormation {
 
     /** The operator's instructions for a voter that has lost its directory. */
     public static String replacement(BrokerId broker) {
-        return "To replace it: lograft metadata remove-voter " + broker + ", then lograft metadata add-voter " + broker;
+        return "To replace it: lograft metadata replace-voter " + broker;
     }
 }

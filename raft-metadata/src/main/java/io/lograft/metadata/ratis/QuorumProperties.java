@@ -55,6 +55,8 @@ final class QuorumProperties {
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, ms(timings.firstElectionMinMs()));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, ms(timings.firstElectionMaxMs()));
         RaftServerConfigKeys.Rpc.setSlownessTimeout(properties, ms(15_000));
+        // A new voter loads its classes before its first answer, which takes seconds on a busy machine.
+        RaftServerConfigKeys.setStagingTimeout(properties, ms(10_000));
         RaftServerConfigKeys.Notification.setNoLeaderTimeout(properties, ms(15_000));
         // A leader that lost its majority for a moment may stand again soon: the others may be the slow ones.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, ms(2_000));

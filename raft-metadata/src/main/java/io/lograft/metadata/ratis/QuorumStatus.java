@@ -20,7 +20,7 @@ public record QuorumStatus(
         long snapshotIndex,
         List<VoterStatus> voters) {
     /** A voter that is silent for this long counts as gone; each answers the leader several times a second. */
-    private static final long SILENT_MS_MAX = 2_000;
+    public static final long SILENT_MS_MAX = 2_000;
 
     /**
      * One voter.

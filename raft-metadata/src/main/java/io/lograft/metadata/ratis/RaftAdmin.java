@@ -27,6 +27,8 @@ import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
 import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
 import org.apache.ratis.server.RaftServer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The requests to a Raft server besides commands: another leader, other members, a checkpoint. Each request has a time
@@ -34,6 +36,7 @@ import org.apache.ratis.server.RaftServer;
  * threads.
  */
 final class RaftAdmin {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftAdmin.class);
     private static final long CHECKPOINT_TIMEOUT_MS = 5_000;
 
     private final RaftServer server;
@@ -134,23 +137,32 @@ final class RaftAdmin {
             return CommandReply.OK;
         }
         Throwable root = cause instanceof CompletionException && cause.getCause() != null ? cause.getCause() : cause;
-        ErrorCode code = switch (root) {
-            case NotLeaderException deposed -> ErrorCode.NOT_CONTROLLER;
-            case LeaderNotReadyException notReady -> ErrorCode.CONTROLLER_UNAVAILABLE;
-            case LeaderSteppingDownException handingOver -> ErrorCode.CONTROLLER_UNAVAILABLE;
-            case ReconfigurationInProgressException busy -> ErrorCode.VOTER_CHANGE_IN_PROGRESS;
-            case ReconfigurationTimeoutException late -> ErrorCode.VOTER_NOT_CAUGHT_UP;
-            case TransferLeadershipException refused -> ErrorCode.VOTER_NOT_CAUGHT_UP;
-            case RejectedExecutionException closed -> ErrorCode.UNAVAILABLE;
-            case TimeoutException late -> ErrorCode.OUTCOME_UNKNOWN;
-            default -> ErrorCode.OUTCOME_UNKNOWN;
-        };
-        String why = root instanceof TimeoutException ? "no answer in time" : firstLine(root);
-        return CommandReply.refused(code, what + ": " + why);
+        LOG.info("{}: {}", what, root.toString());
+        CommandReply refusal = refusal(root);
+        return CommandReply.refused(refusal.error(), what + ": " + refusal.message());
     }
 
-    private static String firstLine(Throwable cause) {
-        String text = cause.getMessage() == null ? cause.toString() : cause.getMessage();
-        return text.lines().findFirst().orElse(text);
+    /** Says why in an operator's words; those of Ratis are in the log. */
+    static CommandReply refusal(Throwable cause) {
+        return switch (cause) {
+            case NotLeaderException deposed ->
+                CommandReply.refused(ErrorCode.NOT_CONTROLLER, "this broker is no longer the controller");
+            case LeaderNotReadyException notReady ->
+                CommandReply.refused(ErrorCode.CONTROLLER_UNAVAILABLE, "the controller was only just elected");
+            case LeaderSteppingDownException handingOver ->
+                CommandReply.refused(ErrorCode.CONTROLLER_UNAVAILABLE, "the controller is handing over");
+            case ReconfigurationInProgressException busy ->
+                CommandReply.refused(ErrorCode.VOTER_CHANGE_IN_PROGRESS, "another change of the voters is under way");
+            case ReconfigurationTimeoutException late ->
+                CommandReply.refused(
+                        ErrorCode.VOTER_NOT_CAUGHT_UP,
+                        "the new voter does not answer the controller; check that its Raft port can be reached, and try again");
+            case TransferLeadershipException refused ->
+                CommandReply.refused(ErrorCode.VOTER_NOT_CAUGHT_UP, "the election was not won in time; try again");
+            case RejectedExecutionException closed ->
+                CommandReply.refused(ErrorCode.UNAVAILABLE, "the broker is stopping");
+            case TimeoutException late -> CommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "no answer in time");
+            default -> CommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "the controller's log has the cause");
+        };
     }
 }

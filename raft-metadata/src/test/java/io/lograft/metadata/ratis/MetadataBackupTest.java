@@ -3,7 +3,10 @@ package io.lograft.metadata.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.metadata.command.ElectionKind;
+import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.control.MetadataControl;
 import io.lograft.metadata.control.MetadataWorld;
 import io.lograft.metadata.control.Restoration;
 import io.lograft.metadata.image.ClusterImage;
@@ -14,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,5 +77,36 @@ class MetadataBackupTest {
 
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(metadata)))
                 .isEqualTo("rwx------");
+    }
+
+    @Test
+    void restoredMetadataAwaitAResumeUntilEachPartitionHasHadALeader() {
+        assertThat(Restoration.awaitsResume(world.image())).isFalse();
+        ClusterImage image = Restoration.of(world.image(), 1_800_000_000_000L);
+        BrokerId broker = new BrokerId(1);
+        List<PartitionId> both = List.of(partition, new PartitionId(partition.topic(), 1));
+        MetadataCommand letIn = new MetadataCommand.UnfenceBroker(
+                image.broker(broker).orElseThrow().ref(),
+                both.stream()
+                        .map(id -> new LostReplica(id, LostReplica.Cause.DISK, 0, 9))
+                        .toList());
+        image = after(image, letIn);
+        assertThat(Restoration.awaitsResume(image)).isTrue();
+
+        image = after(image, new MetadataCommand.ElectLeaders(both, ElectionKind.UNCLEAN));
+        assertThat(image.offlineCount()).isZero();
+        image = after(
+                image,
+                new MetadataCommand.FenceBrokers(
+                        List.of(image.broker(broker).orElseThrow().ref())));
+        assertThat(image.offlineCount()).isEqualTo(2);
+        assertThat(Restoration.awaitsResume(image))
+                .as("offline for another reason")
+                .isFalse();
+    }
+
+    private static ClusterImage after(ClusterImage image, MetadataCommand command) {
+        long index = image.index() + 1;
+        return image.apply(index, MetadataControl.decide(image, index, command).records());
     }
 }

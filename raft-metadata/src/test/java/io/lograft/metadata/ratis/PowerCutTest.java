@@ -103,7 +103,7 @@ final class PowerCutTest {
         assertThat(RaftLogFiles.damage(dir, dir.resolve("raft"), new BrokerId(2))
                         .orElseThrow())
                 .hasMessageContaining("is damaged in the middle of " + file)
-                .hasMessageContaining("lograft metadata remove-voter 2");
+                .hasMessageContaining("lograft metadata replace-voter 2");
     }
 
     @Test

@@ -58,15 +58,14 @@ final class QuorumFormationTest {
         assertThat(QuorumFormation.decide(voter(1, "9"), ADDRESSES, reports))
                 .isInstanceOfSatisfying(
                         Outcome.Outside.class,
-                        outside -> assertThat(outside.reason())
-                                .contains("votes are lost", "metadata remove-voter 1", "metadata add-voter 1"));
+                        outside -> assertThat(outside.reason()).contains("votes are lost", "metadata replace-voter 1"));
         Map<BrokerId, Report> without = Map.of(new BrokerId(2), new Report(TWO, List.of(TWO, THREE), List.of()));
         assertThat(QuorumFormation.decide(ONE, ADDRESSES, without))
                 .isInstanceOfSatisfying(
                         Outcome.Outside.class,
                         outside -> assertThat(outside.reason())
                                 .contains("not one of the voters", "metadata add-voter 1")
-                                .doesNotContain("remove-voter"));
+                                .doesNotContain("replace-voter"));
     }
 
     @Test
@@ -77,7 +76,7 @@ final class QuorumFormationTest {
         assertThat(QuorumFormation.decide(voter(1, "9"), ADDRESSES, reports))
                 .isInstanceOfSatisfying(
                         Outcome.Outside.class,
-                        outside -> assertThat(outside.reason()).doesNotContain("remove-voter"));
+                        outside -> assertThat(outside.reason()).doesNotContain("replace-voter"));
     }
 
     @Test

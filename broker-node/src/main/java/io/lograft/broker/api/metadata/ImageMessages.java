@@ -91,7 +91,7 @@ public final class ImageMessages {
         return description.build();
     }
 
-    private static List<Integer> numbers(List<BrokerId> ids) {
+    static List<Integer> numbers(List<BrokerId> ids) {
         return ids.stream().map(BrokerId::value).toList();
     }
 }

@@ -2,7 +2,10 @@ package io.lograft.broker.api.metadata;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.lograft.broker.insight.UnreachableLeaders;
+import io.lograft.broker.insight.VoterShortage;
 import io.lograft.broker.service.ClusterState;
+import io.lograft.metadata.control.Restoration;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -52,13 +55,18 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
     @Override
     public void describeCluster(DescribeClusterRequest request, StreamObserver<DescribeClusterResponse> client) {
         ClusterImage image = state.image();
+        VoterShortage shortage = VoterShortage.of(state.configuredVoters(), state.voters(), image);
         DescribeClusterResponse.Builder response = DescribeClusterResponse.newBuilder()
                 .setClusterId(image.clusterId())
                 .setAnsweredBy(state.self().value())
                 .setControllerId(state.controller().map(BrokerId::value).orElse(-1))
                 .setMetadataVersion(image.metadataVersion())
                 .setMetadataIndex(image.index())
-                .addAllVoters(state.voters().stream().map(BrokerId::value).toList())
+                .addAllVoters(ImageMessages.numbers(state.voters()))
+                .setWantedVoterCount(shortage.wantedCount())
+                .addAllMissingVoters(ImageMessages.numbers(shortage.missing()))
+                .addAllUnreachableLeaders(ImageMessages.numbers(UnreachableLeaders.of(image)))
+                .setAwaitsResume(Restoration.awaitsResume(image))
                 .setTopicCount(image.topicCount())
                 .setPartitionCount(image.partitionCount())
                 .setUnderReplicatedPartitions(image.underReplicatedCount())

@@ -3,8 +3,10 @@ package io.lograft.broker.api.quorum;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.service.quorum.QuorumReader;
 import io.lograft.broker.service.quorum.QuorumView;
+import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.metadata.ratis.Voter;
 import io.lograft.metadata.ratis.VoterAddress;
+import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.AddVoterRequest;
 import io.lograft.proto.v1.ChangeQuorumResponse;
@@ -14,8 +16,10 @@ import io.lograft.proto.v1.DescribeQuorumRequest;
 import io.lograft.proto.v1.DescribeQuorumResponse;
 import io.lograft.proto.v1.RemoveVoterRequest;
 import io.lograft.proto.v1.TransferMetadataLeadershipRequest;
+import io.lograft.proto.v1.VoterState;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.RemoteError;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -30,10 +34,18 @@ public final class QuorumAdmin {
         CompletableFuture<ChangeVotersResponse> change(ChangeVotersRequest.Builder change);
     }
 
+    /** Asks a broker which voter its metadata directory makes it. */
+    public interface VoterIdentities {
+        /** Empty if the broker is down, does not answer, or has no such directory. Never fails. */
+        CompletableFuture<Optional<Voter>> ask(BrokerId broker);
+    }
+
     private final QuorumReader reader;
+    private final VoterIdentities identities;
     private final VoterChanger changer;
 
-    public QuorumAdmin(QuorumReader reader, VoterChanger changer) {
+    public QuorumAdmin(QuorumReader reader, VoterIdentities identities, VoterChanger changer) {
+        this.identities = identities;
         this.reader = reader;
         this.changer = changer;
     }
@@ -47,9 +59,38 @@ public final class QuorumAdmin {
                 client.onError(GrpcErrors.exception(ErrorCode.CONTROLLER_UNAVAILABLE, reader.whyUnknown()));
                 return;
             }
-            client.onNext(QuorumMessages.toProto(view.get()));
-            client.onCompleted();
+            DescribeQuorumResponse plain = QuorumMessages.toProto(view.get());
+            // A broker that asks for the leader's view looks at the silent voters itself.
+            var unused = (request.getOwnViewOnly() ? CompletableFuture.completedFuture(plain) : withCauses(plain))
+                    .thenAccept(response -> {
+                        client.onNext(response);
+                        client.onCompleted();
+                    });
         });
+    }
+
+    private CompletableFuture<DescribeQuorumResponse> withCauses(DescribeQuorumResponse quorum) {
+        List<CompletableFuture<VoterState>> voters =
+                quorum.getVotersList().stream().map(this::withCause).toList();
+        return CompletableFuture.allOf(voters.toArray(CompletableFuture[]::new))
+                .thenApply(done -> quorum.toBuilder()
+                        .clearVoters()
+                        .addAllVoters(
+                                voters.stream().map(CompletableFuture::join).toList())
+                        .build());
+    }
+
+    /** The leader cannot tell a voter that is down from one whose broker came back with an empty disk. */
+    private CompletableFuture<VoterState> withCause(VoterState voter) {
+        if (voter.getSilentMs() <= QuorumStatus.SILENT_MS_MAX) {
+            return CompletableFuture.completedFuture(voter);
+        }
+        return identities
+                .ask(new BrokerId(voter.getBrokerId()))
+                .thenApply(now -> voter.toBuilder()
+                        .setHasNewDirectory(
+                                now.isPresent() && !now.get().directoryId().equals(voter.getDirectoryId()))
+                        .build());
     }
 
     /** Makes a broker a voter. */

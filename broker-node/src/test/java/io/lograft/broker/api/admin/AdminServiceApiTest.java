@@ -47,6 +47,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class AdminServiceApiTest {
@@ -60,7 +61,11 @@ final class AdminServiceApiTest {
             cluster,
             cluster,
             DEFAULTS,
-            new QuorumAdmin(new QuorumReader(new Facts(), broker -> Optional.empty()), this::change),
+            new QuorumAdmin(
+                    new QuorumReader(new Facts(), broker -> Optional.empty()),
+                    broker -> CompletableFuture.completedFuture(Optional.of(new Voter(
+                            VoterAddress.parse("1@a:7401"), broker.value() == 2 ? "ba9876543210" : "0123456789ab"))),
+                    this::change),
             new LeadershipOperations(cluster, cluster, new PartitionChanges(cluster, cluster), new FencingHistory()),
             new AssignmentOperations(new PartitionChanges(cluster, cluster)),
             new RecordDeletions(
@@ -215,6 +220,19 @@ final class AdminServiceApiTest {
         RecordingClient<DescribeQuorumResponse> client = new RecordingClient<>();
         api.describeQuorum(DescribeQuorumRequest.getDefaultInstance(), client);
         assertThat(client.error.code()).isEqualTo(ErrorCode.CONTROLLER_UNAVAILABLE);
+    }
+
+    @Test
+    void aSilentVoterIsAskedWhetherItHasANewDirectory() {
+        List<QuorumStatus.VoterStatus> voters = Stream.of("1@a:7401", "2@b:7401", "3@c:7401")
+                .map(address -> new QuorumStatus.VoterStatus(status(address, 9).voter(), 9, 9, 60_000))
+                .toList();
+        quorum = Optional.of(new QuorumStatus(cluster.controller(), 3, 9, 9, -1, voters));
+        RecordingClient<DescribeQuorumResponse> client = new RecordingClient<>();
+        api.describeQuorum(DescribeQuorumRequest.getDefaultInstance(), client);
+        assertThat(client.only().getVotersList())
+                .extracting(VoterState::getHasNewDirectory)
+                .containsExactly(false, true, false);
     }
 
     private static QuorumStatus.VoterStatus status(String address, long matchIndex) {

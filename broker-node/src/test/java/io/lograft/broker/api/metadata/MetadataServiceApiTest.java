@@ -316,4 +316,12 @@ final class MetadataServiceApiTest {
         loop.execute(() -> done.complete(null));
         done.join();
     }
+
+    @Test
+    void aConfiguredVoterThatDoesNotVoteIsNamed() {
+        RecordingClient<DescribeClusterResponse> client = new RecordingClient<>();
+        api.describeCluster(DescribeClusterRequest.getDefaultInstance(), client);
+        assertThat(client.only().getWantedVoterCount()).isEqualTo(3);
+        assertThat(client.only().getMissingVotersList()).containsExactly(3);
+    }
 }
