@@ -24,8 +24,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Takes batches of another log into the partitions that this broker leads, at the offsets that they have. Each is
- * appended only where the log ends at its offset; the leader decides that, so nothing can come in between. Safe for use
+ * Takes batches of another log into the partitions that this broker leads, at the offsets that they have. The leader
+ * appends a request only where the log ends at its first offset, and the first refusal ends the request. Safe for use
  * by several threads.
  */
 public final class OffsetAppends {
@@ -90,8 +90,9 @@ public final class OffsetAppends {
             return;
         }
         Replies replies = new Replies(batches.size(), batches.getLast().nextOffset(), reply);
+        List<ProduceWork> works = new ArrayList<>();
         for (RecordBatch batch : batches) {
-            ProduceWork work = new ProduceWork(
+            works.add(new ProduceWork(
                     batch.bytes(),
                     batch.header(),
                     RequiredAcks.ALL,
@@ -101,11 +102,10 @@ public final class OffsetAppends {
                     SentSequences.NONE,
                     batch.baseOffset(),
                     (outcome, appendTimeMs) -> replies.take(outcome),
-                    () -> {});
-            if (!partition.produce(work)) {
-                replies.take(new ProduceOutcome.Refused(
-                        ErrorCode.BUSY, "the loop of " + partition.name() + " has too much to do"));
-            }
+                    () -> {}));
+        }
+        if (!partition.produceTogether(works)) {
+            reply.accept(stopped(ErrorCode.BUSY, "the loop of " + partition.name() + " has too much to do"));
         }
     }
 

@@ -4,18 +4,21 @@ import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.migration.files.GroupOffsetsLog;
 import io.lograft.cli.perf.PerfProgress;
-import io.lograft.client.Consumer;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.TopicListing;
+import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionService;
@@ -26,6 +29,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -79,6 +83,12 @@ final class ImportCommand implements Callable<Integer> {
                     "Take what there is where files are damaged or missing. Default: say what is, and take nothing.")
     private boolean isIncomplete;
 
+    @Option(
+            names = "--allow-deletion",
+            description = "Import records that retention will delete soon afterwards. Default: refuse them, unless"
+                    + " --config gives that retention.")
+    private boolean isDeletionAllowed;
+
     @Option(names = "--dry-run", description = "Show what there is to take, and change nothing.")
     private boolean isDryRun;
 
@@ -92,7 +102,7 @@ final class ImportCommand implements Callable<Integer> {
                 Lograft cluster = context.connect()) {
             ImportReport report = new ImportReport(context);
             List<TopicImport> topics = chosen(source).stream()
-                    .map(topic -> new TopicImport(cluster.admin(), topic))
+                    .map(topic -> new TopicImport(cluster, topic, configs))
                     .toList();
             source.notes().forEach(report::note);
             source.gaps().stream()
@@ -105,23 +115,32 @@ final class ImportCommand implements Callable<Integer> {
                                 + " brokers; let one that crashed start and stop once; or take what there is with"
                                 + " --incomplete");
             }
-            compare(cluster, topics);
+            if (!isDryRun) {
+                awaitVersion(cluster);
+            }
+            Map<String, String> defaults = retentionDefaults(cluster, report);
+            compare(cluster, topics, defaults);
+            noteSettings(source, topics, report);
+            List<String> losses = checkRetention(topics, defaults, report);
             if (isDryRun) {
-                report.plan(topics, source.groups());
+                report.plan(topics, groups(source, topics));
+            }
+            if (!losses.isEmpty() && !isDeletionAllowed) {
+                throw new CliFailure(
+                        "INVALID_CONFIG",
+                        "retention would delete imported records of " + Amount.of(losses.size(), "topic")
+                                + ", see above; nothing was written. Keep them with --config, such as --config"
+                                + " retention.ms=-1, or accept that with --allow-deletion");
+            }
+            if (isDryRun) {
                 return 0;
             }
-            awaitVersion(cluster);
             for (TopicImport topic : topics) {
                 topic.create(replicationFactor);
             }
             write(cluster, topics, report);
-            if (!source.hasSettings()) {
-                report.note(
-                        "the settings of the topics are in none of the directories (a Kafka with ZooKeeper keeps them"
-                                + " there, others in __cluster_metadata-0); they have the defaults of this cluster"
-                                + (configs.isEmpty() ? "" : " and those given"));
-            }
-            commit(cluster, source, topics, report);
+            GroupImport groups = new GroupImport(cluster);
+            groups(source, topics).forEach((group, offsets) -> report.group(groups.run(group, offsets)));
             report.print();
             return report.isWhole() ? 0 : 1;
         }
@@ -141,6 +160,44 @@ final class ImportCommand implements Callable<Integer> {
         }
     }
 
+    private static Map<String, String> retentionDefaults(Lograft cluster, ImportReport report) {
+        int broker = cluster.admin().describeCluster().answeredBy();
+        try {
+            return ImportRetention.defaults(cluster.admin().operations().brokerSettings(broker));
+        } catch (LograftException e) {
+            if (e.code().isRetriable()) {
+                throw e;
+            }
+            report.note("this cluster's default retention is assumed to be 7 days: " + e.getMessage());
+            return ImportRetention.STANDARD;
+        }
+    }
+
+    private void noteSettings(KafkaSource source, List<TopicImport> topics, ImportReport report) {
+        excluded.stream()
+                .filter(name -> !source.topics().containsKey(name))
+                .forEach(name -> report.note("--exclude " + name + " names no topic in these directories"));
+        topics.forEach(topic -> topic.notes().forEach(report::note));
+        if (!source.hasSettings()) {
+            report.note("the settings of the topics are in none of the directories (a Kafka with ZooKeeper keeps them"
+                    + " there, others in __cluster_metadata-0); they have the defaults of this cluster"
+                    + (configs.isEmpty() ? "" : " and those given"));
+        }
+    }
+
+    /** Reports the retention of each topic, and returns the losses that no option has asked for. */
+    private static List<String> checkRetention(
+            List<TopicImport> topics, Map<String, String> defaults, ImportReport report) throws IOException {
+        List<String> losses = new ArrayList<>();
+        for (TopicImport topic : topics) {
+            ImportRetention retention = topic.retention(defaults);
+            report.retention(topic.source().name(), retention);
+            topic.unaskedLoss(retention, Instant.now()).ifPresent(losses::add);
+        }
+        losses.forEach(report::note);
+        return losses;
+    }
+
     private List<SourceTopic> chosen(KafkaSource source) {
         for (String name : only) {
             if (!source.topics().containsKey(name)) {
@@ -157,7 +214,8 @@ final class ImportCommand implements Callable<Integer> {
     }
 
     /** Finds out how far all topics are, before anything is written. */
-    private static void compare(Lograft cluster, List<TopicImport> topics) throws IOException {
+    private static void compare(Lograft cluster, List<TopicImport> topics, Map<String, String> defaults)
+            throws IOException {
         List<String> present =
                 cluster.admin().listTopics().stream().map(TopicListing::name).toList();
         List<String> both = topics.stream()
@@ -168,11 +226,8 @@ final class ImportCommand implements Callable<Integer> {
         if (!both.isEmpty()) {
             cluster.admin().describeTopics(both).forEach(topic -> described.put(topic.name(), topic));
         }
-        try (Consumer consumer = cluster.consumer()) {
-            TailCheck tails = new TailCheck(consumer);
-            for (TopicImport topic : topics) {
-                topic.compare(described.get(topic.source().name()), tails);
-            }
+        for (TopicImport topic : topics) {
+            topic.compare(described.get(topic.source().name()), defaults);
         }
     }
 
@@ -190,7 +245,7 @@ final class ImportCommand implements Callable<Integer> {
             for (Map.Entry<Integer, PartitionSource> partition :
                     source.partitions().entrySet()) {
                 TopicPartition name = new TopicPartition(source.name(), partition.getKey());
-                PartitionImport part = new PartitionImport(cluster.admin(), name, partition.getValue(), records);
+                PartitionImport part = new PartitionImport(cluster, name, partition.getValue(), records);
                 long from = topic.end(partition.getKey());
                 done.submit(() -> part.run(from, isIncomplete));
                 total += partition.getValue().best().recordCount();
@@ -209,8 +264,8 @@ final class ImportCommand implements Callable<Integer> {
                     report.partition(result);
                     TopicImport topic = byName.get(result.partition().topic());
                     if (result.failure().isEmpty() && topic.isLastDone()) {
-                        topic.finish(configs);
-                        report.finished(topic);
+                        topic.finish();
+                        topic.reportSettings(report);
                     }
                 }
             }
@@ -227,17 +282,19 @@ final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    private static void commit(Lograft cluster, KafkaSource source, List<TopicImport> topics, ImportReport report) {
-        List<String> imported =
-                topics.stream().map(topic -> topic.source().name()).toList();
-        GroupImport groups = new GroupImport(cluster);
-        for (Map.Entry<String, Map<TopicPartition, GroupOffsetsLog.Commit>> group :
-                source.groups().entrySet()) {
-            Map<TopicPartition, GroupOffsetsLog.Commit> offsets = new TreeMap<>(group.getValue());
+    /** The committed offsets in these topics, by group. */
+    private static Map<String, Map<TopicPartition, GroupOffsetsLog.Commit>> groups(
+            KafkaSource source, List<TopicImport> topics) {
+        Set<String> imported =
+                topics.stream().map(topic -> topic.source().name()).collect(Collectors.toSet());
+        Map<String, Map<TopicPartition, GroupOffsetsLog.Commit>> groups = new TreeMap<>();
+        source.groups().forEach((group, all) -> {
+            Map<TopicPartition, GroupOffsetsLog.Commit> offsets = new TreeMap<>(all);
             offsets.keySet().removeIf(partition -> !imported.contains(partition.topic()));
             if (!offsets.isEmpty()) {
-                report.group(groups.run(group.getKey(), offsets));
+                groups.put(group, offsets);
             }
-        }
+        });
+        return groups;
     }
 }

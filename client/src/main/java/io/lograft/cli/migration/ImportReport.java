@@ -4,18 +4,22 @@ import io.lograft.cli.CliContext;
 import io.lograft.cli.Json;
 import io.lograft.cli.Table;
 import io.lograft.cli.migration.files.GroupOffsetsLog;
+import io.lograft.model.Amount;
 import io.lograft.model.TopicPartition;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Collects the results of an import, and prints them. For the thread of the command. */
 final class ImportReport {
     private final CliContext context;
     private final List<PartitionImport.Result> partitions = new ArrayList<>();
     private final List<GroupImport.Result> groups = new ArrayList<>();
+    private final Map<String, ImportRetention> retentions = new TreeMap<>();
     private final List<String> notes = new ArrayList<>();
     private final List<String> gaps = new ArrayList<>();
 
@@ -49,15 +53,16 @@ final class ImportReport {
         }
     }
 
-    void finished(TopicImport topic) {
-        if (!topic.refusedSettings().isEmpty()) {
-            note("topic " + topic.source().name() + " goes without settings that do not exist here: "
-                    + String.join(", ", topic.refusedSettings()));
-        }
+    void retention(String topic, ImportRetention retention) {
+        retentions.put(topic, retention);
     }
 
     void group(GroupImport.Result result) {
         groups.add(result);
+        if (result.withoutOffset() > 0) {
+            note("group " + result.group() + " has a negative offset in Kafka, which means none, for "
+                    + Amount.of(result.withoutOffset(), "partition"));
+        }
         if (!result.failure().isEmpty()) {
             gap("offsets of group " + result.group() + ": " + result.failure());
         }
@@ -80,7 +85,7 @@ final class ImportReport {
                             List.of(),
                             "")));
         }
-        committed.forEach((group, offsets) -> groups.add(new GroupImport.Result(group, offsets.size(), 0, "")));
+        committed.forEach((group, offsets) -> group(GroupImport.plan(group, offsets)));
         print();
     }
 
@@ -98,6 +103,10 @@ final class ImportReport {
                                     "present", group.present(),
                                     "failure", group.failure()))
                             .toList(),
+                    "topics",
+                    retentions.entrySet().stream()
+                            .map(topic -> json(topic.getKey(), topic.getValue()))
+                            .toList(),
                     "notes",
                     notes,
                     "missing",
@@ -112,6 +121,12 @@ final class ImportReport {
                 result.written(),
                 result.source().best().copy().directory()));
         context.printTable(table);
+        if (!retentions.isEmpty()) {
+            Table kept = new Table("TOPIC", "CLEANUP.POLICY", "RETENTION.MS", "RETENTION.BYTES");
+            retentions.forEach((topic, retention) ->
+                    kept.row(topic, cell(retention.policy()), cell(retention.time()), cell(retention.size())));
+            context.printTable(kept);
+        }
         if (!groups.isEmpty()) {
             Table offsets = new Table("GROUP", "COMMITTED", "WERE-HERE");
             groups.forEach(group -> offsets.row(group.group(), group.committed(), group.present()));
@@ -128,5 +143,22 @@ final class ImportReport {
                 "records", result.written(),
                 "from", result.source().best().copy().directory().toString(),
                 "failure", result.failure());
+    }
+
+    private static String cell(ImportRetention.Value value) {
+        return value.text() + " (" + value.origin() + ")";
+    }
+
+    private static Object json(String topic, ImportRetention retention) {
+        return Json.object(
+                "topic",
+                topic,
+                "retention",
+                Stream.of(retention.policy(), retention.time(), retention.size())
+                        .map(value -> Json.object(
+                                "name", value.key(),
+                                "value", value.text(),
+                                "source", value.origin().toString()))
+                        .toList());
     }
 }

@@ -79,7 +79,13 @@ final class KafkaSource implements AutoCloseable {
             }
         }
         List<LogCopy> metadata = best(METADATA, Set.of());
-        described = metadata.isEmpty() ? null : TopicsLog.read(metadata.get(0));
+        if (!metadata.isEmpty()) {
+            TopicsLog log = TopicsLog.read(metadata.get(0));
+            described = log.topics();
+            log.disputedDefaults()
+                    .forEach(key -> notes.add(
+                            "Kafka's brokers differ in " + key + "; the values of single brokers are ignored"));
+        }
         Set<Long> committing = TransactionsLog.committing(best(TRANSACTIONS, Set.of()));
         for (LogCopy copy : best(OFFSETS, committing)) {
             try {

@@ -2,9 +2,11 @@ package io.lograft.cli.migration;
 
 import io.lograft.cli.FileTrouble;
 import io.lograft.client.Admin;
+import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
+import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchReader;
 import io.lograft.record.RecordBatch;
 import java.io.IOException;
@@ -12,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -21,10 +24,14 @@ final class PartitionImport {
     private static final long RETRY_MS = 300;
 
     private final Admin admin;
+    private final RecordComparison comparison;
     private final TopicPartition partition;
     private final PartitionSource source;
     private final LongAdder progress;
+    /** Records in chunks that are committed. */
     private long written;
+
+    private long collected;
 
     /**
      * The outcome for the partition.
@@ -36,8 +43,9 @@ final class PartitionImport {
     record Result(
             TopicPartition partition, PartitionSource source, long written, List<String> damages, String failure) {}
 
-    PartitionImport(Admin admin, TopicPartition partition, PartitionSource source, LongAdder progress) {
-        this.admin = admin;
+    PartitionImport(Lograft cluster, TopicPartition partition, PartitionSource source, LongAdder progress) {
+        this.admin = cluster.admin();
+        this.comparison = new RecordComparison(cluster, partition, source);
         this.partition = partition;
         this.source = source;
         this.progress = progress;
@@ -73,7 +81,7 @@ final class PartitionImport {
                     send(chunk.take());
                 }
                 chunk.add(batch);
-                written += batch.recordCount();
+                collected += batch.recordCount();
                 progress.add(batch.recordCount());
             }
             chunk.fillTo(source.endOffset());
@@ -88,15 +96,13 @@ final class PartitionImport {
         }
     }
 
-    /**
-     * Sends until all is committed. After a failure the end of the log tells how much of the chunk is there already.
-     */
-    private void send(ByteBuffer chunk) throws InterruptedException {
+    /** Sends until all is committed. After a failure, the part of the chunk that is in the log is not sent again. */
+    private void send(ByteBuffer chunk) throws IOException, InterruptedException {
         long deadlineNs = System.nanoTime() + PATIENCE_NS;
         for (ByteBuffer left = chunk; left.hasRemaining(); left = rest(left)) {
             try {
                 admin.appendAtOffset(partition, left.slice());
-                return;
+                break;
             } catch (LograftException e) {
                 // The log end may be above the high watermark for a while.
                 boolean mayPass = e.code().isRetriable() || e.code() == ErrorCode.OFFSET_OUT_OF_RANGE;
@@ -106,23 +112,33 @@ final class PartitionImport {
                 Thread.sleep(RETRY_MS);
             }
         }
+        written = collected;
     }
 
-    private ByteBuffer rest(ByteBuffer chunk) {
+    /** The batches behind the end of the log; throws unless the log has just those before them. */
+    private ByteBuffer rest(ByteBuffer chunk) throws IOException {
+        long start = BatchHeader.read(chunk, chunk.position()).baseOffset();
         long end = admin.endOffsets(List.of(partition)).get(partition);
-        int position = chunk.position();
+        if (end == start) {
+            return chunk;
+        }
         BatchReader batches = BatchReader.over(chunk);
         while (batches.advance()) {
-            if (batches.batch().baseOffset() == end) {
-                return chunk.duplicate().position(position);
-            }
-            position = batches.position();
             if (batches.batch().nextOffset() == end) {
-                return chunk.duplicate().position(position);
+                OptionalLong difference = comparison.firstDifference(start, end, RecordComparison.Gaps.NONE);
+                if (difference.isPresent()) {
+                    throw otherWriter("has another record at offset " + difference.getAsLong());
+                }
+                return chunk.duplicate().position(batches.position());
             }
         }
-        throw new LograftException(
+        throw otherWriter("ends at offset " + end + " now");
+    }
+
+    private LograftException otherWriter(String finding) {
+        return new LograftException(
                 ErrorCode.OFFSET_OUT_OF_RANGE,
-                partition + " ends at offset " + end + " now: something else writes to it while it is imported");
+                partition + " " + finding + ": something else writes to it while it is imported. Stop that producer,"
+                        + " delete the topic, and import it again");
     }
 }

@@ -6,10 +6,14 @@ import io.lograft.cli.migration.files.LogCopyReader;
 import io.lograft.cli.migration.files.LogSummary;
 import io.lograft.record.RecordBatch;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -42,6 +46,27 @@ record PartitionSource(LogSummary best, List<LogCopy> others) {
 
     long endOffset() {
         return best.endOffset();
+    }
+
+    /** The size of the best copy's segments. */
+    long sizeBytes() throws IOException {
+        long size = 0;
+        for (Path segment : best.copy().segments()) {
+            size += Files.size(segment);
+        }
+        return size;
+    }
+
+    /** The newest time in the first batch; retention deletes nothing before it deletes this batch. */
+    Optional<Instant> firstTime() throws IOException {
+        try (Reader reader = read(firstOffset(), true)) {
+            for (RecordBatch batch = reader.next(); batch != null; batch = reader.next()) {
+                if (isVisible(batch) && batch.header().maxTimestampMs() >= 0) {
+                    return Optional.of(Instant.ofEpochMilli(batch.header().maxTimestampMs()));
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     /** True for a batch that consumers see. */

@@ -7,7 +7,7 @@ import java.util.SortedMap;
  * A topic of a Kafka.
  *
  * @param partitions those that have files, by number
- * @param settings that differ from the defaults of Kafka's brokers; none from a Kafka with ZooKeeper, which kept them
+ * @param settings that differ from the files of Kafka's brokers; none from a Kafka with ZooKeeper, which kept them
  *     there
  */
 record SourceTopic(

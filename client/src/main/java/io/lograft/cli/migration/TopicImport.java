@@ -1,6 +1,9 @@
 package io.lograft.cli.migration;
 
+import io.lograft.cli.migration.ImportRetention.Layer;
+import io.lograft.cli.migration.ImportRetention.Origin;
 import io.lograft.client.Admin;
+import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.NewTopic;
 import io.lograft.client.TopicDescription;
@@ -8,10 +11,13 @@ import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -23,16 +29,24 @@ final class TopicImport {
     private static final Map<String, String> MEANWHILE =
             Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1");
 
+    private final Lograft cluster;
     private final Admin admin;
     private final SourceTopic source;
+    private final Map<String, String> options;
     private final Map<TopicPartition, Long> ends = new HashMap<>();
-    private final List<String> refusedSettings = new ArrayList<>();
-    private boolean exists;
+    private final List<String> notes = new ArrayList<>();
+    private final Map<String, String> refusedSettings = new TreeMap<>();
+    /** Null where the cluster has no such topic. */
+    private TopicDescription present;
+
     private int partitionsDone;
 
-    TopicImport(Admin admin, SourceTopic source) {
-        this.admin = admin;
+    /** The {@code options} are settings that count more than Kafka's. */
+    TopicImport(Lograft cluster, SourceTopic source, Map<String, String> options) {
+        this.cluster = cluster;
+        this.admin = cluster.admin();
         this.source = source;
+        this.options = options;
     }
 
     SourceTopic source() {
@@ -46,12 +60,12 @@ final class TopicImport {
     /**
      * Finds out how far the topic is, and changes nothing.
      *
-     * @param present null where the cluster has no such topic
+     * @param described null where the cluster has no such topic
      */
-    void compare(TopicDescription present, TailCheck tails) throws IOException {
-        exists = present != null;
+    void compare(TopicDescription described, Map<String, String> defaults) throws IOException {
+        present = described;
         source.partitions().keySet().forEach(number -> ends.put(partition(number), 0L));
-        if (!exists) {
+        if (present == null) {
             return;
         }
         if (present.partitions().size() != source.partitionCount()) {
@@ -60,14 +74,80 @@ final class TopicImport {
         }
         ends.putAll(admin.endOffsets(ends.keySet()));
         Map<TopicPartition, Long> starts = admin.beginningOffsets(ends.keySet());
-        for (Map.Entry<TopicPartition, Long> end : ends.entrySet()) {
-            PartitionSource partition = source.partitions().get(end.getKey().partition());
-            if (end.getValue() > 0
-                    && !tails.isSame(end.getKey(), partition, starts.get(end.getKey()), end.getValue())) {
-                throw refusal("has other records: partition " + end.getKey().partition() + " ends at offset "
-                        + end.getValue() + ", and what is there is not from this Kafka");
+        RecordComparison.Gaps gaps = hasOwnSettings() && retention(defaults).compacts()
+                ? RecordComparison.Gaps.BY_COMPACTION
+                : RecordComparison.Gaps.NONE;
+        for (int number : source.partitions().keySet()) {
+            compare(partition(number), starts.get(partition(number)), gaps);
+        }
+        if (hasOwnSettings()) {
+            noteOtherSettings();
+        }
+    }
+
+    private void compare(TopicPartition partition, long start, RecordComparison.Gaps gaps) throws IOException {
+        PartitionSource records = source.partitions().get(partition.partition());
+        long end = ends.get(partition);
+        long limit = Math.min(end, records.endOffset());
+        if (start > records.firstOffset()) {
+            if (start >= limit && end < records.endOffset()) {
+                throw refusal("has had other records, or has lost them: partition " + partition.partition()
+                        + " begins at offset " + start + " here and at " + records.firstOffset() + " in Kafka");
+            }
+            notes.add(partition + " begins at offset " + start + " here: the records before it were deleted, and are"
+                    + " not imported again");
+        }
+        OptionalLong difference = start >= limit
+                ? OptionalLong.empty()
+                : new RecordComparison(cluster, partition, records).firstDifference(start, limit, gaps);
+        if (difference.isPresent()) {
+            throw refusal("has other records: partition " + partition.partition() + " differs from this Kafka at"
+                    + " offset " + difference.getAsLong());
+        }
+    }
+
+    private void noteOtherSettings() {
+        Map<String, String> others = new TreeMap<>(source.settings());
+        others.entrySet().removeAll(present.configs().entrySet());
+        others.keySet().removeAll(options.keySet());
+        if (!others.isEmpty()) {
+            notes.add("topic " + source.name() + " exists and keeps its settings; in Kafka it had " + others);
+        }
+    }
+
+    /** True for a topic that a user has created, or whose import is complete. */
+    private boolean hasOwnSettings() {
+        return present != null && !present.configs().entrySet().containsAll(MEANWHILE.entrySet());
+    }
+
+    /** The retention after the import, in a cluster with these defaults. */
+    ImportRetention retention(Map<String, String> defaults) {
+        return ImportRetention.of(
+                new Layer(Origin.OPTION, options),
+                hasOwnSettings()
+                        ? new Layer(Origin.TOPIC, present.configs())
+                        : new Layer(Origin.KAFKA, source.settings()),
+                new Layer(Origin.CLUSTER, defaults));
+    }
+
+    /** Says which records retention would delete after this import, unless the command line has asked for that. */
+    Optional<String> unaskedLoss(ImportRetention retention, Instant now) throws IOException {
+        for (Map.Entry<Integer, PartitionSource> partition : source.partitions().entrySet()) {
+            PartitionSource records = partition.getValue();
+            boolean isDone = hasOwnSettings() && end(partition.getKey()) >= records.endOffset();
+            if (!isDone && records.best().recordCount() > 0) {
+                Optional<String> loss = retention.unaskedLoss(records.firstTime(), records.sizeBytes(), now);
+                if (loss.isPresent()) {
+                    return Optional.of(partition(partition.getKey()) + ": " + loss.get());
+                }
             }
         }
+        return Optional.empty();
+    }
+
+    /** What the comparison found that the user should know. */
+    List<String> notes() {
+        return notes;
     }
 
     private LograftException refusal(String why) {
@@ -77,10 +157,12 @@ final class TopicImport {
                         + source.name() + "), or leave it out (--exclude " + source.name() + ")");
     }
 
-    /** Makes the topic, if there is none. */
+    /** Creates the topic. One that has its settings already gets the options now, as they may keep its records. */
     void create(int replicationFactor) {
-        if (!exists) {
+        if (present == null) {
             admin.createTopic(new NewTopic(source.name(), source.partitionCount(), replicationFactor, MEANWHILE));
+        } else if (hasOwnSettings() && !options.isEmpty()) {
+            admin.alterTopic(source.name(), options, List.of());
         }
     }
 
@@ -94,58 +176,60 @@ final class TopicImport {
         return ++partitionsDone == source.partitions().size();
     }
 
-    /**
-     * Gives the topic its settings, unless they were changed already.
-     *
-     * @param own settings that count more than Kafka's
-     */
-    void finish(Map<String, String> own) {
-        Map<String, String> present =
+    /** Gives the topic its settings, unless they were changed already. */
+    void finish() {
+        Map<String, String> now =
                 admin.describeTopics(List.of(source.name())).get(0).configs();
-        if (!present.entrySet().containsAll(MEANWHILE.entrySet())) {
+        if (!now.entrySet().containsAll(MEANWHILE.entrySet())) {
             return;
         }
         Map<String, String> wanted = new TreeMap<>(source.settings());
-        wanted.putAll(own);
+        wanted.putAll(options);
         Map<String, String> last = new TreeMap<>(wanted);
         last.keySet().retainAll(MEANWHILE.keySet());
         wanted.keySet().removeAll(MEANWHILE.keySet());
         set(wanted);
-        // From now on records may be deleted, so this comes last and at once.
-        admin.alterTopic(
-                source.name(),
-                last,
-                MEANWHILE.keySet().stream()
-                        .filter(key -> !last.containsKey(key))
-                        .toList());
+        // From now on records may be deleted, so this comes last and at once. If it is refused, all records stay.
+        List<String> removed = MEANWHILE.keySet().stream()
+                .filter(key -> !last.containsKey(key))
+                .toList();
+        refusalOf(last, removed).ifPresent(reason -> last.keySet().forEach(key -> refusedSettings.put(key, reason)));
     }
 
     /** Each by itself where all at once are refused, as some of Kafka's settings do not exist here. */
     private void set(Map<String, String> settings) {
-        if (settings.isEmpty() || isTaken(settings)) {
+        if (settings.isEmpty() || refusalOf(settings, List.of()).isEmpty()) {
             return;
         }
-        settings.forEach((key, value) -> {
-            if (!isTaken(Map.of(key, value))) {
-                refusedSettings.add(key + "=" + value);
-            }
-        });
+        settings.forEach((key, value) ->
+                refusalOf(Map.of(key, value), List.of()).ifPresent(reason -> refusedSettings.put(key, reason)));
     }
 
-    private boolean isTaken(Map<String, String> settings) {
+    private Optional<String> refusalOf(Map<String, String> settings, List<String> removed) {
         try {
-            admin.alterTopic(source.name(), settings, List.of());
-            return true;
+            admin.alterTopic(source.name(), settings, removed);
+            return Optional.empty();
         } catch (LograftException e) {
             if (e.code() == ErrorCode.INVALID_CONFIG) {
-                return false;
+                return Optional.of(e.reason());
             }
             throw e;
         }
     }
 
-    /** Kafka's settings that do not exist here, as {@code key=value}. */
-    List<String> refusedSettings() {
-        return refusedSettings;
+    /** Reports the refused settings. The import is incomplete without an option or a setting of retention. */
+    void reportSettings(ImportReport report) {
+        List<String> ignored = new ArrayList<>();
+        refusedSettings.forEach((key, reason) -> {
+            if (options.containsKey(key) || MEANWHILE.containsKey(key)) {
+                report.gap("setting " + key + " of topic " + source.name() + ": " + reason);
+            } else {
+                ignored.add(key + "=" + source.settings().get(key));
+            }
+        });
+        if (!ignored.isEmpty()) {
+            report.note("topic " + source.name() + " goes without settings that do not exist here: "
+                    + String.join(", ", ignored));
+        }
     }
 }

@@ -156,6 +156,7 @@ final class FakeBroker {
             out.onNext(DescribeClusterResponse.newBuilder()
                     .setClusterId(cluster.clusterId)
                     .setAnsweredBy(id)
+                    .setMetadataVersion(cluster.metadataVersion)
                     .setControllerId(1)
                     .addAllBrokers(cluster.describeBrokers())
                     .build());

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 
@@ -48,6 +49,12 @@ public final class FakeCluster implements AutoCloseable {
 
     /** So many changes of topics are made, but nobody hears of it. */
     public final AtomicInteger unansweredChanges = new AtomicInteger();
+
+    /** As DescribeCluster tells it. */
+    public volatile int metadataVersion;
+
+    /** Runs before each request that appends at an offset. */
+    public volatile Consumer<FakePartition> beforeImport = partition -> {};
 
     String clusterId = "test-cluster";
 

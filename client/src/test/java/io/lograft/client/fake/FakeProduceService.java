@@ -7,13 +7,19 @@ import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.Acks;
 import io.lograft.proto.v1.AllocateProducerIdRequest;
 import io.lograft.proto.v1.AllocateProducerIdResponse;
+import io.lograft.proto.v1.AppendAtOffsetRequest;
+import io.lograft.proto.v1.AppendAtOffsetResponse;
 import io.lograft.proto.v1.ProduceBatch;
 import io.lograft.proto.v1.ProduceRequest;
 import io.lograft.proto.v1.ProduceResponse;
 import io.lograft.proto.v1.ProduceResult;
 import io.lograft.proto.v1.ProduceServiceGrpc;
+import io.lograft.record.BatchHeader;
+import io.lograft.record.BatchReader;
 import io.lograft.record.SentSequences;
+import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.WireBytes;
+import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +46,31 @@ final class FakeProduceService extends ProduceServiceGrpc.ProduceServiceImplBase
         synchronized (cluster) {
             out.onNext(AllocateProducerIdResponse.newBuilder()
                     .setProducerId(cluster.nextProducerId++)
+                    .build());
+        }
+        out.onCompleted();
+    }
+
+    @Override
+    public void appendAtOffset(AppendAtOffsetRequest request, StreamObserver<AppendAtOffsetResponse> out) {
+        synchronized (cluster) {
+            FakePartition partition = cluster.byId(WireBytes.topicId(request.getTopicId()))
+                    .getValue()
+                    .partitions
+                    .get(request.getPartition());
+            ByteBuffer records = ByteBuffer.wrap(request.getRecords().toByteArray());
+            cluster.beforeImport.accept(partition);
+            if (BatchHeader.read(records, 0).baseOffset() != partition.logEnd) {
+                out.onError(GrpcErrors.exception(ErrorCode.OFFSET_OUT_OF_RANGE, "the log ends at " + partition.logEnd));
+                return;
+            }
+            for (BatchReader batches = BatchReader.over(records); batches.advance(); ) {
+                byte[] batch = new byte[batches.batch().sizeBytes()];
+                batches.batch().bytes().get(batch);
+                partition.append(batch);
+            }
+            out.onNext(AppendAtOffsetResponse.newBuilder()
+                    .setNextOffset(partition.logEnd)
                     .build());
         }
         out.onCompleted();

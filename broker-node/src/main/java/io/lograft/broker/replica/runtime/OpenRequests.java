@@ -6,6 +6,7 @@ import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.model.ErrorCode;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -23,6 +24,7 @@ final class OpenRequests {
     private final Map<Long, Long> appendTimesMs = new HashMap<>();
 
     private long lastId;
+    private long refusalCount;
     private boolean isStopped;
 
     OpenRequests(ReplicaContext partition) {
@@ -44,6 +46,18 @@ final class OpenRequests {
                 work.clientLeaderEpoch(),
                 work.sequences(),
                 work.atOffset()));
+    }
+
+    /** The replica refuses a batch that it does not append at once, so the next batch is never offered in its place. */
+    void produceTogether(List<ProduceWork> works) {
+        long refusalsBefore = refusalCount;
+        for (ProduceWork work : works) {
+            if (refusalCount == refusalsBefore) {
+                produce(work);
+            } else {
+                refuse(work, ErrorCode.OFFSET_OUT_OF_RANGE, "the batch before this one was refused");
+            }
+        }
     }
 
     void delete(long beforeOffset, long timeoutMs, Consumer<ReplicaEffect.CompleteDeletion> answer) {
@@ -86,7 +100,10 @@ final class OpenRequests {
         }
         switch (complete.outcome()) {
             case ProduceOutcome.Acknowledged acknowledged -> metrics.commitTook(System.nanoTime() - work.arrivedNs());
-            case ProduceOutcome.Refused refused -> metrics.produceRefused(refused.code());
+            case ProduceOutcome.Refused refused -> {
+                refusalCount++;
+                metrics.produceRefused(refused.code());
+            }
         }
         work.reply()
                 .complete(

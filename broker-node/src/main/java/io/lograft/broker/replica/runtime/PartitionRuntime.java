@@ -188,6 +188,14 @@ public final class PartitionRuntime {
         return context.loop().tryExecute(() -> requests.produce(work));
     }
 
+    /**
+     * Takes batches that belong together, with no other batch between them. Once one is refused, those behind it are
+     * refused too. Any thread; false as for {@link #produce}.
+     */
+    public boolean produceTogether(List<ProduceWork> works) {
+        return context.loop().tryExecute(() -> requests.produceTogether(works));
+    }
+
     /** Asks what a fetch may get; the answer comes on the loop. Any thread; false as for {@link #produce}. */
     public boolean judgeFetch(long offset, int clientLeaderEpoch, int lastReadEpoch, Consumer<FetchVerdict> answer) {
         return context.loop()

@@ -16,23 +16,27 @@ import java.util.stream.Stream;
  */
 public final class TopicsLog {
     private static final Pattern SNAPSHOT = Pattern.compile("\\d{20}-\\d{10}\\.checkpoint");
+    private static final int BROKER = 0;
+    private static final int REMOVED_BROKER = 1;
     private static final int TOPIC = 2;
     private static final int PARTITION = 3;
     private static final int SETTING = 4;
     private static final int REMOVED_TOPIC = 9;
     private static final int SETTING_OF_TOPIC = 2;
+    private static final int SETTING_OF_BROKER = 4;
 
     private final Map<String, String> namesById = new HashMap<>();
     private final Map<String, Integer> partitionCounts = new HashMap<>();
     private final Map<String, Map<String, String>> settings = new HashMap<>();
+    private final BrokerDefaults defaults = new BrokerDefaults();
 
-    /** A topic as Kafka knew it. */
+    /** A topic as Kafka knew it; its settings include the defaults that were set while brokers ran. */
     public record Topic(String name, String id, int partitionCount, Map<String, String> settings) {}
 
     private TopicsLog() {}
 
-    /** All topics by name. */
-    public static Map<String, Topic> read(LogCopy metadata) throws IOException {
+    /** Reads the newest snapshot and the records behind it. */
+    public static TopicsLog read(LogCopy metadata) throws IOException {
         TopicsLog log = new TopicsLog();
         long from = metadata.logStart();
         List<Path> snapshots;
@@ -52,7 +56,7 @@ public final class TopicsLog {
         try (LogCopyReader batches = LogCopyReader.of(metadata, from)) {
             ValidRecords.read(batches, new TransactionOutcomes(), log::take);
         }
-        return log.topics();
+        return log;
     }
 
     private void take(DecodedRecord record) {
@@ -61,6 +65,8 @@ public final class TopicsLog {
         int type = value.unsignedVarint();
         value.unsignedVarint(); // The message's version: the fields read here are the same in all.
         switch (type) {
+            case BROKER -> defaults.register(value.int32());
+            case REMOVED_BROKER -> defaults.unregister(value.int32());
             case TOPIC -> {
                 String name = value.compactString();
                 namesById.put(value.uuid(), name);
@@ -70,12 +76,15 @@ public final class TopicsLog {
                 partitionCounts.merge(value.uuid(), count, Math::max);
             }
             case SETTING -> {
-                if (value.int8() == SETTING_OF_TOPIC) {
+                byte owner = value.int8();
+                if (owner == SETTING_OF_TOPIC) {
                     set(value.compactString(), value.compactString(), value.compactString());
+                } else if (owner == SETTING_OF_BROKER) {
+                    defaults.set(value.compactString(), value.compactString(), value.compactString());
                 }
             }
             case REMOVED_TOPIC -> settings.remove(namesById.remove(value.uuid()));
-            default -> {} // Records about brokers, users and the like.
+            default -> {} // Records about users and the like.
         }
     }
 
@@ -88,10 +97,20 @@ public final class TopicsLog {
         }
     }
 
-    private Map<String, Topic> topics() {
+    /** All topics by name. */
+    public Map<String, Topic> topics() {
+        Map<String, String> common = defaults.ofTopics();
         Map<String, Topic> topics = new TreeMap<>();
-        namesById.forEach((id, name) -> topics.put(
-                name, new Topic(name, id, partitionCounts.getOrDefault(id, 0), settings.getOrDefault(name, Map.of()))));
+        namesById.forEach((id, name) -> {
+            Map<String, String> all = new TreeMap<>(common);
+            all.putAll(settings.getOrDefault(name, Map.of()));
+            topics.put(name, new Topic(name, id, partitionCounts.getOrDefault(id, 0), all));
+        });
         return topics;
+    }
+
+    /** The defaults for topics in which Kafka's brokers differed from each other. */
+    public List<String> disputedDefaults() {
+        return defaults.disputed();
     }
 }
