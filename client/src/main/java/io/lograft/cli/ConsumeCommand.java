@@ -53,6 +53,12 @@ final class ConsumeCommand extends ClusterVerb {
             description = "Read as a member of this group, and commit how far it was printed.")
     private String group;
 
+    @Option(names = "--no-commit", description = "Leave the offsets of the group as they are.")
+    private boolean isWithoutCommits;
+
+    @Option(names = "--details", description = "In JSON, add timestampType and leaderEpoch to each record.")
+    private boolean isDetailed;
+
     @Option(
             names = "--max-messages",
             paramLabel = "N",
@@ -131,14 +137,16 @@ final class ConsumeCommand extends ClusterVerb {
         check(timeoutMs == null || timeoutMs > 0, "--timeout-ms " + timeoutMs + " is not positive");
         Duration silenceMax = timeoutMs == null ? null : Duration.ofMillis(timeoutMs);
         long limit = maxMessages == NO_LIMIT ? Long.MAX_VALUE : maxMessages;
-        try (RecordPrinter printer = new RecordPrinter(context, recordFormat, silenceMax)) {
+        try (RecordPrinter printer = new RecordPrinter(
+                context, recordFormat, isDetailed ? RecordFormat::detailedJson : RecordFormat::json, silenceMax)) {
             if (group == null) {
                 StartOffset unlessTold = isUntilEnd ? StartOffset.BEGINNING : StartOffset.END;
                 PlainReading.Task task =
                         new PlainReading.Task(topics, partition, from == null ? unlessTold : from, limit, isUntilEnd);
                 new PlainReading(task, printer).run(cluster);
             } else {
-                GroupReading.Task task = new GroupReading.Task(topics, limit, isUntilEnd, reset(from));
+                GroupReading.Task task =
+                        new GroupReading.Task(topics, limit, isUntilEnd, reset(from), !isWithoutCommits);
                 new GroupReading(task, printer, context).run(cluster, group);
             }
         }

@@ -41,8 +41,9 @@ final class GroupReading {
      *
      * @param isUntilEnd stop at the high watermarks found at the start
      * @param reset where to begin without committed offsets
+     * @param commits false to leave the group's offsets as they are
      */
-    record Task(List<String> topics, long maxMessages, boolean isUntilEnd, OffsetReset reset) {}
+    record Task(List<String> topics, long maxMessages, boolean isUntilEnd, OffsetReset reset, boolean commits) {}
 
     private final Task task;
     private final RecordPrinter printer;
@@ -72,7 +73,7 @@ final class GroupReading {
     void run(Lograft cluster, String ofGroup) {
         group = ofGroup;
         ConsumerOptions options = ConsumerOptions.builder()
-                .offsetReset(task.reset())
+                .offsetReset(task.commits() ? task.reset() : OffsetReset.ERROR)
                 .autoCommit(Duration.ZERO)
                 .clientId("lograft consume")
                 .build();
@@ -87,10 +88,10 @@ final class GroupReading {
             consumer = member;
             findEnds();
             commitDueMs = nowMs() + COMMIT_EVERY_MS;
-            member.subscribe(task.topics(), new CommitsWhatGoes());
+            member.subscribe(task.topics(), task.commits() ? new CommitsWhatGoes() : new StartsWithoutCommit());
             boolean isRead = read() && printer.isReadToTheEnd();
             isOver = true;
-            if (isRead) {
+            if (isRead && task.commits()) {
                 commitLast();
             }
         } finally {
@@ -217,7 +218,7 @@ final class GroupReading {
                                 + failure.getMessage());
             }
         }
-        if (commit == null && nowMs() >= commitDueMs) {
+        if (task.commits() && commit == null && nowMs() >= commitDueMs) {
             commitDueMs = nowMs() + COMMIT_EVERY_MS;
             Map<TopicPartition, OffsetAndMetadata> positions = consumer.positions();
             if (!positions.isEmpty() && !positions.equals(committed)) {
@@ -271,6 +272,22 @@ final class GroupReading {
                     failure.code(),
                     "what was printed last is not committed, so group '" + group + "' will print it again: "
                             + failure.reason());
+        }
+    }
+
+    /** Finds the positions itself, since a consumer that resets an offset also commits it. */
+    private final class StartsWithoutCommit implements RebalanceListener {
+        @Override
+        public void onAssigned(Set<TopicPartition> partitions) {
+            Map<TopicPartition, OffsetAndMetadata> offsets = consumer.committed(partitions);
+            Map<TopicPartition, Long> starts = consumer.beginningOffsets(partitions);
+            consumer.endOffsets(partitions).forEach((partition, end) -> {
+                long start = starts.get(partition);
+                long fallback = task.reset() == OffsetReset.EARLIEST ? start : end;
+                long wanted =
+                        offsets.containsKey(partition) ? offsets.get(partition).offset() : fallback;
+                consumer.seek(partition, Math.max(start, Math.min(wanted, end)));
+            });
         }
     }
 

@@ -162,6 +162,8 @@ public final class Main implements Callable<Integer> {
                 commandLine.addSubcommand(noun, command.get());
             }
         });
+        // Separators and names may begin with @, which is no file of arguments here.
+        commandLine.setExpandAtFiles(false);
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         commandLine.registerConverter(Acks.class, Main::acks);
         return commandLine;

@@ -5,6 +5,7 @@ import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerOptions;
+import io.lograft.client.ProducerRecord;
 import io.lograft.model.Amount;
 import io.lograft.record.Compression;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -47,6 +49,12 @@ final class ProduceCommand extends ClusterVerb {
             paramLabel = "S",
             description = "Text between key and value, \\t for a tab; a line without it has no key. Default: no keys.")
     private String keySeparator;
+
+    @Option(names = "--strict", description = "Stop at a line that lacks a separator. Default: write it as a value.")
+    private boolean isStrict;
+
+    @ArgGroup(exclusive = false)
+    private LineHeaders lineHeaders;
 
     @Option(
             names = "--null-marker",
@@ -152,8 +160,16 @@ final class ProduceCommand extends ClusterVerb {
             throw new ParameterException(
                     spec.commandLine(), "--key-separator is for --input text; in JSON the key has a field of its own");
         }
+        if ((nullMarker != null || lineHeaders != null) && input == RecordLines.Form.JSON) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--null-marker and --headers-delimiter are for --input text; JSON has null and \"headers\"");
+        }
+        if (lineHeaders != null && lineHeaders.delimiter().isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "--headers-delimiter is empty");
+        }
         String separator = keySeparator == null ? null : keySeparator.replace("\\t", "\t");
-        return new RecordLines.Options(input, separator, nullMarker, headers, partition);
+        return new RecordLines.Options(input, separator, nullMarker, headers, partition, lineHeaders, isStrict);
     }
 
     private ProducerOptions producerOptions() {
@@ -175,15 +191,19 @@ final class ProduceCommand extends ClusterVerb {
                 return;
             }
             long number = lines.count();
-            producer.send(records.record(line), (written, failure) -> {
-                if (failure == null) {
-                    acknowledged.incrementAndGet();
-                } else {
-                    failed.incrementAndGet();
-                    firstRefusal.accumulateAndGet(new Refusal(number, failure), Refusal::first);
-                }
-            });
+            records.record(line).ifPresent(record -> send(producer, record, number));
         }
+    }
+
+    private void send(Producer producer, ProducerRecord record, long lineNumber) {
+        producer.send(record, (written, failure) -> {
+            if (failure == null) {
+                acknowledged.incrementAndGet();
+            } else {
+                failed.incrementAndGet();
+                firstRefusal.accumulateAndGet(new Refusal(lineNumber, failure), Refusal::first);
+            }
+        });
     }
 
     private void print(CliContext context, LineReader lines, RecordLines records) {
@@ -203,6 +223,9 @@ final class ProduceCommand extends ClusterVerb {
             context.err()
                     .println("note: " + records.withoutKey() + " of " + Amount.of(lines.count(), "line")
                             + " had no separator and no key");
+        }
+        if (!records.ignoredFields().isEmpty()) {
+            context.err().println("note: unknown fields were ignored: " + String.join(", ", records.ignoredFields()));
         }
         noteReturns(context, lines, records);
     }

@@ -102,6 +102,14 @@ final class RecordFormat {
         return json;
     }
 
+    /** The same with the fields of its batch. */
+    static Map<String, Object> detailedJson(ConsumerRecord record) {
+        Map<String, Object> json = json(record);
+        json.put("timestampType", record.isLogAppendTime() ? "LogAppendTime" : "CreateTime");
+        json.put("leaderEpoch", record.leaderEpoch());
+        return json;
+    }
+
     private static Map<String, Object> json(RecordHeader header) {
         Map<String, Object> json = Json.object("key", header.key());
         putBytes(json, "value", header.value());

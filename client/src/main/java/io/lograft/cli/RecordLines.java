@@ -1,14 +1,12 @@
 package io.lograft.cli;
 
-import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonToken;
 import io.lograft.client.ProducerRecord;
-import java.io.IOException;
-import java.io.StringReader;
+import io.lograft.record.RecordHeader;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /** Makes a record of each line that {@code produce} reads. For one thread. */
 final class RecordLines {
@@ -27,9 +25,19 @@ final class RecordLines {
      * @param nullMarker a key or value that is this text is null; null for none
      * @param headers of every record, {@code K=V}
      * @param partition for every record, or null
+     * @param lineHeaders with which each line begins, null for none
+     * @param isStrict a line that lacks a separator is refused
      */
-    record Options(Form form, String keySeparator, String nullMarker, List<String> headers, Integer partition) {}
+    record Options(
+            Form form,
+            String keySeparator,
+            String nullMarker,
+            List<String> headers,
+            Integer partition,
+            LineHeaders lineHeaders,
+            boolean isStrict) {}
 
+    private final JsonRecords json;
     private final String topic;
     private final Options options;
     private final byte[] separator;
@@ -40,6 +48,7 @@ final class RecordLines {
     RecordLines(String topic, Options options) {
         this.topic = topic;
         this.options = options;
+        this.json = new JsonRecords(topic);
         this.separator = utf8(options.keySeparator);
         this.nullMarker = utf8(options.nullMarker);
     }
@@ -54,24 +63,62 @@ final class RecordLines {
         return Math.max(0, returnsInFirst);
     }
 
-    /** The record of a line; throws IllegalArgumentException for one that is not in the form that was asked for. */
-    ProducerRecord record(byte[] line) {
+    /** Fields of JSON lines that are in no record. */
+    Set<String> ignoredFields() {
+        return json.ignoredFields();
+    }
+
+    /**
+     * The record of a line; empty for a blank line among JSON lines. Throws IllegalArgumentException for a line that is
+     * not in the form that was asked for.
+     */
+    Optional<ProducerRecord> record(byte[] line) {
         if (returnsInFirst < 0) {
             returnsInFirst = (int) new String(line, StandardCharsets.ISO_8859_1)
                     .chars()
                     .filter(c -> c == '\r')
                     .count();
         }
-        ProducerRecord record = options.form == Form.JSON ? json(line) : text(line);
+        if (options.form == Form.JSON && new String(line, StandardCharsets.ISO_8859_1).isBlank()) {
+            return Optional.empty();
+        }
+        ProducerRecord record = options.form == Form.JSON ? json.record(line) : withHeaders(line);
         for (String header : options.headers) {
             int equals = header.indexOf('=');
             record = record.withHeader(header.substring(0, equals), utf8(header.substring(equals + 1)));
         }
-        return options.partition == null ? record : record.withPartition(options.partition);
+        return Optional.of(options.partition == null ? record : record.withPartition(options.partition));
+    }
+
+    private ProducerRecord withHeaders(byte[] line) {
+        byte[] delimiter = options.lineHeaders == null ? null : utf8(options.lineHeaders.delimiter());
+        int at = find(line, delimiter, "headers delimiter");
+        if (at < 0) {
+            return text(line);
+        }
+        ProducerRecord record = text(Arrays.copyOfRange(line, at + delimiter.length, line.length));
+        byte[] headers = orNull(Arrays.copyOf(line, at));
+        for (RecordHeader header : headers == null ? List.<RecordHeader>of() : options.lineHeaders.parse(headers)) {
+            if (header.value() == null && options.isStrict) {
+                throw new IllegalArgumentException("the header " + Json.write(header.key()) + " has no key separator");
+            }
+            record = record.withHeader(header.key(), orNull(header.value()));
+        }
+        return record;
+    }
+
+    /** The position of a separator; -1 for a null one, and for one that a line may lack. */
+    private int find(byte[] line, byte[] wanted, String name) {
+        int at = wanted == null ? -1 : indexOf(line, wanted);
+        if (at < 0 && wanted != null && options.isStrict) {
+            throw new IllegalArgumentException(
+                    "it has no " + name + " " + Json.write(new String(wanted, StandardCharsets.UTF_8)));
+        }
+        return at;
     }
 
     private ProducerRecord text(byte[] line) {
-        int at = separator == null ? -1 : indexOf(line, separator);
+        int at = find(line, separator, "key separator");
         if (at < 0) {
             withoutKey += separator == null ? 0 : 1;
             return ProducerRecord.of(topic, null, orNull(line));
@@ -91,67 +138,6 @@ final class RecordLines {
             }
         }
         return -1;
-    }
-
-    private ProducerRecord json(byte[] line) {
-        try (JsonReader reader = new JsonReader(new StringReader(new String(line, StandardCharsets.UTF_8)))) {
-            Fields fields = new Fields();
-            fields.read(reader);
-            if (reader.peek() != JsonToken.END_DOCUMENT) {
-                throw new IllegalArgumentException("there is something behind the record");
-            }
-            ProducerRecord record = ProducerRecord.of(topic, fields.key, fields.value);
-            for (Fields header : fields.headers) {
-                record = record.withHeader(new String(header.key, StandardCharsets.UTF_8), header.value);
-            }
-            return fields.timestampMs < 0 ? record : record.withTimestamp(fields.timestampMs);
-        } catch (IOException | IllegalStateException e) {
-            throw new IllegalArgumentException("it is no record as 'consume --output json' prints it", e);
-        }
-    }
-
-    /**
-     * The JSON fields of a record and a header; other fields (topic, partition, offset) belong to the record's origin.
-     */
-    private static final class Fields {
-        private byte[] key;
-        private byte[] value;
-        private long timestampMs = ProducerRecord.NOW;
-        private final List<Fields> headers = new java.util.ArrayList<>();
-
-        private void read(JsonReader reader) throws IOException {
-            reader.beginObject();
-            while (reader.hasNext()) {
-                String name = reader.nextName();
-                if (reader.peek() == JsonToken.NULL) {
-                    reader.nextNull();
-                    continue;
-                }
-                switch (name) {
-                    case "key" -> key = utf8(reader.nextString());
-                    case "value" -> value = utf8(reader.nextString());
-                    case "keyBase64" -> key = Base64.getDecoder().decode(reader.nextString());
-                    case "valueBase64" -> value = Base64.getDecoder().decode(reader.nextString());
-                    case "timestampMs" -> timestampMs = reader.nextLong();
-                    case "headers" -> readHeaders(reader);
-                    default -> reader.skipValue();
-                }
-            }
-            reader.endObject();
-        }
-
-        private void readHeaders(JsonReader reader) throws IOException {
-            reader.beginArray();
-            while (reader.hasNext()) {
-                Fields header = new Fields();
-                header.read(reader);
-                if (header.key == null) {
-                    throw new IllegalArgumentException("a header has no key");
-                }
-                headers.add(header);
-            }
-            reader.endArray();
-        }
     }
 
     private static byte[] utf8(String text) {

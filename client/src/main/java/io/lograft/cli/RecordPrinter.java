@@ -5,6 +5,8 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 
 /** Prints records, and knows whether the output has a reader. */
 final class RecordPrinter implements AutoCloseable {
@@ -13,6 +15,7 @@ final class RecordPrinter implements AutoCloseable {
 
     private final CliContext context;
     private final RecordFormat format;
+    private final Function<ConsumerRecord, Map<String, Object>> json;
     private final OutputWatch watch = new OutputWatch();
     private final ByteArrayOutputStream lines = new ByteArrayOutputStream();
     private final Duration silenceMax;
@@ -26,7 +29,12 @@ final class RecordPrinter implements AutoCloseable {
      *
      * @param silenceMax how long the next record is waited for; null: for ever
      */
-    RecordPrinter(CliContext context, RecordFormat format, Duration silenceMax) {
+    RecordPrinter(
+            CliContext context,
+            RecordFormat format,
+            Function<ConsumerRecord, Map<String, Object>> json,
+            Duration silenceMax) {
+        this.json = json;
         this.context = context;
         this.format = format;
         this.silenceMax = silenceMax;
@@ -43,7 +51,7 @@ final class RecordPrinter implements AutoCloseable {
     boolean print(List<ConsumerRecord> records) {
         for (ConsumerRecord record : records) {
             if (context.isJson()) {
-                lines.writeBytes(Json.write(RecordFormat.json(record)).getBytes(StandardCharsets.UTF_8));
+                lines.writeBytes(Json.write(json.apply(record)).getBytes(StandardCharsets.UTF_8));
                 lines.write('\n');
             } else {
                 format.print(record, lines);

@@ -60,7 +60,7 @@ final class ChunkReader {
         if (cursor.advance()) {
             long offset = cursor.record().offset();
             if (offset >= partition.position()) {
-                out.add(new ConsumerRecord(chunk.partition(), cursor.record()));
+                out.add(new ConsumerRecord(chunk.partition(), cursor.record(), batch.header()));
                 partition.advanceTo(offset + 1, batch.leaderEpoch());
             }
         } else if (cursor.fault().isPresent()) {

@@ -1,6 +1,7 @@
 package io.lograft.client;
 
 import io.lograft.model.TopicPartition;
+import io.lograft.record.BatchHeader;
 import io.lograft.record.DecodedRecord;
 import io.lograft.record.RecordHeader;
 import java.nio.ByteBuffer;
@@ -22,8 +23,10 @@ import java.util.List;
 public final class ConsumerRecord {
     private final TopicPartition topicPartition;
     private final DecodedRecord record;
+    private final BatchHeader batch;
 
-    ConsumerRecord(TopicPartition topicPartition, DecodedRecord record) {
+    ConsumerRecord(TopicPartition topicPartition, DecodedRecord record, BatchHeader batch) {
+        this.batch = batch;
         this.topicPartition = topicPartition;
         this.record = record;
     }
@@ -38,6 +41,16 @@ public final class ConsumerRecord {
 
     public TopicPartition topicPartition() {
         return topicPartition;
+    }
+
+    /** True if the broker gave the record its timestamp, false if its producer did. */
+    public boolean isLogAppendTime() {
+        return batch.isLogAppendTime();
+    }
+
+    /** The epoch of the leader that appended the record. */
+    public int leaderEpoch() {
+        return batch.leaderEpoch();
     }
 
     public long offset() {

@@ -108,6 +108,23 @@ class ConsumeCommandTest {
     }
 
     @Test
+    void withoutCommitsAGroupStaysWhereItIs() throws InterruptedException {
+        fake.createTopic("orders", 1);
+        write(0, "a", "b", "c");
+        assertThat(new Running("consume", "orders", "--group", "g", "--no-commit", "--timeout-ms", "500").await())
+                .isZero();
+        Running first = new Running("consume", "orders", "--group", "g", "--from-beginning", "--max-messages", "1");
+        assertThat(first.await()).isZero();
+        assertThat(first.lines()).containsExactly("a");
+
+        Running look = new Running("consume", "orders", "--group", "g", "--no-commit", "--until-end");
+
+        assertThat(look.await()).isZero();
+        assertThat(look.lines()).containsExactly("b", "c");
+        assertThat(fake.groups.committed(FIRST)).isEqualTo(1);
+    }
+
+    @Test
     void onlyWhatIsPrintedIsCommitted() throws InterruptedException {
         fake.createTopic("orders", 1);
         write(0, "a", "b", "c", "d");

@@ -65,6 +65,32 @@ class ProduceCommandTest {
     }
 
     @Test
+    void aStrictRunStopsAtALineWithoutItsSeparator() {
+        assertThat(produce("a@@1\nb@2\nc@@3\n", "--key-separator", "@@", "--strict"))
+                .isOne();
+        assertThat(err).endsWith("error: INPUT: line 2: it has no key separator \"@@\"\n");
+        assertThat(records()).containsExactly("a|1");
+    }
+
+    @Test
+    void linesMayBeginWithHeaders() {
+        assertThat(produce("a:1,b:NULL\tk=v\n", "--headers-delimiter=\\t", "--key-separator==", "--null-marker=NULL"))
+                .isZero();
+        assertThat(run("consume", "orders", "--until-end", "--format", "%h %k %v"))
+                .isZero();
+        assertThat(out).isEqualTo("a=1,b= k v\n");
+        assertThat(produce("a\tv\n", "--headers-delimiter=\\t", "--strict")).isOne();
+        assertThat(err).endsWith("line 1: the header \"a\" has no key separator\n");
+    }
+
+    @Test
+    void blankLinesBetweenJsonLinesAreNoRecords() {
+        assertThat(produce("{\"key\":\"a\",\"value\":\"1\"}\r\n \r\n\r\n", "--input", "json"))
+                .isZero();
+        assertThat(records()).containsExactly("a|1");
+    }
+
+    @Test
     void aMarkerStandsForNull() {
         assertThat(produce("a:1\na:NULL\nNULL:2\na:\n", "--key-separator", ":", "--null-marker", "NULL"))
                 .isZero();
