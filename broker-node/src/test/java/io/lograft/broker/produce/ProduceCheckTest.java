@@ -143,7 +143,7 @@ class ProduceCheckTest {
         assertThat(broker.with(Map.of("compression.type", "producer")).recoder())
                 .isEmpty();
         assertThatThrownBy(() -> new CompressionRules(Optional.empty(), Map.of(Compression.LZ4, 0)))
-                .hasMessageContaining("compression.lz4.level=0: must be from 1 to 17");
+                .hasMessageContaining("compression.lz4.level=0: must be a whole number from 1 to 17");
     }
 
     @Test
