@@ -63,15 +63,19 @@ final class ErrorCodesTest {
         StringBuilder text = new StringBuilder("""
                 # Errors
 
-                Written by `ErrorCodesTest` from `proto/src/main/proto/lograft/v1/common.proto`; do not edit.
+                <!-- ErrorCodesTest writes this page from common.proto. Do not edit it. -->
 
-                A call that fails as a whole ends with the gRPC status in the table and a `google.rpc.ErrorInfo` of domain
-                `lograft.io`, whose reason is the code's name and whose metadata are the values that matter. A reply about
-                several partitions or topics carries the code for each part instead. On the wire each name has the prefix
-                `ERROR_CODE_`.
+                This page lists the error codes that commands print, that the SDK throws, and that the gRPC API returns.
 
-                What to do: **retry** the same request after a pause; **refresh** metadata (leader, coordinator, epoch), then
-                send it again; **give up**, as sending it again cannot help.
+                The column "do" tells a client how to react:
+
+                - **retry**: send the same request again after a pause.
+                - **refresh**: get the current leader, coordinator or epoch, and then send the request again.
+                - **give up**: sending the request again cannot help.
+
+                A gRPC call that fails as a whole ends with the status in the table, and carries a `google.rpc.ErrorInfo`. Its domain is
+                `lograft.io`, its reason is the code's name with the prefix `ERROR_CODE_`, and its metadata have the details. A reply
+                about several partitions or topics has a code for each of them instead.
 
                 | code | number | do | gRPC status | meaning |
                 |---|---|---|---|---|

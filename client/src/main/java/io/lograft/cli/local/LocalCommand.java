@@ -194,7 +194,8 @@ public final class LocalCommand implements Callable<Integer> {
     @Command(
             description = "Kill a broker at once, as kill -9 does.",
             footer = {"", "Example:", "  lograft local kill 2"})
-    int kill(@Mixin Place place, @Parameters(paramLabel = "ID") int brokerId) throws IOException, InterruptedException {
+    int kill(@Mixin Place place, @Parameters(paramLabel = "ID", description = "The broker.") int brokerId)
+            throws IOException, InterruptedException {
         long pid = LocalCluster.open(place.directory, place.port()).kill(brokerId);
         CliContext context = CliContext.of(spec);
         if (context.isJson()) {
@@ -208,7 +209,7 @@ public final class LocalCommand implements Callable<Integer> {
     @Command(
             description = "Stop a broker in an orderly way, if it runs, and start it.",
             footer = {"", "Example:", "  lograft local restart 2"})
-    int restart(@Mixin Place place, @Parameters(paramLabel = "ID") int brokerId)
+    int restart(@Mixin Place place, @Parameters(paramLabel = "ID", description = "The broker.") int brokerId)
             throws IOException, InterruptedException {
         long start = System.nanoTime();
         LocalCluster cluster = LocalCluster.open(place.directory, place.port());
