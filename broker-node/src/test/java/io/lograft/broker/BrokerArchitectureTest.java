@@ -242,15 +242,16 @@ final class BrokerArchitectureTest {
             "controller", ROOT + "concurrent", ROOT + "transport", METADATA, WIRE, MESSAGES, GRPC, PROTOBUF, LOGGER);
 
     @ArchTest
-    static final ArchRule DECISIONS_ABOUT_VOTERS_ARE_PURE = classes()
+    static final ArchRule DECISIONS_OF_THE_CONTROLLER_ARE_PURE = classes()
             .that()
-            .haveNameMatching(".*controller\\.(VoterRules|VoterWatch)(\\$.*)?")
+            .haveNameMatching(".*controller\\.(VoterRules|VoterWatch|LeaderReturn)(\\$.*)?")
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
                     ROOT + "controller",
                     "io.lograft.model",
                     "io.lograft.metadata.command",
+                    "io.lograft.metadata.control",
                     "io.lograft.metadata.image",
                     "io.lograft.metadata.ratis",
                     "java.lang..",
@@ -328,6 +329,7 @@ final class BrokerArchitectureTest {
             "app.config",
             ROOT + "access",
             ROOT + "access.login",
+            ROOT + "controller",
             "io.lograft.access",
             ROOT + "group",
             ROOT + "log.config",

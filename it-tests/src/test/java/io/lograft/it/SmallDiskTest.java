@@ -60,6 +60,7 @@ class SmallDiskTest {
     @Test
     void theOthersLeadWhileABrokersDiskIsFull() throws Exception {
         mountAt(ClusterProcesses.logDirectory(directory, VICTIM));
+        three.ids().forEach(id -> three.configure(id, "leader.rebalance.delay.ms=0"));
         three.start(directory);
         try (Lograft cluster = Lograft.connect(three.bootstrap())) {
             ReplicatedTopics.create(

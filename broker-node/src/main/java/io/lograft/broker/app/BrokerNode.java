@@ -214,9 +214,11 @@ public final class BrokerNode implements AutoCloseable {
     private ControllerNode controllerNode(Consumer<Throwable> fatal) {
         return new ControllerNode(
                 security.guarding(DirectoryLayout.quorum(config)),
-                ControllerSettings.of(LivenessSettings.of(
-                        config.liveness().sessionTimeout().toMillis(),
-                        config.liveness().disconnectGrace().toMillis())),
+                ControllerSettings.of(
+                        LivenessSettings.of(
+                                config.liveness().sessionTimeout().toMillis(),
+                                config.liveness().disconnectGrace().toMillis()),
+                        config.metadata().leaderReturn()),
                 transport,
                 member.peers(),
                 new BrokerFacts() {

@@ -9,11 +9,6 @@ package io.lograft.broker.controller;
  */
 public record ControllerSettings(LivenessSettings liveness, long probeTimeoutMs, LeaderReturnSettings leaderReturn) {
 
-    /** The defaults besides liveness. */
-    public static ControllerSettings of(LivenessSettings liveness) {
-        return of(liveness, LeaderReturnSettings.STANDARD);
-    }
-
     /** With the settings that a configuration has. */
     public static ControllerSettings of(LivenessSettings liveness, LeaderReturnSettings leaderReturn) {
         return new ControllerSettings(liveness, 250, leaderReturn);

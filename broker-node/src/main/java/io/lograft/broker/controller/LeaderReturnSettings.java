@@ -8,7 +8,4 @@ package io.lograft.broker.controller;
  *     leader.imbalance.check.interval.seconds})
  * @param delayMs how long a broker that has returned follows before it leads ({@code leader.rebalance.delay.ms})
  */
-public record LeaderReturnSettings(boolean isEnabled, long checkIntervalMs, long delayMs) {
-    /** As in a broker without configuration. */
-    public static final LeaderReturnSettings STANDARD = new LeaderReturnSettings(true, 5_000, 30_000);
-}
+public record LeaderReturnSettings(boolean isEnabled, long checkIntervalMs, long delayMs) {}

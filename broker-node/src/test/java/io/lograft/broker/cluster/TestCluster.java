@@ -9,6 +9,7 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.controller.BrokerFacts;
 import io.lograft.broker.controller.ControllerNode;
 import io.lograft.broker.controller.ControllerSettings;
+import io.lograft.broker.controller.LeaderReturnSettings;
 import io.lograft.broker.controller.LivenessSettings;
 import io.lograft.broker.machine.Interceptor;
 import io.lograft.broker.transport.GrpcTransport;
@@ -225,7 +226,8 @@ final class TestCluster implements AutoCloseable {
             VoterAddress self = voter.orElseGet(() -> spare(broker));
             QuorumConfig quorum =
                     new QuorumConfig(self, voters, dir(id), "127.0.0.1", timings, QuorumConfig.Limits.STANDARD);
-            ControllerSettings settings = ControllerSettings.of(LivenessSettings.of(sessionTimeoutMs, 300));
+            ControllerSettings settings = ControllerSettings.of(
+                    LivenessSettings.of(sessionTimeoutMs, 300), new LeaderReturnSettings(true, 5_000, 0));
             node = new ControllerNode(quorum, settings, transport, peers, new Facts(), fatal::add);
             NettyServerBuilder builder = transport.server(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), port == 0 ? self.grpcPort() : port));

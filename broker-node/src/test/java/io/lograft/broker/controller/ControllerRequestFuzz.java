@@ -40,7 +40,7 @@ public final class ControllerRequestFuzz {
         ControllerRuntime runtime = new ControllerRuntime(
                 FuzzedBroker.SELF,
                 loop,
-                ControllerSettings.of(LivenessSettings.of(9_000, 500)),
+                ControllerSettings.of(LivenessSettings.of(9_000, 500), new LeaderReturnSettings(true, 5_000, 0)),
                 probe,
                 metadata::submit);
         runtime.onImage(metadata.image());

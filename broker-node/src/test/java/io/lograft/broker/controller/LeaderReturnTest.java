@@ -3,6 +3,8 @@ package io.lograft.broker.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.api.ClusterFixture;
+import io.lograft.broker.app.config.ConfigException;
+import io.lograft.broker.app.config.ConfigLoader;
 import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.MetadataCommand;
@@ -13,6 +15,7 @@ import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +24,12 @@ class LeaderReturnTest {
     private final ClusterFixture cluster = new ClusterFixture();
     private LeaderReturn leaders;
     private long nowMs;
+
+    private static LeaderReturnSettings configured(String... settings) throws ConfigException {
+        return ConfigLoader.load(Optional.empty(), Map.of(), List.of(settings))
+                .metadata()
+                .leaderReturn();
+    }
 
     private void start(LeaderReturnSettings settings) {
         cluster.topic("orders", 180);
@@ -62,16 +71,16 @@ class LeaderReturnTest {
     }
 
     @Test
-    void theDelayCountsFromCatchingUpAndTheStepsGrow() {
-        start(LeaderReturnSettings.STANDARD);
+    void theDelayCountsFromCatchingUpAndTheStepsGrow() throws ConfigException {
+        start(configured());
         assertThat(pass(99)).as("it is not in sync").isEmpty();
         catchUp();
         assertThat(pass(100)).isEqualTo(Map.of(230L, 2, 231L, 4, 232L, 8, 233L, 16, 234L, 20, 235L, 10));
     }
 
     @Test
-    void aBrokerThatRestartsBetweenTwoLooksWaitsAgain() {
-        start(LeaderReturnSettings.STANDARD);
+    void aBrokerThatRestartsBetweenTwoLooksWaitsAgain() throws ConfigException {
+        start(configured());
         catchUp();
         assertThat(pass(29)).isEmpty();
         cluster.restart(2);
@@ -80,15 +89,15 @@ class LeaderReturnTest {
     }
 
     @Test
-    void aLongIntervalDelaysTheReturnButDoesNotStretchIt() {
-        start(new LeaderReturnSettings(true, 300_000, 0));
+    void aLongIntervalDelaysTheReturnButDoesNotStretchIt() throws ConfigException {
+        start(configured("leader.imbalance.check.interval.seconds=300", "leader.rebalance.delay.ms=0"));
         catchUp();
         assertThat(pass(600)).containsOnlyKeys(300L, 301L, 302L, 303L, 304L, 305L);
     }
 
     @Test
-    void nothingReturnsIfItIsTurnedOff() {
-        start(new LeaderReturnSettings(false, 1_000, 0));
+    void nothingReturnsIfItIsTurnedOff() throws ConfigException {
+        start(configured("auto.leader.rebalance.enable=false"));
         catchUp();
         assertThat(pass(100)).isEmpty();
     }

@@ -13,7 +13,7 @@ import java.util.Map;
  * waits until every replica is in sync and the preferred leaders are back. For one thread.
  */
 final class Trial {
-    private static final Duration SETTLED_MAX = Duration.ofSeconds(60);
+    private static final Duration SETTLED_MAX = Duration.ofMinutes(2);
     private static final Duration WRITABLE_MAX = Duration.ofSeconds(60);
     private static final long AFTER_MS = 1_000;
 

@@ -402,6 +402,23 @@ public final class SettingTable {
             .described("If the connection of a broker to the controller breaks, the broker has this long to reconnect"
                     + " before it is fenced.");
 
+    public static final Setting<Boolean> RETURNS_LEADERS = broker(REPLICATION, "auto.leader.rebalance.enable", flag())
+            .byDefault(true)
+            .described(
+                    "Whether leadership returns to the preferred replicas by itself. The controller's value applies.");
+
+    public static final Setting<Long> LEADER_CHECK_SECONDS = broker(
+                    REPLICATION, "leader.imbalance.check.interval.seconds", longsFrom(1))
+            .byDefault(5)
+            .described("How often the controller looks for partitions that their preferred replica could lead. It then"
+                    + " moves a few of them each second, until none is left.");
+
+    public static final Setting<Duration> LEADER_RETURN_DELAY = broker(
+                    REPLICATION, "leader.rebalance.delay.ms", millis(0, Integer.MAX_VALUE))
+            .byDefault(30_000)
+            .described("How long a broker that has come back follows before it gets its leaderships back. The time"
+                    + " counts from when it is in sync, and lets it warm up. The controller's value applies.");
+
     public static final Setting<Long> LEADER_RATE = broker(
                     REPLICATION, "leader.replication.throttled.rate", longsFrom(1))
             .changes(ONLY_AT_RUN_TIME)

@@ -1,5 +1,6 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.broker.controller.LeaderReturnSettings;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
@@ -119,7 +120,15 @@ final class ConfigAssembly {
                 usual.submitTimeoutMs(),
                 usual.noOpPeriodMs(),
                 usual.snapshotPeriodMs());
-        return new MetadataConfig(values.value(ConfigKeys.METADATA_DIR), voters, timings);
+        return new MetadataConfig(values.value(ConfigKeys.METADATA_DIR), voters, timings, leaderReturn());
+    }
+
+    private LeaderReturnSettings leaderReturn() throws ConfigException {
+        long intervalSeconds = Math.min(Integer.MAX_VALUE, values.value(SettingTable.LEADER_CHECK_SECONDS));
+        return new LeaderReturnSettings(
+                values.value(SettingTable.RETURNS_LEADERS),
+                intervalSeconds * 1_000,
+                values.value(SettingTable.LEADER_RETURN_DELAY).toMillis());
     }
 
     private TopicDefaults topics() throws ConfigException {

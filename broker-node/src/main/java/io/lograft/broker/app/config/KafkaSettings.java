@@ -142,7 +142,6 @@ final class KafkaSettings {
                     List.of(
                             "add.partitions.to.txn.*",
                             "alter.log.dirs.replication.quota.*",
-                            "auto.leader.rebalance.enable",
                             "background.threads",
                             "confluent.*",
                             "connection.failed.authentication.delay.ms",
@@ -164,7 +163,7 @@ final class KafkaSettings {
                             "inter.broker.protocol.version",
                             "internal.metadata.*",
                             "kafka.metrics.*",
-                            "leader.imbalance.*",
+                            "leader.imbalance.per.broker.percentage",
                             "listener.security.protocol.map",
                             "log.cleaner.io.buffer.load.factor",
                             "log.cleaner.threads",

@@ -1,5 +1,6 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.broker.controller.LeaderReturnSettings;
 import io.lograft.metadata.ratis.QuorumTimings;
 import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.metadata.setting.SettingTable;
@@ -13,8 +14,10 @@ import java.util.List;
  * @param directory where a voter keeps the Raft log and the metadata store
  * @param voters Raft addresses of all voters, by broker id
  * @param timings its timeouts
+ * @param leaderReturn when its controller returns leaderships to their preferred replicas
  */
-public record MetadataConfig(Path directory, List<VoterAddress> voters, QuorumTimings timings) {
+public record MetadataConfig(
+        Path directory, List<VoterAddress> voters, QuorumTimings timings, LeaderReturnSettings leaderReturn) {
     /** The key of {@link #directory}, for messages about it. */
     public static final String DIRECTORY_KEY = SettingTable.METADATA_DIR.key();
 
