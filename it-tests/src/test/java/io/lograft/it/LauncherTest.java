@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code bin/lograft} as a person starts it. What is built stays as it is here. */
 @Tag("commands")
@@ -41,6 +43,30 @@ class LauncherTest {
         assertThat(java.toFile().setExecutable(true)).isTrue();
         Shell misled = shell.with("PATH", wrong + ":" + System.getenv("PATH"));
         assertThat(misled.run(TIMEOUT, LAUNCHER, "--version").orFail()).startsWith("lograft ");
+    }
+
+    @Test
+    void findsAJdkWhereMacOsKeepsIt() throws Exception {
+        Path jdk = directory.resolve("Library/Java/JavaVirtualMachines/some-99.jdk/Contents/Home");
+        Path java = Files.createDirectories(jdk.resolve("bin")).resolve("java");
+        Files.writeString(java, "#!/bin/sh\necho \"$0\"\n");
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"99.0.1\"\n");
+
+        Shell onAMac = shell.with("HOME", directory.toString()).with("LOGRAFT_AOT", "off");
+        assertThat(onAMac.run(TIMEOUT, LAUNCHER, "--version").orFail()).isEqualTo(java + "\n");
+    }
+
+    /** macOS has bash 3.2, and the commands of BSD. */
+    @ParameterizedTest
+    @ValueSource(strings = {"bin/lograft", "bin/jvm-options", "bin/make-caches"})
+    void usesNothingThatMacOsLacks(String script) throws Exception {
+        String ofLaterBash =
+                "[@!+?*]\\(\\w+\\||\\b(mapfile|readarray|coproc|BASHPID)\\b|(declare|local) -\\w*[Agn]|\\$\\{\\w+(,|\\^|@)|\\|&|&>>|;;?&|\\[\\[ -v|\\[-\\d]|^set -\\w*u\\w*o";
+        String ofLinux = "\\b(setsid|nproc|timeout|readlink -f|sed -i|stat -c|xargs -r)\\b";
+        assertThat(Files.readAllLines(Shell.ROOT.resolve(script)))
+                .filteredOn(Pattern.compile(ofLaterBash + "|" + ofLinux).asPredicate())
+                .isEmpty();
     }
 
     @Test
