@@ -193,6 +193,7 @@ final class FrontArchitectureTest {
             ROOT + "group",
             ROOT + "group.runtime",
             ROOT + "log",
+            ROOT + "log.state",
             ROOT + "metrics",
             ROOT + "replica",
             ROOT + "replica.runtime",

@@ -88,6 +88,7 @@ final class KafkaEndpoints implements AutoCloseable {
                                         session::submit,
                                         config.topics(),
                                         () -> session.image().metadataVersion()),
+                                session::submit,
                                 kafka.createsTopics()),
                         new KafkaService.Settings(new RuntimeChanges(session::submit), parts.settings()),
                         security.forKafka(session::submit),

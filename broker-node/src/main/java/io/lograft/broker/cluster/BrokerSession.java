@@ -58,6 +58,7 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
     private final ControllerFinder finder;
     private final ImageKeeper keeper = new ImageKeeper();
     private final ControllerCalls calls;
+    private final SharedBarrier barrier;
     private final Driver<SessionEvent, SessionEffect> driver;
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
 
@@ -87,6 +88,7 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
                 keeper,
                 () -> controller == null ? null : channels.to(controller),
                 config.limits().requestTimeoutMs());
+        barrier = new SharedBarrier(loop, () -> calls.barrier(clusterId));
         SessionCore core = new SessionCore(
                 config.broker(),
                 config.limits().sessionTimeoutMs(),
@@ -224,15 +226,21 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
      */
     @Override
     public CompletableFuture<CommandReply> submit(MetadataCommand command) {
-        return calls.submit(command, clusterId);
+        return submit(command, config.limits().requestTimeoutMs());
+    }
+
+    /** The same with a timeout of its own. */
+    public CompletableFuture<CommandReply> submit(MetadataCommand command, long timeoutMs) {
+        return calls.submit(command, clusterId, timeoutMs);
     }
 
     /**
      * Completes, with its index, once this broker's image has everything that was committed before the call. Fails
-     * exceptionally where no controller confirms that within the request timeout.
+     * exceptionally where no controller confirms that within the request timeout. Callers that wait at the same
+     * time share one call to the controller.
      */
     public CompletableFuture<Long> barrier() {
-        return calls.barrier(clusterId);
+        return barrier.pass();
     }
 
     /** Completes once this broker's image has that index. */

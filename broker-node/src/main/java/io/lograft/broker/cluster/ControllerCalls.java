@@ -35,7 +35,7 @@ import java.util.function.Supplier;
  * Commands and barriers on their way to the controller. A call that was certainly not carried out is sent again, to the
  * next controller if need be, until time runs out.
  *
- * <p>Owned by: metadata loop; {@link #submit} and {@link #barrier} may be called by any thread.
+ * <p>Owned by: metadata loop; {@link #submit} and {@link #changeVoters} may be called by any thread.
  */
 final class ControllerCalls {
     private static final int CALLS_MAX = 1_024;
@@ -167,8 +167,8 @@ final class ControllerCalls {
         private final SubmitRequest request;
         private final CompletableFuture<CommandReply> outcome;
 
-        Submission(SubmitRequest request, CompletableFuture<CommandReply> outcome) {
-            super(timeoutMs);
+        Submission(SubmitRequest request, CompletableFuture<CommandReply> outcome, long allowedMs) {
+            super(allowedMs);
             this.request = request;
             this.outcome = outcome;
         }
@@ -316,27 +316,23 @@ final class ControllerCalls {
         return error == ErrorCode.NOT_CONTROLLER || error == ErrorCode.CONTROLLER_UNAVAILABLE;
     }
 
-    CompletableFuture<CommandReply> submit(MetadataCommand command, String clusterId) {
+    CompletableFuture<CommandReply> submit(MetadataCommand command, String clusterId, long allowedMs) {
         CompletableFuture<CommandReply> outcome = new CompletableFuture<>();
         ByteString bytes = UnsafeByteOperations.unsafeWrap(CommandCodec.toBytes(command));
         SubmitRequest request = SubmitRequest.newBuilder()
                 .setClusterId(clusterId)
                 .setCommand(bytes)
                 .build();
-        if (!loop.tryExecute(() -> new Submission(request, outcome).begin())) {
+        if (!loop.tryExecute(() -> new Submission(request, outcome, allowedMs).begin())) {
             outcome.complete(CommandReply.refused(ErrorCode.BUSY, "the metadata loop takes no more work now"));
         }
         return outcome;
     }
 
+    /** Loop only; other threads come by {@link SharedBarrier}. */
     CompletableFuture<Long> barrier(String clusterId) {
         CompletableFuture<Long> outcome = new CompletableFuture<>();
-        BarrierRequest request =
-                BarrierRequest.newBuilder().setClusterId(clusterId).build();
-        if (!loop.tryExecute(() -> new Barrier(request, outcome).begin())) {
-            outcome.completeExceptionally(
-                    GrpcErrors.exception(ErrorCode.BUSY, "the metadata loop takes no more work now"));
-        }
+        new Barrier(BarrierRequest.newBuilder().setClusterId(clusterId).build(), outcome).begin();
         return outcome;
     }
 

@@ -187,11 +187,20 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
         return switch (command) {
             case MetadataCommand.RaiseMetadataVersion raise ->
                 CompletableFuture.completedFuture(raise.version()).thenComposeAsync(runtime::upgrade, loop);
-            case MetadataCommand.AddPartitions add -> quorum.submit(add.at(timeMs));
+            default -> quorum.submit(withTime(command, timeMs));
+        };
+    }
+
+    private static MetadataCommand withTime(MetadataCommand command, long timeMs) {
+        return switch (command) {
+            case MetadataCommand.AddPartitions add -> add.at(timeMs);
             case MetadataCommand.PlacePartitions place ->
-                quorum.submit(
-                        new MetadataCommand.PlacePartitions(place.partitions().at(timeMs), place.replicas()));
-            default -> quorum.submit(command);
+                new MetadataCommand.PlacePartitions(place.partitions().at(timeMs), place.replicas());
+            case MetadataCommand.ChangeTopics several ->
+                new MetadataCommand.ChangeTopics(several.changes().stream()
+                        .map(change -> withTime(change, timeMs))
+                        .toList());
+            default -> command;
         };
     }
 
@@ -205,6 +214,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
             case MetadataCommand.DeleteTopic delete -> true;
             case MetadataCommand.AddPartitions add -> true;
             case MetadataCommand.AlterTopic alter -> true;
+            case MetadataCommand.ChangeTopics several -> true;
             case MetadataCommand.AlterSettings alter -> true;
             case MetadataCommand.AlterAccess alter -> true;
             case MetadataCommand.AlterIsr alter -> true;

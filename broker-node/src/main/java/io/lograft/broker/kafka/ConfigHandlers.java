@@ -1,5 +1,6 @@
 package io.lograft.broker.kafka;
 
+import io.lograft.broker.service.CommandBatch;
 import io.lograft.broker.service.RuntimeChanges;
 import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.service.SettingSources.Layered;
@@ -38,12 +39,19 @@ final class ConfigHandlers {
 
     private final KafkaCluster cluster;
     private final TopicChanges topics;
+    private final RequestBatches batches;
     private final RuntimeChanges others;
     private final SettingSources sources;
 
-    ConfigHandlers(KafkaCluster cluster, TopicChanges topics, RuntimeChanges others, SettingSources sources) {
+    ConfigHandlers(
+            KafkaCluster cluster,
+            TopicChanges topics,
+            RequestBatches batches,
+            RuntimeChanges others,
+            SettingSources sources) {
         this.cluster = cluster;
         this.topics = topics;
+        this.batches = batches;
         this.others = others;
         this.sources = sources;
     }
@@ -51,6 +59,7 @@ final class ConfigHandlers {
     /** The older request: what it does not name goes back to the default. */
     void replace(Call call) {
         AlterConfigsRequestData request = call.request();
+        CommandBatch batch = batches.begin(0);
         List<CompletableFuture<AlterConfigsResponseData.AlterConfigsResourceResponse>> results = new ArrayList<>();
         for (AlterConfigsRequestData.AlterConfigsResource resource : request.resources()) {
             Map<String, String> set = new HashMap<>();
@@ -60,18 +69,26 @@ final class ConfigHandlers {
             Set<String> removed = new HashSet<>(
                     present(resource.resourceType(), resource.resourceName()).keySet());
             removed.removeAll(set.keySet());
-            results.add(alter(resource.resourceType(), resource.resourceName(), set, removed, request.validateOnly())
+            results.add(alter(
+                            batch,
+                            resource.resourceType(),
+                            resource.resourceName(),
+                            set,
+                            removed,
+                            request.validateOnly())
                     .thenApply(reply -> new AlterConfigsResponseData.AlterConfigsResourceResponse()
                             .setResourceType(resource.resourceType())
                             .setResourceName(resource.resourceName())
                             .setErrorCode(KafkaErrors.code(ApiKeys.INCREMENTAL_ALTER_CONFIGS, reply.error()))
                             .setErrorMessage(reply.isOk() ? null : reply.message())));
         }
+        batch.send();
         call.answerWith(Call.all(results, all -> new AlterConfigsResponseData().setResponses(all)));
     }
 
     void change(Call call) {
         IncrementalAlterConfigsRequestData request = call.request();
+        CommandBatch batch = batches.begin(0);
         List<CompletableFuture<IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse>> results =
                 new ArrayList<>();
         for (AlterConfigsResource resource : request.resources()) {
@@ -96,9 +113,11 @@ final class ConfigHandlers {
                     set.put(config.name(), changed(resource, config));
                 }
             }
-            results.add(alter(resource.resourceType(), resource.resourceName(), set, removed, request.validateOnly())
-                    .thenApply(reply -> result(resource, reply)));
+            results.add(
+                    alter(batch, resource.resourceType(), resource.resourceName(), set, removed, request.validateOnly())
+                            .thenApply(reply -> result(resource, reply)));
         }
+        batch.send();
         call.answerWith(Call.all(results, all -> new IncrementalAlterConfigsResponseData().setResponses(all)));
     }
 
@@ -178,9 +197,14 @@ final class ConfigHandlers {
     }
 
     private CompletableFuture<CommandReply> alter(
-            byte type, String name, Map<String, String> set, Collection<String> removed, boolean validateOnly) {
+            CommandBatch batch,
+            byte type,
+            String name,
+            Map<String, String> set,
+            Collection<String> removed,
+            boolean validateOnly) {
         if (type == ConfigDescriptions.TOPIC) {
-            return topics.alter(name, set, removed, validateOnly);
+            return topics.in(batch).alter(name, set, removed, validateOnly);
         }
         return owner(type, name)
                 .map(owner -> others.alter(owner, set, removed, validateOnly))

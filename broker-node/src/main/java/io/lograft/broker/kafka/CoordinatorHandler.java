@@ -14,13 +14,16 @@ import org.apache.kafka.common.protocol.Errors;
 /** Tells which broker coordinates a group. */
 final class CoordinatorHandler implements RequestHandler {
     static final byte GROUP = 0;
+    private static final byte TRANSACTION = 1;
     /** The first version that asks for several groups at once. */
     static final int SEVERAL = 4;
 
     private final KafkaCluster cluster;
     private final GroupCoordination groups;
+    private final NoTransactions transactions;
 
-    CoordinatorHandler(KafkaCluster cluster, GroupCoordination groups) {
+    CoordinatorHandler(KafkaCluster cluster, GroupCoordination groups, NoTransactions transactions) {
+        this.transactions = transactions;
         this.cluster = cluster;
         this.groups = groups;
     }
@@ -30,11 +33,13 @@ final class CoordinatorHandler implements RequestHandler {
         FindCoordinatorRequestData request = call.request();
         List<String> keys = call.version() >= SEVERAL ? request.coordinatorKeys() : List.of(request.key());
         int listener = call.connection().listener();
+        if (request.keyType() == TRANSACTION) {
+            transactions.refused(call);
+        }
         List<CompletableFuture<FindCoordinatorResponseData.Coordinator>> found = keys.stream()
                 .map(key -> request.keyType() == GROUP
                         ? groups.find(key).thenApply(coordinator -> answer(key, coordinator, listener))
-                        : CompletableFuture.completedFuture(
-                                refused(key, Errors.INVALID_REQUEST, "there are coordinators of consumer groups only")))
+                        : CompletableFuture.completedFuture(unserved(key, request.keyType(), call.version())))
                 .toList();
         call.answerWith(Call.all(found, all -> {
             if (call.version() >= SEVERAL) {
@@ -68,6 +73,12 @@ final class CoordinatorHandler implements RequestHandler {
             case Coordinator.Missing missing ->
                 refused(key, KafkaErrors.of(ApiKeys.FIND_COORDINATOR, missing.code()), missing.message());
         };
+    }
+
+    private static FindCoordinatorResponseData.Coordinator unserved(String key, byte keyType, short version) {
+        return keyType == TRANSACTION
+                ? refused(key, NoTransactions.ofCoordinatorSearch(version), NoTransactions.MESSAGE)
+                : refused(key, Errors.INVALID_REQUEST, "there are coordinators of consumer groups only");
     }
 
     private static FindCoordinatorResponseData.Coordinator refused(String key, Errors error, String message) {

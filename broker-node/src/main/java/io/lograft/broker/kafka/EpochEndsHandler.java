@@ -43,7 +43,7 @@ final class EpochEndsHandler implements RequestHandler {
                                 cluster.partition(topic.topic(), Uuid.ZERO_UUID, asked.partition()),
                                 asked.currentLeaderEpoch(),
                                 new Position.EndOfEpoch(asked.leaderEpoch())))
-                        .thenAccept(finding -> fill(end, asked.leaderEpoch(), finding)));
+                        .thenAccept(finding -> fill(end, finding)));
             }
             response.topics().add(answer);
         }
@@ -51,9 +51,10 @@ final class EpochEndsHandler implements RequestHandler {
                 CompletableFuture.allOf(open.toArray(CompletableFuture[]::new)).thenApply(done -> response));
     }
 
-    private static void fill(EpochEndOffset answer, int leaderEpoch, OffsetFinding finding) {
+    private static void fill(EpochEndOffset answer, OffsetFinding finding) {
         switch (finding) {
-            case OffsetFinding.Found found -> answer.setLeaderEpoch(leaderEpoch).setEndOffset(found.offset());
+            case OffsetFinding.Found found ->
+                answer.setLeaderEpoch(found.offsetEpoch()).setEndOffset(found.offset());
             case OffsetFinding.Refused refused ->
                 answer.setErrorCode(KafkaErrors.code(ApiKeys.OFFSET_FOR_LEADER_EPOCH, refused.code()));
         }

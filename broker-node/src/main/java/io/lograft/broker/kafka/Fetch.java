@@ -5,12 +5,14 @@ import io.lograft.access.Quota;
 import io.lograft.broker.access.Refusal;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.LogRead;
+import io.lograft.broker.log.ReadLimit;
 import io.lograft.broker.replica.FetchVerdict;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ReadView;
 import io.lograft.broker.service.Leaderships;
 import io.lograft.broker.service.ReadBuffers;
 import io.lograft.broker.service.ReadJudge;
+import io.lograft.broker.service.offset.OffsetFinding;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -131,10 +133,44 @@ final class Fetch {
             return;
         }
         Position position = new Position(partition.get(), answer, asked);
-        ReadView view = partition.get().view();
+        if (LastFetchedEpoch.isPlain(asked, partition.get())) {
+            judge(position, asked);
+            return;
+        }
+        unjudged++;
+        environment
+                .offsets()
+                .find(LastFetchedEpoch.question(id, asked))
+                .thenAccept(end -> loop.execute(() -> epochEndFound(position, asked, end)));
+    }
+
+    private void epochEndFound(Position position, FetchPartition asked, OffsetFinding finding) {
+        unjudged--;
+        switch (finding) {
+            case OffsetFinding.Refused refused ->
+                fail(position.answer, refused.code(), refused.leader(), refused.leaderEpoch());
+            case OffsetFinding.Found end -> {
+                ReadView view = position.partition.view();
+                if (end.offset() == OffsetFinding.NONE || asked.fetchOffset() < view.logStartOffset()) {
+                    fail(position.answer, ErrorCode.OFFSET_OUT_OF_RANGE, Optional.empty(), -1);
+                } else if (LastFetchedEpoch.diverges(asked, end)) {
+                    hasFailure = true;
+                    tellEnds(position.answer, view);
+                    position.answer.setDivergingEpoch(new FetchResponseData.EpochEndOffset()
+                            .setEpoch(end.offsetEpoch())
+                            .setEndOffset(end.offset()));
+                } else {
+                    judge(position, asked);
+                }
+            }
+        }
+        look();
+    }
+
+    private void judge(Position position, FetchPartition asked) {
+        ReadView view = position.partition.view();
         boolean isPlain = view.isLeader()
                 && (asked.currentLeaderEpoch() < 0 || asked.currentLeaderEpoch() == view.leaderEpoch())
-                && asked.lastFetchedEpoch() < 0
                 && asked.fetchOffset() >= view.logStartOffset()
                 && asked.fetchOffset() <= view.highWatermark();
         if (isPlain) {
@@ -144,9 +180,7 @@ final class Fetch {
         unjudged++;
         environment
                 .judge()
-                .judge(
-                        partition.get(),
-                        new ReadJudge.Place(asked.fetchOffset(), asked.currentLeaderEpoch(), asked.lastFetchedEpoch()))
+                .judge(position.partition, new ReadJudge.Place(asked.fetchOffset(), asked.currentLeaderEpoch(), -1))
                 .thenAccept(verdict -> loop.execute(() -> judged(position, verdict)));
     }
 
@@ -228,17 +262,23 @@ final class Fetch {
             fail(position.answer, ErrorCode.NOT_LEADER, now.leader(), now.leaderEpoch());
             return;
         }
-        position.answer
-                .setHighWatermark(view.highWatermark())
-                .setLastStableOffset(view.highWatermark())
-                .setLogStartOffset(view.logStartOffset());
+        tellEnds(position.answer, view);
         if (position.offset < view.highWatermark()) {
             readBelow(view.highWatermark(), position);
             isFull |= bytesRead > 0 && position.offset < view.highWatermark();
         }
     }
 
-    /** A partition's first batch may exceed the client's limits: else a large batch would stop its reader for good. */
+    private static void tellEnds(PartitionData answer, ReadView view) {
+        answer.setHighWatermark(view.highWatermark())
+                .setLastStableOffset(view.highWatermark())
+                .setLogStartOffset(view.logStartOffset());
+    }
+
+    /**
+     * Only the first batch of an answer may exceed the client's limits (KIP-74). Without that exception a large batch
+     * would stop its reader for good.
+     */
     private void readBelow(long highWatermark, Position position) {
         PartitionRuntime partition = position.partition;
         int allowed = environment.memory().answerBytesMax();
@@ -246,10 +286,16 @@ final class Fetch {
         if (allowed == 0 || (room <= 0 && bytesRead > 0)) {
             return;
         }
-        RecordSearch.Source log = (offset, bytesMax, end) -> partition.log().read(offset, bytesMax, end, loan::buffer);
+        int takenMax = bytesRead == 0 ? Integer.MAX_VALUE : room;
+        RecordSearch.Source log = (offset, bytesMax, end) ->
+                partition.log().read(offset, new ReadLimit(bytesMax, takenMax), end, loan::buffer);
         try {
             switch (records.read(log, position.offset, Math.max(1, room), highWatermark)) {
-                case LogRead.Batches batches -> take(position, batches);
+                case LogRead.Batches batches -> {
+                    if (batches.sizeBytes() <= takenMax) {
+                        take(position, batches);
+                    }
+                }
                 case LogRead.OutOfRange outside ->
                     fail(position.answer, ErrorCode.OFFSET_OUT_OF_RANGE, Optional.empty(), -1);
             }

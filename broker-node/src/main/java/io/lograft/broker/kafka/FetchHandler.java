@@ -6,6 +6,7 @@ import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.service.Leaderships;
 import io.lograft.broker.service.ReadJudge;
+import io.lograft.broker.service.offset.LeaderOffsets;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -20,6 +21,7 @@ final class FetchHandler implements RequestHandler {
             PartitionRegistry partitions,
             Leaderships leaderships,
             ReadJudge judge,
+            LeaderOffsets offsets,
             FetchMemory memory,
             BrokerMetrics metrics) {}
 

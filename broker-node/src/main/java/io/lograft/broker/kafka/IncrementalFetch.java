@@ -61,6 +61,7 @@ final class IncrementalFetch {
         private boolean isNews(PartitionData answer) {
             return answer.errorCode() != 0
                     || hasFailed
+                    || answer.divergingEpoch().epoch() >= 0
                     || answer.records().sizeInBytes() > 0
                     || answer.highWatermark() != highWatermark
                     || answer.logStartOffset() != logStartOffset;

@@ -139,6 +139,11 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
     }
 
     @Override
+    public void turnAway() {
+        context.close();
+    }
+
+    @Override
     public void channelRead(ChannelHandlerContext reading, Object frame) {
         ByteBuffer bytes = (ByteBuffer) frame;
         int frameBytes = bytes.remaining();

@@ -20,6 +20,7 @@ import io.lograft.broker.service.ProducerIds;
 import io.lograft.broker.service.ReadJudge;
 import io.lograft.broker.service.RuntimeChanges;
 import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.service.TimedSubmitter;
 import io.lograft.broker.service.TopicChanges;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.quorum.QuorumReader;
@@ -36,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Serves all requests that are known, for all listeners of a broker. Safe for use by several threads. */
@@ -46,14 +48,16 @@ public final class KafkaService {
     private static final int MEMORY_SHARE = 4;
 
     private final Map<ApiKeys, RequestHandler> handlers = new EnumMap<>(ApiKeys.class);
+    private final NoTransactions transactions = new NoTransactions();
     private final FrameMemory memory;
     private final int frameBytesMax;
     private final KafkaCluster cluster;
+    private final RequestBatches batches;
     private final Security security;
     private final Gather gather;
 
     /** The changes of topics that clients may ask for. */
-    public record Topics(TopicChanges changes, boolean areMadeWhenUsed) {}
+    public record Topics(TopicChanges changes, TimedSubmitter controller, boolean areMadeWhenUsed) {}
 
     /** The services that change settings and describe them. */
     public record Settings(RuntimeChanges changes, SettingSources sources) {}
@@ -106,11 +110,15 @@ public final class KafkaService {
         this.security = parts.security();
         this.gather = parts.gather();
         this.cluster = new KafkaCluster(parts.state(), parts.listeners());
-        TopicCreation creation =
-                new TopicCreation(parts.topics().changes(), parts.topics().areMadeWhenUsed());
+        this.batches = new RequestBatches(cluster, parts.topics().controller(), parts.limits());
+        TopicCreation creation = new TopicCreation(
+                parts.topics().changes(), batches, parts.topics().areMadeWhenUsed());
         handlers.put(ApiKeys.METADATA, new MetadataHandler(cluster, creation));
         handlers.put(ApiKeys.PRODUCE, new ProduceHandler(cluster, parts.intakes(), parts.limits()));
-        handlers.put(ApiKeys.INIT_PRODUCER_ID, new ProducerIdHandler(parts.producerIds()));
+        handlers.put(ApiKeys.INIT_PRODUCER_ID, new ProducerIdHandler(parts.producerIds(), transactions));
+        handlers.put(
+                ApiKeys.DESCRIBE_PRODUCERS, new ProducersHandler(cluster, parts.partitions(), parts.leaderships()));
+        handlers.put(ApiKeys.LIST_TRANSACTIONS, call -> call.answer(new ListTransactionsResponseData()));
         handlers.put(
                 ApiKeys.FETCH,
                 new FetchHandler(
@@ -119,6 +127,7 @@ public final class KafkaService {
                                 parts.partitions(),
                                 parts.leaderships(),
                                 parts.judge(),
+                                parts.offsets(),
                                 new FetchMemory(memoryBytes),
                                 parts.metrics()),
                         readers));
@@ -133,7 +142,7 @@ public final class KafkaService {
     private void addGroups(GroupCoordination groups) {
         MembershipHandlers membership = new MembershipHandlers(groups);
         GroupOffsetHandlers offsets = new GroupOffsetHandlers(cluster, groups);
-        handlers.put(ApiKeys.FIND_COORDINATOR, new CoordinatorHandler(cluster, groups));
+        handlers.put(ApiKeys.FIND_COORDINATOR, new CoordinatorHandler(cluster, groups, transactions));
         handlers.put(ApiKeys.JOIN_GROUP, membership::join);
         handlers.put(ApiKeys.SYNC_GROUP, membership::sync);
         handlers.put(ApiKeys.HEARTBEAT, membership::heartbeat);
@@ -148,13 +157,14 @@ public final class KafkaService {
     private void addAdministration(Parts parts) {
         ConfigDescriptions descriptions =
                 new ConfigDescriptions(cluster, parts.settings().sources());
-        TopicHandlers topics = new TopicHandlers(cluster, parts.topics().changes(), descriptions);
+        TopicHandlers topics = new TopicHandlers(cluster, parts.topics().changes(), batches, descriptions);
         ConfigHandlers settings = new ConfigHandlers(
                 cluster,
                 parts.topics().changes(),
+                batches,
                 parts.settings().changes(),
                 parts.settings().sources());
-        PartitionHandlers partitions = new PartitionHandlers(cluster, parts.changes());
+        PartitionHandlers partitions = new PartitionHandlers(cluster, parts.changes(), batches);
         LogDirHandlers directories = new LogDirHandlers(cluster, parts.directories());
         GroupAdminHandlers groups = new GroupAdminHandlers(parts.groups());
         handlers.put(ApiKeys.DESCRIBE_CLUSTER, new ClusterHandler(cluster));
@@ -221,7 +231,10 @@ public final class KafkaService {
         if (handler == null) {
             throw new UnreadableRequestException("a request " + call.api().name + ", which is not served here");
         }
-        if (RequestRules.BEFORE_SIGN_IN.contains(call.api())) {
+        if (cluster.image().index() == 0) {
+            // Any answer would say that topics do not exist, and librdkafka would drop its queued records.
+            call.connection().turnAway();
+        } else if (RequestRules.BEFORE_SIGN_IN.contains(call.api())) {
             handler.handle(call);
         } else if (call.connection().signIn().admits()) {
             handleAllowed(call, handler);
@@ -236,6 +249,7 @@ public final class KafkaService {
                 new RequestRules(call).apply();
             }
             RequestCosts.charge(call, cluster);
+            AuthorizedOperations.addIfAsked(call);
             handler.handle(call);
         } catch (RefusedException refused) {
             call.answer(Denials.of(call, call.request(), refused.refusal()));

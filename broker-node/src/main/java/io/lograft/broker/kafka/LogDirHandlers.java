@@ -4,16 +4,17 @@ import io.lograft.broker.service.DirectoryOperations;
 import io.lograft.broker.service.DirectoryOperations.Directory;
 import io.lograft.broker.service.DirectoryOperations.Move;
 import io.lograft.broker.service.DirectoryOperations.MoveState;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.image.TopicImage;
-import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDir;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic;
@@ -70,8 +71,7 @@ final class LogDirHandlers {
                         .filter(isWanted)
                         .ifPresent(partition -> of(topics, partition).add(described(partition, bytes))));
         for (Move move : directories.moves()) {
-            boolean isComing = move.state() == MoveState.WAITING || move.state() == MoveState.COPYING;
-            if (isComing && move.to().equals(directory.path()) && isWanted.test(move.partition())) {
+            if (isRunning(move) && move.to().equals(directory.path()) && isWanted.test(move.partition())) {
                 of(topics, move.partition())
                         .add(described(move.partition(), move.copiedBytes())
                                 .setIsFutureKey(true)
@@ -101,32 +101,78 @@ final class LogDirHandlers {
 
     void move(Call call) {
         AlterReplicaLogDirsRequestData request = call.request();
+        call.answerWith(directories
+                .directories()
+                // In a broker that stops, no directory can be used.
+                .handle((all, stopping) -> Optional.ofNullable(all))
+                .thenCompose(all -> move(request, all)));
+    }
+
+    private CompletableFuture<AlterReplicaLogDirsResponseData> move(
+            AlterReplicaLogDirsRequestData request, Optional<List<Directory>> all) {
         List<CompletableFuture<AlterReplicaLogDirTopicResult>> results = new ArrayList<>();
         for (AlterReplicaLogDir directory : request.dirs()) {
             for (AlterReplicaLogDirTopic topic : directory.topics()) {
                 List<CompletableFuture<AlterReplicaLogDirPartitionResult>> moved = topic.partitions().stream()
-                        .map(partition -> move(topic.name(), partition, directory.path())
-                                .thenApply(reply -> new AlterReplicaLogDirPartitionResult()
+                        .map(partition -> all.map(known -> move(topic.name(), partition, directory.path(), known))
+                                .orElseGet(() -> CompletableFuture.completedFuture(Errors.KAFKA_STORAGE_ERROR))
+                                .thenApply(error -> new AlterReplicaLogDirPartitionResult()
                                         .setPartitionIndex(partition)
-                                        .setErrorCode(KafkaErrors.code(ApiKeys.ALTER_REPLICA_LOG_DIRS, reply.error()))))
+                                        .setErrorCode(error.code())))
                         .toList();
                 results.add(Call.all(
                         moved,
-                        all -> new AlterReplicaLogDirTopicResult()
+                        partitions -> new AlterReplicaLogDirTopicResult()
                                 .setTopicName(topic.name())
-                                .setPartitions(all)));
+                                .setPartitions(partitions)));
             }
         }
-        call.answerWith(Call.all(results, all -> new AlterReplicaLogDirsResponseData().setResults(all)));
+        return Call.all(results, topics -> new AlterReplicaLogDirsResponseData().setResults(topics));
     }
 
-    private CompletableFuture<CommandReply> move(String topic, int partition, String directory) {
-        if (partition < 0) {
-            return CompletableFuture.completedFuture(
-                    CommandReply.refused(ErrorCode.UNKNOWN_PARTITION, "a partition is not negative"));
+    private CompletableFuture<Errors> move(String topic, int partition, String path, List<Directory> all) {
+        return answerWithoutMove(topic, partition, path, all)
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> directories
+                        .move(new TopicPartition(topic, partition), path)
+                        .handle((reply, stopping) -> stopping == null
+                                ? KafkaErrors.of(ApiKeys.ALTER_REPLICA_LOG_DIRS, reply.error())
+                                : Errors.KAFKA_STORAGE_ERROR));
+    }
+
+    /** Kafka's tools repeat their requests, and ask again while a reassignment has not brought the replica here. */
+    private Optional<Errors> answerWithoutMove(String topic, int partition, String path, List<Directory> all) {
+        Optional<Directory> target =
+                all.stream().filter(directory -> directory.path().equals(path)).findFirst();
+        if (target.isEmpty()) {
+            return Optional.of(Errors.LOG_DIR_NOT_FOUND);
         }
-        return directories
-                .move(new TopicPartition(topic, partition), directory)
-                .exceptionally(stopping -> CommandReply.refused(ErrorCode.STORAGE_ERROR, stopping.toString()));
+        if (target.get().state() == DirectoryOperations.State.OFFLINE) {
+            return Optional.of(Errors.KAFKA_STORAGE_ERROR);
+        }
+        if (partition < 0
+                || cluster.image()
+                        .topic(topic)
+                        .flatMap(known -> known.partition(partition))
+                        .isEmpty()) {
+            return Optional.of(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        }
+        Optional<Move> running = directories.moves().stream()
+                .filter(move -> isRunning(move) && move.partition().equals(new TopicPartition(topic, partition)))
+                .findFirst();
+        if (running.isPresent()) {
+            return running.filter(move -> move.to().equals(path)).map(same -> Errors.NONE);
+        }
+        PartitionId id = cluster.partition(topic, Uuid.ZERO_UUID, partition);
+        if (target.get().replicaBytes().containsKey(id)) {
+            return Optional.of(Errors.NONE);
+        }
+        boolean isHere =
+                all.stream().anyMatch(directory -> directory.replicaBytes().containsKey(id));
+        return isHere ? Optional.empty() : Optional.of(Errors.REPLICA_NOT_AVAILABLE);
+    }
+
+    private static boolean isRunning(Move move) {
+        return move.state() == MoveState.WAITING || move.state() == MoveState.COPYING;
     }
 }

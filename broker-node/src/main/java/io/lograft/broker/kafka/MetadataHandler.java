@@ -9,6 +9,7 @@ import io.lograft.model.BrokerId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -58,16 +59,28 @@ final class MetadataHandler implements RequestHandler {
             Set<Object> answered = new HashSet<>();
             for (MetadataRequestTopic asked : request.topics()) {
                 if (answered.add(asked.name() == null || asked.name().isEmpty() ? asked.topicId() : asked.name())) {
-                    response.topics()
-                            .add(answer(call.caller(), asked, request.allowAutoTopicCreation(), brokers.keySet()));
+                    response.topics().add(answer(call.caller(), asked, brokers.keySet()));
                 }
+            }
+            if (request.allowAutoTopicCreation()) {
+                createUnknown(call.caller(), response);
             }
         }
         call.answer(response);
     }
 
-    private MetadataResponseTopic answer(
-            Caller caller, MetadataRequestTopic asked, boolean mayCreate, Set<BrokerId> reachable) {
+    private void createUnknown(Caller caller, MetadataResponseData response) {
+        List<MetadataResponseTopic> unknown = response.topics().stream()
+                .filter(topic -> topic.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
+                .toList();
+        if (!unknown.isEmpty()) {
+            Map<String, Errors> errors = creation.createUnasked(
+                    caller, unknown.stream().map(MetadataResponseTopic::name).toList());
+            unknown.forEach(topic -> topic.setErrorCode(errors.get(topic.name()).code()));
+        }
+    }
+
+    private MetadataResponseTopic answer(Caller caller, MetadataRequestTopic asked, Set<BrokerId> reachable) {
         Optional<Refusal> refusal = RequestRules.ofTopic(caller, Operation.DESCRIBE, asked.name(), asked.topicId());
         Optional<TopicImage> topic = cluster.topic(asked.name(), asked.topicId());
         if (topic.isPresent() && refusal.isEmpty()) {
@@ -82,10 +95,7 @@ final class MetadataHandler implements RequestHandler {
         if (asked.name() == null) {
             return unknown.setErrorCode(Errors.UNKNOWN_TOPIC_ID.code());
         }
-        return unknown.setErrorCode(
-                mayCreate
-                        ? creation.createUnasked(caller, asked.name()).code()
-                        : Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+        return unknown.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
     }
 
     static MetadataResponseTopic described(TopicImage topic, Set<BrokerId> reachable) {

@@ -27,7 +27,7 @@ final class OffsetsHandler implements RequestHandler {
 
     private static final long FIRST_NOT_TIERED = -6;
 
-    /** The first version whose answers have the leader's epoch. */
+    /** The first version whose answers have the epoch of the offset. */
     private static final int LEADER_EPOCHS = 4;
 
     private final KafkaCluster cluster;
@@ -62,14 +62,12 @@ final class OffsetsHandler implements RequestHandler {
         Position position;
         if (asked.timestamp() == LATEST) {
             position = new Position.Latest();
-        } else if (asked.timestamp() == EARLIEST
-                || asked.timestamp() == EARLIEST_LOCAL
-                || asked.timestamp() == FIRST_NOT_TIERED) {
+        } else if (asked.timestamp() == EARLIEST || asked.timestamp() == EARLIEST_LOCAL) {
             position = new Position.Earliest();
         } else if (asked.timestamp() == GREATEST_TIME) {
             position = new Position.GreatestTime();
-        } else if (asked.timestamp() == LAST_TIERED) {
-            return CompletableFuture.completedFuture(null); // No offset, as nothing is there.
+        } else if (asked.timestamp() == LAST_TIERED || asked.timestamp() == FIRST_NOT_TIERED) {
+            return CompletableFuture.completedFuture(null); // No offset, as there is no tiered storage.
         } else if (asked.timestamp() < 0) {
             answer.setErrorCode(Errors.INVALID_REQUEST.code());
             return CompletableFuture.completedFuture(null);
@@ -88,7 +86,7 @@ final class OffsetsHandler implements RequestHandler {
             case OffsetFinding.Found found ->
                 answer.setOffset(found.offset())
                         .setTimestamp(found.timestampMs())
-                        .setLeaderEpoch(call.version() >= LEADER_EPOCHS ? found.leaderEpoch() : -1);
+                        .setLeaderEpoch(call.version() >= LEADER_EPOCHS ? found.offsetEpoch() : -1);
             case OffsetFinding.Refused refused -> answer.setErrorCode(KafkaErrors.code(call.api(), refused.code()));
         }
     }

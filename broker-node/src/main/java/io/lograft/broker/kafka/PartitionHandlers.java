@@ -1,5 +1,6 @@
 package io.lograft.broker.kafka;
 
+import io.lograft.broker.service.CommandBatch;
 import io.lograft.broker.service.PartitionChanges;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.ElectionKind;
@@ -44,8 +45,10 @@ final class PartitionHandlers {
 
     private final KafkaCluster cluster;
     private final PartitionChanges changes;
+    private final RequestBatches batches;
 
-    PartitionHandlers(KafkaCluster cluster, PartitionChanges changes) {
+    PartitionHandlers(KafkaCluster cluster, PartitionChanges changes, RequestBatches batches) {
+        this.batches = batches;
         this.cluster = cluster;
         this.changes = changes;
     }
@@ -69,13 +72,16 @@ final class PartitionHandlers {
                             .addAll(topic.partitions()));
         }
         List<CompletableFuture<ReplicaElectionResult>> results = new ArrayList<>();
+        CommandBatch batch = batches.begin(request.timeoutMs());
+        PartitionChanges together = changes.in(batch);
         wanted.forEach((topic, numbers) -> {
             // To the SDK's API no partition means all of them, to Kafka's none.
             if (isForAll || !numbers.isEmpty()) {
-                results.add(changes.elect(topic, numbers, election)
+                results.add(together.elect(topic, numbers, election)
                         .thenApply(outcome -> elected(topic, numbers, outcome, isForAll)));
             }
         });
+        batch.send();
         call.answerWith(Call.all(results, all -> new ElectLeadersResponseData().setReplicaElectionResults(all)));
     }
 

@@ -10,6 +10,7 @@ import io.lograft.broker.service.ProduceLimits;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
+import io.lograft.record.RecordFault;
 import io.lograft.record.SentSequences;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
 import org.apache.kafka.common.message.ProduceResponseData.LeaderIdAndEpoch;
 import org.apache.kafka.common.message.ProduceResponseData.NodeEndpoint;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
@@ -124,6 +126,8 @@ final class ProduceHandler implements RequestHandler {
         /** Batches without an outcome. */
         private final AtomicInteger open;
 
+        private final AtomicInteger blamedRecords = new AtomicInteger();
+
         Answers(Call call, ProduceRequestData request) {
             this.call = call;
             this.isAnswered = request.acks() != 0;
@@ -181,6 +185,15 @@ final class ProduceHandler implements RequestHandler {
             partition
                     .setErrorCode(KafkaErrors.code(ApiKeys.PRODUCE, refused.code(), call.version() >= TOPIC_IDS))
                     .setErrorMessage(refused.message());
+            for (RecordFault record : refused.records()) {
+                if (blamedRecords.incrementAndGet() <= RecordFault.NAMED_MAX) {
+                    partition
+                            .recordErrors()
+                            .add(new BatchIndexAndErrorMessage()
+                                    .setBatchIndex(record.index())
+                                    .setBatchIndexErrorMessage(record.message()));
+                }
+            }
             boolean isHinted = call.version() >= LEADER_HINTS
                     && (refused.code() == ErrorCode.NOT_LEADER || refused.code() == ErrorCode.FENCED_LEADER_EPOCH);
             if (isHinted && refused.leader().isPresent()) {

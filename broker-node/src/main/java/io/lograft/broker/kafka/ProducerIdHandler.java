@@ -11,16 +11,20 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class ProducerIdHandler implements RequestHandler {
     private final ProducerIds ids;
+    private final NoTransactions transactions;
 
-    ProducerIdHandler(ProducerIds ids) {
+    ProducerIdHandler(ProducerIds ids, NoTransactions transactions) {
         this.ids = ids;
+        this.transactions = transactions;
     }
 
     @Override
     public void handle(Call call) {
         InitProducerIdRequestData request = call.request();
         if (request.transactionalId() != null) {
-            call.answer(failed(Errors.UNSUPPORTED_VERSION));
+            // The answer has no message, and every client gives up at this error.
+            transactions.refused(call);
+            call.answer(failed(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
             return;
         }
         ids.next()

@@ -40,6 +40,8 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -77,6 +79,8 @@ record RequestRules(Call call) {
     void apply() {
         switch (call.api()) {
             case DESCRIBE_CLUSTER, INIT_PRODUCER_ID -> {}
+            // The list is always empty.
+            case LIST_TRANSACTIONS -> {}
             // Their handlers judge each topic as they resolve it: in a session, in a page, or before it is made.
             case PRODUCE, FETCH, METADATA, DESCRIBE_TOPIC_PARTITIONS -> {}
             case DESCRIBE_QUORUM,
@@ -100,6 +104,12 @@ record RequestRules(Call call) {
                         OffsetForLeaderEpochRequestData::topics,
                         topic -> ofTopic(DESCRIBE, topic.topic()),
                         OffsetForLeaderEpochResponseData::topics);
+            case DESCRIBE_PRODUCERS ->
+                Denials.each(
+                        call,
+                        DescribeProducersRequestData::topics,
+                        topic -> ofTopic(READ, topic.name()),
+                        DescribeProducersResponseData::topics);
             case CREATE_TOPICS -> createTopics();
             case DELETE_TOPICS -> deleteTopics();
             case CREATE_PARTITIONS ->

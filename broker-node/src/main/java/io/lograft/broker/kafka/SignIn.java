@@ -91,9 +91,7 @@ final class SignIn {
     boolean admits() {
         Optional<Refusal> refusal = hasFailed
                 ? Optional.of(Refusal.unauthenticated("a request after a failed sign-in"))
-                : gatekeeper
-                        .refusalOf(identity)
-                        .or(() -> gatekeeper.lackOfMetadata().filter(any -> gatekeeper.isEnforcing()));
+                : gatekeeper.refusalOf(identity);
         refusal.ifPresent(this::shutOut);
         return refusal.isEmpty();
     }

@@ -1,5 +1,6 @@
 package io.lograft.broker.kafka;
 
+import io.lograft.broker.service.CommandBatch;
 import io.lograft.broker.service.TopicChanges;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.image.TopicImage;
@@ -38,12 +39,15 @@ final class TopicHandlers {
     private static final int DELETES_BY_ID = 6;
 
     private final KafkaCluster cluster;
-    private final TopicChanges changes;
+    private final TopicChanges topicChanges;
+    private final RequestBatches batches;
     private final ConfigDescriptions descriptions;
 
-    TopicHandlers(KafkaCluster cluster, TopicChanges changes, ConfigDescriptions descriptions) {
+    TopicHandlers(
+            KafkaCluster cluster, TopicChanges topicChanges, RequestBatches batches, ConfigDescriptions descriptions) {
         this.cluster = cluster;
-        this.changes = changes;
+        this.topicChanges = topicChanges;
+        this.batches = batches;
         this.descriptions = descriptions;
     }
 
@@ -57,13 +61,16 @@ final class TopicHandlers {
             }
         });
         List<CompletableFuture<CreatableTopicResult>> results = new ArrayList<>();
+        CommandBatch batch = batches.begin(request.timeoutMs());
+        TopicChanges changes = topicChanges.in(batch);
         for (CreatableTopic topic : request.topics()) {
             results.add(
                     repeated.contains(topic.name())
                             ? CompletableFuture.completedFuture(
                                     refused(topic, Errors.INVALID_REQUEST, "the request names the topic twice"))
-                            : create(topic, request.validateOnly()));
+                            : create(changes, topic, request.validateOnly()));
         }
+        batch.send();
         call.answerWith(Call.all(results, all -> {
             CreateTopicsResponseData response = new CreateTopicsResponseData();
             all.forEach(result -> response.topics().add(result));
@@ -71,10 +78,11 @@ final class TopicHandlers {
         }));
     }
 
-    private CompletableFuture<CreatableTopicResult> create(CreatableTopic topic, boolean validateOnly) {
+    private CompletableFuture<CreatableTopicResult> create(
+            TopicChanges changes, CreatableTopic topic, boolean validateOnly) {
         Map<String, String> settings = settingsOf(topic);
         if (!topic.assignments().isEmpty()) {
-            return createAt(topic, settings, validateOnly);
+            return createAt(changes, topic, settings, validateOnly);
         }
         return changes.create(
                         topic.name(),
@@ -86,7 +94,7 @@ final class TopicHandlers {
     }
 
     private CompletableFuture<CreatableTopicResult> createAt(
-            CreatableTopic topic, Map<String, String> settings, boolean validateOnly) {
+            TopicChanges changes, CreatableTopic topic, Map<String, String> settings, boolean validateOnly) {
         SortedMap<Integer, List<Integer>> replicas = new TreeMap<>();
         topic.assignments().forEach(partition -> replicas.put(partition.partitionIndex(), partition.brokerIds()));
         boolean isWhole = replicas.firstKey() == 0 && replicas.lastKey() == replicas.size() - 1;
@@ -145,7 +153,7 @@ final class TopicHandlers {
                 .image()
                 .topic(created.id())
                 .map(descriptions::ofTopic)
-                .orElseGet(() -> descriptions.ofNewTopic(changes.stored(settingsOf(asked))))
+                .orElseGet(() -> descriptions.ofNewTopic(topicChanges.stored(settingsOf(asked))))
                 .stream()
                 .map(setting -> new CreatableTopicConfigs()
                         .setName(setting.name())
@@ -168,14 +176,19 @@ final class TopicHandlers {
                 : request.topicNames().stream()
                         .map(name -> new DeleteTopicState().setName(name))
                         .toList();
-        call.answerWith(Call.all(topics.stream().map(this::delete).toList(), all -> {
+        CommandBatch batch = batches.begin(request.timeoutMs());
+        TopicChanges changes = topicChanges.in(batch);
+        List<CompletableFuture<DeletableTopicResult>> results =
+                topics.stream().map(topic -> delete(changes, topic)).toList();
+        batch.send();
+        call.answerWith(Call.all(results, all -> {
             DeleteTopicsResponseData response = new DeleteTopicsResponseData();
             all.forEach(result -> response.responses().add(result));
             return response;
         }));
     }
 
-    private CompletableFuture<DeletableTopicResult> delete(DeleteTopicState topic) {
+    private CompletableFuture<DeletableTopicResult> delete(TopicChanges changes, DeleteTopicState topic) {
         Optional<TopicImage> known = cluster.topic(topic.name(), topic.topicId());
         DeletableTopicResult result = new DeletableTopicResult()
                 .setName(known.map(TopicImage::name).orElse(topic.name()))
@@ -191,8 +204,10 @@ final class TopicHandlers {
     void addPartitions(Call call) {
         CreatePartitionsRequestData request = call.request();
         List<CompletableFuture<CreatePartitionsTopicResult>> results = new ArrayList<>();
+        CommandBatch batch = batches.begin(request.timeoutMs());
+        TopicChanges changes = topicChanges.in(batch);
         for (CreatePartitionsTopic topic : request.topics()) {
-            results.add(addPartitions(topic, request.validateOnly())
+            results.add(addPartitions(changes, topic)
                     .thenApply(reply -> new CreatePartitionsTopicResult()
                             .setName(topic.name())
                             .setErrorCode(
@@ -201,10 +216,15 @@ final class TopicHandlers {
                                             : placementCode(reply))
                             .setErrorMessage(reply.isOk() ? null : reply.message())));
         }
+        if (request.validateOnly()) {
+            batch.validateAdditions();
+        } else {
+            batch.send();
+        }
         call.answerWith(Call.all(results, all -> new CreatePartitionsResponseData().setResults(all)));
     }
 
-    private CompletableFuture<CommandReply> addPartitions(CreatePartitionsTopic topic, boolean validateOnly) {
+    private CompletableFuture<CommandReply> addPartitions(TopicChanges changes, CreatePartitionsTopic topic) {
         int now = cluster.image()
                 .topic(topic.name())
                 .map(known -> known.partitions().size())
@@ -213,9 +233,6 @@ final class TopicHandlers {
             return CompletableFuture.completedFuture(CommandReply.refused(
                     ErrorCode.INVALID_PARTITION_COUNT,
                     "topic " + topic.name() + " has " + now + " partitions, more must be asked for"));
-        }
-        if (now > 0 && validateOnly) {
-            return CompletableFuture.completedFuture(CommandReply.OK);
         }
         return topic.assignments() == null
                 ? changes.addPartitions(topic.name(), topic.count())

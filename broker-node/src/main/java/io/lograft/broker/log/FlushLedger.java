@@ -276,6 +276,16 @@ final class FlushLedger {
         }
     }
 
+    /** Compaction has merged the segments between these offsets; the snapshots within them have served. */
+    void merged(long baseOffset, long endOffset) throws IOException {
+        partials = null;
+        for (long snapshot : files.offsets(PartitionFiles.SNAPSHOT_SUFFIX)) {
+            if (snapshot > baseOffset && snapshot < endOffset) {
+                files.store().delete(files.path(snapshot, PartitionFiles.SNAPSHOT_SUFFIX));
+            }
+        }
+    }
+
     /** Nothing is left of before; the log begins here, flushed. */
     void startedOver(long offset) throws IOException {
         sealed.clear();

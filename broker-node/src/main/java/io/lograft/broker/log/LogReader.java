@@ -46,7 +46,7 @@ final class LogReader {
     }
 
     static LogRead read(
-            LogView view, long offset, int maxBytes, long endOffsetExclusive, IntFunction<ByteBuffer> memory)
+            LogView view, long offset, ReadLimit limit, long endOffsetExclusive, IntFunction<ByteBuffer> memory)
             throws IOException {
         if (offset < view.logStartOffset() || offset > view.logEndOffset()) {
             return new LogRead.OutOfRange(view.logStartOffset(), view.logEndOffset());
@@ -55,8 +55,12 @@ final class LogReader {
         if (offset >= end) {
             return new LogRead.Batches(List.of(), offset, 0);
         }
-        LogRead.Batches fromMemory = readTail(view.tail(), offset, maxBytes, end);
-        return fromMemory != null ? fromMemory : readFile(view, offset, maxBytes, end, memory);
+        LogRead.Batches fromMemory = readTail(view.tail(), offset, limit.bytesMax(), end);
+        if (fromMemory == null) {
+            return readFile(view, offset, limit, end, memory);
+        }
+        boolean isTooLarge = fromMemory.sizeBytes() > Math.max(limit.bytesMax(), limit.firstBatchBytesMax());
+        return isTooLarge ? new LogRead.Batches(List.of(), offset, 0) : fromMemory;
     }
 
     /** Null if the offset is not in memory. */
@@ -115,11 +119,15 @@ final class LogReader {
     }
 
     private static LogRead.Batches readFile(
-            LogView view, long offset, int maxBytes, long end, IntFunction<ByteBuffer> memory) throws IOException {
+            LogView view, long offset, ReadLimit limit, long end, IntFunction<ByteBuffer> memory) throws IOException {
         Segment.View segment = view.segment(view.segmentOf(offset));
         BatchScanner scanner = segment.seek(offset);
         long position = scanner.position();
         BatchHeader first = scanner.header();
+        if (first.sizeBytes() > limit.firstBatchBytesMax()) {
+            return new LogRead.Batches(List.of(), offset, 0);
+        }
+        int maxBytes = limit.bytesMax();
         boolean isBeyondEnd = first.nextOffset() > end;
         int wantedMax = isBeyondEnd ? first.sizeBytes() : Math.max(maxBytes, first.sizeBytes());
         int wanted = (int) Math.min(wantedMax, segment.sizeBytes() - position);

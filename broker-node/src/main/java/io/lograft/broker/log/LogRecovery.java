@@ -333,6 +333,7 @@ final class LogRecovery {
             inFile = epochs;
         }
         ProducerStates producers = LogReplay.rebuildProducers(files, segments, end, nowMs);
+        snapshots.deleteOutdated(start, trustedTo, segments);
         long recorded = Math.min(Math.min(start, known.logStartOffset()), truncationPoint.orElse(Long.MAX_VALUE));
         return new Opened(segments, start, recorded, epochs, inFile, producers, metadata, truncationPoint.isPresent());
     }

@@ -95,6 +95,11 @@ final class LogUpkeep {
         boolean isPlaced = compactions.place(replacement, contents.segments(), discarded, nowMs);
         contents.segmentsChanged();
         contents.publish();
+        if (isPlaced) {
+            // A snapshot at the log start may be all that is known of the producers before it.
+            long from = Math.max(replacement.old().getFirst().baseOffset(), start.offset());
+            ledger.merged(from, replacement.old().getLast().nextOffset());
+        }
         return isPlaced;
     }
 

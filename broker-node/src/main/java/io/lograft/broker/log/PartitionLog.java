@@ -120,6 +120,11 @@ public final class PartitionLog {
         return contents.producers().lastOf(producerId);
     }
 
+    /** The last batch of each producer that is known. */
+    public List<ProducerStates.Entry> lastOfEachProducer() {
+        return contents.producers().lastOfEach();
+    }
+
     /** The producer states from batches that end below an offset. */
     public List<ProducerStates.Entry> producersBelow(long offset) {
         return contents.producers().entriesBelow(offset);
@@ -143,8 +148,14 @@ public final class PartitionLog {
     /** The same, where batches from a file are read into a buffer that {@code memory} gives for their size. */
     public LogRead read(long offset, int maxBytes, long endOffsetExclusive, IntFunction<ByteBuffer> memory)
             throws IOException {
+        return read(offset, new ReadLimit(maxBytes, Integer.MAX_VALUE), endOffsetExclusive, memory);
+    }
+
+    /** The same, but reads nothing if the first batch is larger than the limit allows. */
+    public LogRead read(long offset, ReadLimit limit, long endOffsetExclusive, IntFunction<ByteBuffer> memory)
+            throws IOException {
         return LogReader.consistently(
-                contents::view, v -> LogReader.read(v, offset, maxBytes, endOffsetExclusive, memory));
+                contents::view, v -> LogReader.read(v, offset, limit, endOffsetExclusive, memory));
     }
 
     /** Any thread. The first record below the end given with this timestamp or a later one. */
@@ -180,6 +191,12 @@ public final class PartitionLog {
     /** Any thread. Ascending; only epochs that have records. */
     public List<EpochStart> epochs() {
         return contents.view().epochs().starts();
+    }
+
+    /** Any thread. Epoch of the record at this offset, -1 if the log has none there. */
+    public int epochAt(long offset) {
+        LogView view = contents.view();
+        return offset < view.logEndOffset() ? view.epochs().epochAt(offset) : -1;
     }
 
     /** Any thread. Epoch of the last record, -1 if there is none. */

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 /** The producer snapshots of a partition, with the summaries of segments behind them, as a recovery finds them. */
@@ -79,6 +80,23 @@ final class SnapshotFiles {
             offsets.remove(each);
         }
         return !above.isEmpty();
+    }
+
+    /**
+     * Deletes the snapshots between two offsets that lie within a segment, but for the newest of them. Each clean stop
+     * leaves one, and so does a compaction that was interrupted, or done by version 0.2.0 or older.
+     */
+    void deleteOutdated(long startOffset, long recoveryPoint, List<Segment> segments) throws IOException {
+        Long newest = offsets.floor(recoveryPoint);
+        if (newest == null || newest <= startOffset) {
+            return;
+        }
+        Set<Long> outdated = new TreeSet<>(offsets.subSet(startOffset, false, newest, false));
+        segments.forEach(segment -> outdated.remove(segment.baseOffset()));
+        for (long each : outdated) {
+            files.store().delete(path(each));
+            offsets.remove(each);
+        }
     }
 
     private String path(long offset) {

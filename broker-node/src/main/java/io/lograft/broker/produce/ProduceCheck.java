@@ -10,7 +10,10 @@ import io.lograft.record.BatchVerdict;
 import io.lograft.record.Compression;
 import io.lograft.record.RecordBatch;
 import io.lograft.record.RecordCursor;
+import io.lograft.record.RecordFault;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -23,6 +26,8 @@ public final class ProduceCheck {
      * can be read; checking a batch takes no more memory than that, and only where its codec is changed.
      */
     public static final int PLAIN_BYTES_MAX = RecordCursor.DECOMPRESSED_BYTES_MAX;
+
+    private static final long NO_TIMESTAMP = -1;
 
     private final ProduceRules rules;
     private final BatchValidator validator;
@@ -63,6 +68,29 @@ public final class ProduceCheck {
             return BatchVerdict.refused(fault.get());
         }
         return changesCodec(batch.header()) ? recode(batch) : BatchVerdict.accepted(batch);
+    }
+
+    /**
+     * The records that break a rule of the topic, in a batch that {@link #finish} refused at this time. A producer can
+     * send the others again.
+     */
+    public List<RecordFault> faultyRecords(RecordBatch batch, long wallMs) {
+        long earliestMs = rules.timestamps().earliestMs(wallMs);
+        long latestMs = rules.timestamps().latestMs(wallMs);
+        String untimely = "the record's timestamp is not between " + earliestMs + " and " + latestMs
+                + "; the broker's clock says " + wallMs;
+        List<RecordFault> faults = new ArrayList<>();
+        RecordCursor records = batch.records(PLAIN_BYTES_MAX);
+        for (int i = 0; faults.size() < RecordFault.NAMED_MAX && records.advance(); i++) {
+            long timestampMs = records.record().timestampMs();
+            if (timestampMs != NO_TIMESTAMP && (timestampMs < earliestMs || timestampMs > latestMs)) {
+                faults.add(new RecordFault(i, untimely));
+            } else if (rules.areKeysNeeded() && !records.record().hasKey()) {
+                faults.add(new RecordFault(i, "the record has no key, and the topic is compacted"));
+            }
+        }
+        // In a malformed batch no record can be blamed alone.
+        return records.fault().isPresent() ? List.of() : faults;
     }
 
     private BatchVerdict recode(RecordBatch batch) {

@@ -362,12 +362,17 @@ public final class PartitionReplica {
 
     /** Answers a request for the latest offset: the high watermark, to be confirmed by a barrier, or "not yet". */
     public FetchVerdict judgeEnd(int clientLeaderEpoch) {
+        FetchVerdict verdict = judgeLeadership(clientLeaderEpoch);
+        return verdict instanceof FetchVerdict.Committed && !leader.isEndKnown()
+                ? refuseFetch(ErrorCode.OFFSET_NOT_AVAILABLE, endNotKnown(), -1)
+                : verdict;
+    }
+
+    /** The same for a request that does not need the end: a new leader's high watermark may still be too low. */
+    public FetchVerdict judgeLeadership(int clientLeaderEpoch) {
         ErrorCode code = leadershipError(Math.max(clientLeaderEpoch, -1));
         if (code != ErrorCode.NONE) {
             return refuseFetch(code, leadershipMessage(clientLeaderEpoch), -1);
-        }
-        if (!leader.isEndKnown()) {
-            return refuseFetch(ErrorCode.OFFSET_NOT_AVAILABLE, endNotKnown(), -1);
         }
         return new FetchVerdict.Committed(highWatermark.offset(), log.logStartOffset(), configuration.leaderEpoch());
     }

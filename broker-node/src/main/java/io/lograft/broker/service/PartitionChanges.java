@@ -65,6 +65,11 @@ public final class PartitionChanges {
         this.controller = controller;
     }
 
+    /** The same elections as parts of one request: their replies come after the batch has ended. */
+    public PartitionChanges in(CommandBatch batch) {
+        return new PartitionChanges(state, batch);
+    }
+
     // ---- elections
 
     /** {@code numbers}: the partitions, all of the topic where it is empty. */

@@ -17,9 +17,12 @@ import io.lograft.model.PartitionId;
 import io.lograft.record.BatchFault;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchVerdict;
+import io.lograft.record.RecordBatch;
+import io.lograft.record.RecordFault;
 import io.lograft.record.SentSequences;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -104,18 +107,18 @@ public final class ProduceIntake {
         BatchVerdict frame = check.checkFrame(batch.bytes());
         if (frame.fault().isPresent()) {
             rewinds.refusedUnread(batch.partition());
-            refuse(reply, partition, frame.fault().get());
+            refuse(reply, partition, frame.fault().get(), List.of());
             return;
         }
         long arrivedNs = System.nanoTime();
         BatchHeader header = frame.batch().header();
         Batch placed = rewinds.isRewind(batch.partition(), header) ? batch.asOldestPending() : batch;
         if (!isForCodec(check.isCostly(header))) {
-            append(placed, partition, finish(check, frame), arrivedNs, reply);
+            finish(placed, partition, frame.batch(), arrivedNs, reply);
             return;
         }
         boolean isTaken = codec.tryExecute(() -> {
-            append(placed, partition, finish(check, frame), arrivedNs, reply);
+            finish(placed, partition, frame.batch(), arrivedNs, reply);
             leftCodec();
             answers.flush();
         });
@@ -143,14 +146,17 @@ public final class ProduceIntake {
         codecBatches--;
     }
 
-    private BatchVerdict finish(ProduceCheck check, BatchVerdict frame) {
-        return check.finish(frame.batch(), codec.clock().wallMs());
-    }
-
-    private void append(
-            Batch batch, PartitionRuntime partition, BatchVerdict verdict, long arrivedNs, ProduceWork.Reply reply) {
+    /** Checks the records of a batch whose frame is sound, and hands it to its partition. */
+    private void finish(
+            Batch batch, PartitionRuntime partition, RecordBatch framed, long arrivedNs, ProduceWork.Reply reply) {
+        ProduceCheck check = partition.produceCheck();
+        long wallMs = codec.clock().wallMs();
+        BatchVerdict verdict = check.finish(framed, wallMs);
         if (verdict.fault().isPresent()) {
-            refuse(reply, partition, verdict.fault().get());
+            BatchFault fault = verdict.fault().get();
+            boolean isAboutRecords =
+                    fault.code() == ErrorCode.INVALID_TIMESTAMP || fault.code() == ErrorCode.INVALID_REQUEST;
+            refuse(reply, partition, fault, isAboutRecords ? check.faultyRecords(framed, wallMs) : List.of());
             return;
         }
         ProduceWork work = new ProduceWork(
@@ -169,13 +175,15 @@ public final class ProduceIntake {
         }
     }
 
-    private void refuse(ProduceWork.Reply reply, PartitionRuntime partition, BatchFault fault) {
+    private void refuse(
+            ProduceWork.Reply reply, PartitionRuntime partition, BatchFault fault, List<RecordFault> records) {
         BatchFault told = fault.code() == ErrorCode.INVALID_TIMESTAMP
                 ? ProduceCheck.withClock(
                         fault, leaderships.absence(partition.id()).leader(), clock())
                 : fault;
         partition.countRefusal(told.code());
-        refuse(reply, told.code(), partition.name() + ": " + told.message());
+        String message = partition.name() + ": " + told.message();
+        reply.complete(new ProduceOutcome.Refused(told.code(), message, Optional.empty(), -1, records), -1);
     }
 
     private String clock() {

@@ -8,7 +8,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Decides whether a client may read from an offset. An offset is refused as above the end only after a barrier: a
- * deposed leader that does not know yet has an end that may be too low. Safe for use by several threads.
+ * deposed leader that does not know yet has an end that may be too low. The same holds for a reader's epoch that does
+ * not fit the log, which is ignored once the barrier has confirmed the leader. Safe for use by several threads.
  */
 public final class ReadJudge {
     private final Leaderships leaderships;
@@ -30,16 +31,35 @@ public final class ReadJudge {
     /** The verdict, on any thread; never exceptionally. */
     public CompletableFuture<FetchVerdict> judge(PartitionRuntime partition, Place place) {
         return ask(partition, place).thenCompose(verdict -> {
-            if (!isAboveTheEnd(verdict, place)) {
+            boolean isForeign = hasForeignEpoch(verdict, place);
+            if (!isForeign && !isAboveTheEnd(verdict, place)) {
                 return CompletableFuture.completedFuture(verdict);
             }
             return barrier.pass()
-                    .thenCompose(passed -> ask(partition, place))
+                    .thenCompose(passed -> ask(partition, isForeign ? withoutEpoch(partition, place, verdict) : place))
                     .thenApply(again -> confirmed(partition, place, again))
                     .exceptionally(unreachable -> refused(
                             ErrorCode.OFFSET_NOT_AVAILABLE,
                             "leadership could not be confirmed: " + unreachable.getMessage()));
         });
+    }
+
+    /**
+     * True if the epoch of the last record read does not fit a log that has lost nothing. Some Kafka clients commit the
+     * leader's epoch instead of the record's, and tools copy commits from other clusters.
+     */
+    private static boolean hasForeignEpoch(FetchVerdict verdict, Place place) {
+        return verdict instanceof FetchVerdict.Refused refused
+                && refused.code() == ErrorCode.UNKNOWN_LEADER_EPOCH
+                && place.clientLeaderEpoch() <= refused.leaderEpoch();
+    }
+
+    /** The place as it is if the metadata have a newer leader than the one that refused it. */
+    private Place withoutEpoch(PartitionRuntime partition, Place place, FetchVerdict verdict) {
+        int leaderEpoch = ((FetchVerdict.Refused) verdict).leaderEpoch();
+        return leaderEpoch == leaderships.leaderEpoch(partition.id())
+                ? new Place(place.offset(), leaderEpoch, -1)
+                : place;
     }
 
     private static boolean isAboveTheEnd(FetchVerdict verdict, Place place) {

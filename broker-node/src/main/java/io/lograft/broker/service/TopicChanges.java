@@ -49,6 +49,11 @@ public final class TopicChanges {
         this.metadataVersion = metadataVersion;
     }
 
+    /** The same changes as parts of one request: their replies come after the batch has ended. */
+    public TopicChanges in(CommandBatch batch) {
+        return new TopicChanges(batch, defaults, metadataVersion);
+    }
+
     /** {@code partitionCount} and {@code replicationFactor}: 0 for the default. */
     public CompletableFuture<CommandReply> create(
             String name,

@@ -105,6 +105,15 @@ public final class FuzzedBroker implements AutoCloseable {
         settle();
     }
 
+    /** The partition that is led here checks batches by these rules from now on. */
+    public void checkBy(ProduceRules rules) {
+        PartitionConfiguration configuration = spec(LED, SELF).configuration();
+        registry.find(LED)
+                .orElseThrow()
+                .configure(new ReplicaSpec(LED, name(LED), LogConfig.DEFAULTS, rules, configuration));
+        settle();
+    }
+
     /** The next operation of the disk fails; the replica is not stopped for it. */
     public void failDisk() {
         isDiskFailing = true;

@@ -48,6 +48,11 @@ public final class FuzzedMetadata {
         FuzzChecks.check(image.topic(id).isPresent(), "topic " + name);
     }
 
+    /** The broker has no metadata from now on, as at its start. */
+    public void forget() {
+        image = ClusterImage.empty();
+    }
+
     public void tell(Listener newListener) {
         listener = newListener;
     }

@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The versions of ApiVersions that Kafka's classes here cannot write. */
+/** The first request of a connection, also in versions that Kafka's classes here cannot write. */
 final class ApiVersionsTest {
     private static final int SELF = FuzzedBroker.SELF.value();
 
@@ -57,6 +57,27 @@ final class ApiVersionsTest {
         cut.writerIndex(cut.writerIndex() - 8).setInt(0, cut.readableBytes() - 4);
 
         assertThat(broker.send(cut).isOpen()).isFalse();
+    }
+
+    @Test
+    void theFeaturesPromiseNoTransactions() {
+        ApiVersionsResponseData answer = ask(null, -1);
+
+        assertThat(answer.finalizedFeaturesEpoch()).isNotNegative();
+        assertThat(answer.finalizedFeatures().stream().map(each -> each.name() + "=" + each.maxVersionLevel()))
+                .containsExactly("group.version=1", "metadata.version=25");
+        assertThat(answer.supportedFeatures()).hasSize(2);
+    }
+
+    @Test
+    void aBrokerWithoutMetadataAnswersNothing() {
+        broker.metadata().forget();
+
+        for (ApiKeys api : broker.served()) {
+            EmbeddedChannel client = broker.send(SampleRequests.frame(api, api.latestVersion(false)));
+            assertThat(client.isOpen()).as(api.name).isFalse();
+            assertThat(client.outboundMessages()).as(api.name).isEmpty();
+        }
     }
 
     private String clusterId() {

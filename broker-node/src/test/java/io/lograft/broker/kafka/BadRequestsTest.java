@@ -252,7 +252,7 @@ final class BadRequestsTest {
         bad(
                 "a transaction",
                 ApiKeys.INIT_PRODUCER_ID,
-                Errors.UNSUPPORTED_VERSION,
+                Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
                 (InitProducerIdRequestData r) -> r.setTransactionalId("t").setTransactionTimeoutMs(1));
         bad(
                 "an election of an unknown partition",

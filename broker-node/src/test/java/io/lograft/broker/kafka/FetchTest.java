@@ -2,6 +2,7 @@ package io.lograft.broker.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
@@ -14,8 +15,10 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -79,6 +82,30 @@ final class FetchTest {
         FetchRequestData request = request().setMinBytes(1 << 20).setMaxWaitMs(60_000);
         request.topics().getFirst().partitions().getFirst().setPartitionMaxBytes(all - 1);
         assertThat(read(request)).isBetween(1, all - 1);
+    }
+
+    /** The partition is named three times, and has two batches of one size. */
+    @Test
+    void onlyTheFirstBatchOfAnAnswerExceedsTheLimits() {
+        int batch = FuzzedBroker.batch().length;
+
+        assertThat(sizesRead(batch + batch / 2, batch)).containsExactly(batch, 0, 0);
+        assertThat(sizesRead(1, batch)).containsExactly(batch, 0, 0);
+        assertThat(sizesRead(1 << 20, batch - 1)).containsExactly(batch, 0, 0);
+        assertThat(sizesRead(2 * batch, batch)).containsExactly(batch, batch, 0);
+    }
+
+    private static List<Integer> sizesRead(int bytesMax, int partitionBytesMax) {
+        FetchRequestData request = request().setMaxBytes(bytesMax);
+        var topic = request.topics().getFirst();
+        topic.setPartitions(
+                Collections.nCopies(3, topic.partitions().getFirst().setPartitionMaxBytes(partitionBytesMax)));
+        try (ServedBroker roomy = new ServedBroker()) {
+            return ((FetchResponseData) roomy.ask(ApiKeys.FETCH, request))
+                    .responses().getFirst().partitions().stream()
+                            .map(partition -> partition.records().sizeInBytes())
+                            .toList();
+        }
     }
 
     @Test

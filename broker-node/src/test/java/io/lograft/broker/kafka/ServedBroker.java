@@ -14,6 +14,7 @@ import io.lograft.broker.group.consumer.ConsumerGroup;
 import io.lograft.broker.group.runtime.CoordinatorRuntime;
 import io.lograft.broker.group.runtime.OffsetsTopic;
 import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.produce.ProduceRules;
 import io.lograft.broker.service.AccessChanges;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.GroupCoordination;
@@ -29,6 +30,8 @@ import io.lograft.broker.service.TopicChanges;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.quorum.QuorumReader;
 import io.lograft.metadata.command.BrokerAddress;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -38,6 +41,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,7 +59,11 @@ final class ServedBroker implements AutoCloseable {
 
     private final FuzzedBroker broker = new FuzzedBroker();
     private final FuzzedMetadata metadata = new FuzzedMetadata();
+    private final List<Submitted> submitted = new ArrayList<>();
     private final KafkaService service;
+
+    /** A command of a request about topics, with the time that it was given. */
+    record Submitted(MetadataCommand command, long timeoutMs) {}
 
     ServedBroker() {
         this(64 << 20);
@@ -111,6 +119,7 @@ final class ServedBroker implements AutoCloseable {
                                         metadata::submit,
                                         TopicDefaults.STANDARD,
                                         () -> metadata.image().metadataVersion()),
+                                this::submit,
                                 true),
                         new KafkaService.Settings(new RuntimeChanges(metadata::submit), settings),
                         new KafkaService.Security(
@@ -120,6 +129,19 @@ final class ServedBroker implements AutoCloseable {
                         BrokerMetrics.NONE),
                 broker.loops(),
                 memoryBytes);
+    }
+
+    void checkBy(ProduceRules rules) {
+        broker.checkBy(rules);
+    }
+
+    private CompletableFuture<CommandReply> submit(MetadataCommand command, long timeoutMs) {
+        submitted.add(new Submitted(command, timeoutMs));
+        return metadata.submit(command);
+    }
+
+    List<Submitted> submitted() {
+        return submitted;
     }
 
     /** What the metadata say, which is where the replicas are that the broker has. */

@@ -7,9 +7,11 @@ import io.lograft.broker.log.Compactions.Seen;
 import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.compact.OffsetMap;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.io.Deletion;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileStore;
+import io.lograft.broker.log.state.ProducerSnapshot;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.BatchReader;
@@ -32,6 +34,7 @@ final class CompactionTest {
             .withSegmentAge(Duration.ofMillis(500));
 
     private final FaultyFileStore store = new FaultyFileStore();
+    private final PartitionFiles files = new PartitionFiles(store, LogHarness.NAME.toString());
     private long nowMs = 1_000_000;
 
     private LogHarness harness(LogConfig config) throws IOException {
@@ -101,6 +104,41 @@ final class CompactionTest {
         // All of it counts as committed, but the last segment is not flushed.
         assertThat(compact(harness)).isEqualTo(1);
         assertThat(offsets(harness)).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void mergedSegmentsLeaveNoFiles() throws IOException {
+        LogHarness harness = harness(CONFIG);
+        for (int i = 0; i < 40; i++) {
+            append(harness, Compactions.batch("a", "1"));
+            roll(harness);
+            compact(harness);
+            for (Deletion discarded : harness.log.takeDiscarded()) {
+                discarded.run();
+            }
+        }
+        assertThat(files.offsets(PartitionFiles.LOG_SUFFIX)).containsExactly(0L, 40L);
+        assertThat(files.offsets(PartitionFiles.SNAPSHOT_SUFFIX)).containsExactly(40L);
+        assertThat(store.list(files.directory())).hasSizeLessThan(12);
+    }
+
+    @Test
+    void aStartDeletesTheSnapshotsThatEarlierCompactionsAndStopsLeft() throws IOException {
+        LogHarness harness = harness(CONFIG);
+        for (int i = 0; i < 5; i++) {
+            append(harness, Compactions.batch("a", "1"));
+            roll(harness);
+        }
+        compact(harness);
+        for (long offset = 1; offset < 5; offset++) {
+            files.writeSnapshot(offset, ProducerSnapshot.encode(List.of()));
+        }
+        for (int i = 0; i < 3; i++) {
+            append(harness, Compactions.batch("a", "1"));
+            harness.closeCleanly(0);
+            harness.open(nowMs);
+        }
+        assertThat(files.offsets(PartitionFiles.SNAPSHOT_SUFFIX)).containsExactly(5L, 8L);
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.lograft.record.BatchVerdict;
 import io.lograft.record.Compression;
 import io.lograft.record.RecordBatch;
 import io.lograft.record.RecordCursor;
+import io.lograft.record.RecordFault;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,6 +65,9 @@ class ProduceCheckTest {
                         .fault())
                 .isEmpty();
         ProduceCheck check = new ProduceCheck(BROKER.requiringKeys());
+        assertThat(check.faultyRecords(RecordBatch.at(batch, 0), NOW))
+                .extracting(RecordFault::index)
+                .containsExactly(1);
         assertThat(check.finish(RecordBatch.at(batch, 0), NOW).fault()).hasValueSatisfying(fault -> {
             assertThat(fault.code()).isEqualTo(ErrorCode.INVALID_REQUEST);
             assertThat(fault.message()).contains("record 1 of the batch has no key");

@@ -92,6 +92,12 @@ class FetchVerdictTest {
     }
 
     @Test
+    void theLogStartIsToldBeforeTheEndIsKnown() {
+        assertThat(leader(9).replica.judgeLeadership(4)).isEqualTo(new Committed(9, 2, 4));
+        assertThat(((Refused) leader(9).replica.judgeLeadership(3)).code()).isEqualTo(ErrorCode.FENCED_LEADER_EPOCH);
+    }
+
+    @Test
     void anIdleReplicaAndAFollowerSayWhoLeads() {
         assertThat(((Refused) new ReplicaFixture().replica.judgeFetch(0, -1, -1)).code())
                 .isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE);

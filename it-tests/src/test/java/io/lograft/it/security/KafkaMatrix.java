@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Test;
 abstract class KafkaMatrix {
     private static final List<Matrix.Row> ROWS = Matrix.Row.of("""
             ApiVersions SaslHandshake SaslAuthenticate | anybody
-            DescribeCluster InitProducerId
+            DescribeCluster InitProducerId ListTransactions
+            DescribeProducers | read matrix
             Produce | write matrix | acks=1
             Fetch | read matrix | session_epoch=-1 forgotten_topics_data=none
             Metadata DescribeTopicPartitions ListOffsets OffsetForLeaderEpoch | describe matrix

@@ -78,6 +78,11 @@ public final class CommandCodec {
             case MetadataCommand.AddPartitions add -> stored.setAddPartitions(TopicCodec.toProto(add));
             case MetadataCommand.PlaceTopic place -> stored.setPlaceTopic(TopicCodec.toProto(place));
             case MetadataCommand.PlacePartitions place -> stored.setPlacePartitions(TopicCodec.toProto(place));
+            case MetadataCommand.ChangeTopics several ->
+                stored.getChangeTopicsBuilder()
+                        .addAllChanges(several.changes().stream()
+                                .map(CommandCodec::toProto)
+                                .toList());
             case MetadataCommand.AlterTopic alter ->
                 stored.getAlterTopicBuilder()
                         .setName(alter.name())
@@ -159,6 +164,10 @@ public final class CommandCodec {
             case ADD_PARTITIONS -> TopicCodec.fromProto(stored.getAddPartitions());
             case PLACE_TOPIC -> TopicCodec.fromProto(stored.getPlaceTopic());
             case PLACE_PARTITIONS -> TopicCodec.fromProto(stored.getPlacePartitions());
+            case CHANGE_TOPICS ->
+                new MetadataCommand.ChangeTopics(stored.getChangeTopics().getChangesList().stream()
+                        .map(CommandCodec::fromProto)
+                        .toList());
             case ALTER_TOPIC ->
                 new MetadataCommand.AlterTopic(
                         stored.getAlterTopic().getName(),

@@ -239,6 +239,25 @@ public sealed interface MetadataCommand {
     }
 
     /**
+     * Several commands about topics in one entry of the log; each is decided by itself, in the order of the list.
+     *
+     * @param changes either deletions only, or commands that create topics, add partitions, alter settings of topics or
+     *     elect leaders
+     */
+    record ChangeTopics(List<MetadataCommand> changes) implements MetadataCommand {
+        public ChangeTopics {
+            changes = List.copyOf(changes);
+        }
+
+        @Override
+        public int neededVersion() {
+            return changes.stream()
+                    .mapToInt(MetadataCommand::neededVersion)
+                    .reduce(MetadataVersion.KAFKA_PARITY, Math::max);
+        }
+    }
+
+    /**
      * Changes settings of brokers or of a group, as {@link AlterTopic} does for a topic.
      *
      * @param set new values by key

@@ -18,7 +18,8 @@ import java.util.Set;
  *   <tr><td>3</td><td>{@link TopicGrowth}, {@link MetadataCommand.AddMissingReplicas}, racks, settings of
  *       logging</td></tr>
  *   <tr><td>4</td><td>{@link MetadataCommand.AlterAccess}, readers of patterns in the groups' log</td></tr>
- *   <tr><td>5</td><td>Kafka's further topic settings, an empty cleanup policy, topic defaults of one running broker, and
+ *   <tr><td>5</td><td>{@link MetadataCommand.ChangeTopics},
+ *       Kafka's further topic settings, an empty cleanup policy, topic defaults of one running broker, and
  *       what else refers to {@link #KAFKA_PARITY}</td></tr>
  * </table>
  */

@@ -45,6 +45,7 @@ public final class MetadataControl {
             case MetadataCommand.PlacePartitions place -> TopicChange.addPartitions(image, place);
             case MetadataCommand.DeleteTopic delete -> TopicChange.delete(image, delete);
             case MetadataCommand.AddPartitions add -> TopicChange.addPartitions(image, add);
+            case MetadataCommand.ChangeTopics several -> SeveralTopics.decide(image, index, several);
             case MetadataCommand.AddMissingReplicas add -> MissingReplicas.decide(image);
             case MetadataCommand.AlterTopic alter -> TopicSettingsChange.alter(image, alter);
             case MetadataCommand.AlterAccess alter -> AccessChange.decide(image, alter);
@@ -57,6 +58,18 @@ public final class MetadataControl {
                 MissingReplicas.yieldTo(image, Reassignments.decide(image, reassign));
             case MetadataCommand.ElectLeaders elect -> LeaderElections.decide(image, elect);
         };
+    }
+
+    /** The reply that a command which adds partitions would get. Cheap, as it places no replicas. */
+    public static CommandReply validateAddition(ClusterImage image, MetadataCommand command) {
+        Optional<Decision> refusal = switch (command) {
+            case MetadataCommand.AddPartitions add -> TopicChange.checkAddition(image, add, Optional.empty());
+            case MetadataCommand.PlacePartitions place ->
+                ChosenReplicas.check(image, place.replicas())
+                        .or(() -> TopicChange.checkAddition(image, place.partitions(), Optional.of(place.replicas())));
+            default -> throw new IllegalArgumentException(command + " adds no partitions");
+        };
+        return refusal.map(Decision::reply).orElse(CommandReply.OK);
     }
 
     private static Decision form(ClusterImage image, MetadataCommand.FormCluster command) {

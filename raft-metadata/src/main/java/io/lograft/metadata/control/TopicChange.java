@@ -157,49 +157,62 @@ final class TopicChange {
                 .orElseGet(() -> addPartitions(image, command.partitions(), Optional.of(command.replicas())));
     }
 
-    private static Decision addPartitions(
+    static Optional<Decision> checkAddition(
             ClusterImage image, AddPartitions command, Optional<List<List<BrokerId>>> chosenReplicas) {
         Optional<TopicImage> topic = image.topic(command.name());
         if (topic.isEmpty()) {
-            return unknown(command.name(), "");
+            return Optional.of(unknown(command.name(), ""));
         }
         if (topic.get().internal()) {
-            return Decision.refused(
+            return Optional.of(Decision.refused(
                     ErrorCode.INVALID_REQUEST,
-                    "'" + command.name() + "' belongs to the brokers; groups would move to other partitions");
+                    "'" + command.name() + "' belongs to the brokers; groups would move to other partitions"));
         }
         int present = topic.get().partitions().size();
         if (command.partitionCount() < present || command.partitionCount() > TopicRules.PARTITIONS_MAX) {
-            return Decision.refused(
+            return Optional.of(Decision.refused(
                     ErrorCode.INVALID_PARTITION_COUNT,
                     "topic " + command.name() + " has " + Amount.of(present, "partition") + ", allowed are " + present
-                            + " to " + TopicRules.PARTITIONS_MAX + ", not " + command.partitionCount());
+                            + " to " + TopicRules.PARTITIONS_MAX + ", not " + command.partitionCount()));
         }
         int replicationFactor = topic.get().replicationFactor();
         int live = TopicPlacement.candidates(image).size();
         int added = command.partitionCount() - present;
         if (replicationFactor > live && added > 0) {
-            return Decision.refused(
+            return Optional.of(Decision.refused(
                     ErrorCode.INVALID_REPLICATION_FACTOR,
                     "topic " + command.name() + " has replication factor " + replicationFactor + ", but "
-                            + Amount.present(live, "broker") + " live");
+                            + Amount.present(live, "broker") + " live"));
         }
         if (chosenReplicas.isPresent() && chosenReplicas.get().size() != added) {
-            return Decision.refused(
+            return Optional.of(Decision.refused(
                     ErrorCode.INVALID_REQUEST,
                     "topic " + command.name() + " gets " + Amount.of(added, "partition") + ", but the replicas of "
-                            + chosenReplicas.get().size() + " are given");
+                            + chosenReplicas.get().size() + " are given"));
         }
         if (chosenReplicas.isPresent() && chosenReplicas.get().get(0).size() != replicationFactor) {
-            return Decision.refused(
+            return Optional.of(Decision.refused(
                     ErrorCode.INVALID_REPLICATION_FACTOR,
                     "topic " + command.name() + " has replication factor " + replicationFactor
-                            + ", new partitions have the same");
+                            + ", new partitions have the same"));
         }
+        return Optional.empty();
+    }
+
+    private static Decision addPartitions(
+            ClusterImage image, AddPartitions command, Optional<List<List<BrokerId>>> chosenReplicas) {
+        Optional<Decision> refusal = checkAddition(image, command, chosenReplicas);
+        if (refusal.isPresent()) {
+            return refusal.get();
+        }
+        TopicImage topic = image.topic(command.name()).orElseThrow();
+        int present = topic.partitions().size();
+        int added = command.partitionCount() - present;
+        int replicationFactor = topic.replicationFactor();
         List<MetadataRecord> records = new ArrayList<>(added);
         if (added > 0 && command.timeMs() > 0) {
-            TopicGrowth growth = topic.get().growth().withAddition(present, command.timeMs());
-            records.add(topic.get().withGrowth(growth).toRecord());
+            TopicGrowth growth = topic.growth().withAddition(present, command.timeMs());
+            records.add(topic.withGrowth(growth).toRecord());
         }
         List<List<ReplicaAssignment>> placement = chosenReplicas
                 .map(replicas -> ChosenReplicas.place(image, replicas))
@@ -207,13 +220,13 @@ final class TopicChange {
                         ? List.of()
                         : TopicPlacement.place(image, added, replicationFactor, command.placementSeed()));
         for (int index = 0; index < added; index++) {
-            PartitionId id = new PartitionId(topic.get().id(), present + index);
+            PartitionId id = new PartitionId(topic.id(), present + index);
             records.add(partitionRecord(id, placement.get(index)));
         }
         return new Decision(
                 records,
                 CommandReply.ok(
-                        new CommandReply.TopicOutcome(topic.get().id(), command.partitionCount(), replicationFactor)));
+                        new CommandReply.TopicOutcome(topic.id(), command.partitionCount(), replicationFactor)));
     }
 
     private static Decision unknown(String name, String andId) {

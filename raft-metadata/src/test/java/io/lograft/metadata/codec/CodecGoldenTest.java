@@ -245,6 +245,9 @@ final class CodecGoldenTest {
                 new MetadataCommand.AssignDirectories(REF, List.of(new DirectoryAssignment(PARTITION, DIRECTORY))),
                 new MetadataCommand.RaiseMetadataVersion(2),
                 new MetadataCommand.AddMissingReplicas(),
+                new MetadataCommand.ChangeTopics(List.of(
+                        new MetadataCommand.AddPartitions("orders", 12, -6),
+                        new MetadataCommand.AddPartitions("billing", 2, 3))),
                 new MetadataCommand.ForgetBroker(REF),
                 new MetadataCommand.AnnounceKafkaAddresses(REF, List.of(ADDRESS)),
                 new MetadataCommand.PlaceTopic(

@@ -5,6 +5,7 @@ import io.grpc.stub.StreamObserver;
 import io.lograft.broker.api.Failures;
 import io.lograft.broker.api.quorum.QuorumAdmin;
 import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.service.CommandBatch;
 import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.service.TopicChanges;
 import io.lograft.metadata.command.CommandReply;
@@ -81,6 +82,7 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
     private static final Logger LOG = LoggerFactory.getLogger(AdminServiceApi.class);
     private static final int TOPICS_MAX = 1_000;
     private final ClusterState state;
+    private final CommandSubmitter controller;
     private final TopicChanges changes;
     private final TopicDefaults defaults;
     private final QuorumAdmin quorum;
@@ -107,6 +109,7 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
             Assignment assignment,
             Deletion deletion) {
         this.state = state;
+        this.controller = controller;
         this.changes =
                 new TopicChanges(controller, defaults, () -> state.image().metadataVersion());
         this.defaults = defaults;
@@ -124,8 +127,10 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
             return;
         }
         List<CompletableFuture<TopicResult>> results = new ArrayList<>();
+        CommandBatch batch = new CommandBatch(state.image(), controller);
+        TopicChanges together = changes.in(batch);
         for (NewTopic topic : request.getTopicsList()) {
-            results.add(changes.create(
+            results.add(together.create(
                             topic.getName(),
                             topic.getPartitionCount(),
                             topic.getReplicationFactor(),
@@ -133,6 +138,7 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
                             request.getValidateOnly())
                     .thenApply(reply -> withWarning(topic, result(topic.getName(), reply))));
         }
+        batch.send();
         whenAll(
                 results,
                 client,
@@ -168,9 +174,12 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
             return;
         }
         List<CompletableFuture<TopicResult>> results = new ArrayList<>();
+        CommandBatch batch = new CommandBatch(state.image(), controller);
+        TopicChanges together = changes.in(batch);
         for (String name : request.getNamesList()) {
-            results.add(changes.delete(name).thenApply(reply -> result(name, reply)));
+            results.add(together.delete(name).thenApply(reply -> result(name, reply)));
         }
+        batch.send();
         whenAll(
                 results,
                 client,

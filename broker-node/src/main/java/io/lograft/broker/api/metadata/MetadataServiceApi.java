@@ -108,6 +108,9 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
     @Override
     public void listTopics(ListTopicsRequest request, StreamObserver<ListTopicsResponse> client) {
         ClusterImage image = state.image();
+        if (isRefusedWithout(image, client)) {
+            return;
+        }
         ListTopicsResponse.Builder response = ListTopicsResponse.newBuilder();
         image.topicIdsByName()
                 .values()
@@ -118,6 +121,9 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
     @Override
     public void describeTopics(DescribeTopicsRequest request, StreamObserver<DescribeTopicsResponse> client) {
         ClusterImage image = state.image();
+        if (isRefusedWithout(image, client)) {
+            return;
+        }
         Iterable<String> names =
                 request.getNamesCount() == 0 ? image.topicIdsByName().keySet() : request.getNamesList();
         List<TopicDescription> topics = new ArrayList<>();
@@ -170,6 +176,16 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
             return;
         }
         watches.add(request, (ServerCallStreamObserver<WatchMetadataResponse>) client);
+    }
+
+    /** Ends the call at a starting broker, which would say that no topic exists. */
+    private boolean isRefusedWithout(ClusterImage image, StreamObserver<?> client) {
+        if (image.index() == 0) {
+            client.onError(GrpcErrors.exception(
+                    ErrorCode.UNAVAILABLE,
+                    "broker " + state.self() + " has reached no controller yet, and knows no topics"));
+        }
+        return image.index() == 0;
     }
 
     private static void answer(StreamObserver<DescribeTopicsResponse> client, List<TopicDescription> topics) {

@@ -187,6 +187,11 @@ public final class ProducerStates {
         return Optional.ofNullable(producers.get(producerId)).map(Deque::getLast);
     }
 
+    /** The last batch of each producer. */
+    public List<Entry> lastOfEach() {
+        return producers.values().stream().map(Deque::getLast).toList();
+    }
+
     public int count() {
         return producers.size();
     }

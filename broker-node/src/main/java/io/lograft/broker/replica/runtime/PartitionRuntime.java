@@ -208,6 +208,17 @@ public final class PartitionRuntime {
         return context.loop().tryExecute(() -> answer.accept(isStopped ? gone() : replica.judgeEnd(clientLeaderEpoch)));
     }
 
+    /** Asks for {@link PartitionReplica#judgeLeadership}; as {@link #judgeFetch}. */
+    public boolean judgeLeadership(int clientLeaderEpoch, Consumer<FetchVerdict> answer) {
+        return context.loop()
+                .tryExecute(() -> answer.accept(isStopped ? gone() : replica.judgeLeadership(clientLeaderEpoch)));
+    }
+
+    /** Asks for the last batch of each producer that the log knows; as {@link #judgeFetch}. */
+    public boolean producers(Consumer<List<ProducerStates.Entry>> answer) {
+        return context.loop().tryExecute(() -> answer.accept(log.lastOfEachProducer()));
+    }
+
     /** Asks for the last batch that the log knows of a producer, committed or not; as {@link #judgeFetch}. */
     public boolean lastOf(long producerId, Consumer<Optional<ProducerStates.Entry>> answer) {
         return context.loop().tryExecute(() -> answer.accept(log.lastOf(producerId)));

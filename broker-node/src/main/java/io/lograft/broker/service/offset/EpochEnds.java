@@ -16,15 +16,18 @@ final class EpochEnds {
 
     static CompletableFuture<OffsetFinding> of(
             int leaderEpoch, PartitionRuntime partition, FetchVerdict.Committed committed) {
-        if (leaderEpoch > committed.leaderEpoch()) {
-            return CompletableFuture.completedFuture(Refused.of(
-                    ErrorCode.UNKNOWN_LEADER_EPOCH,
-                    partition.name() + " is in leader epoch " + committed.leaderEpoch() + ", not yet in "
-                            + leaderEpoch));
+        if (leaderEpoch < 0 || leaderEpoch > committed.leaderEpoch()) {
+            // The barrier has shown that this leader is the newest, so the epoch is one of a deleted topic or of
+            // another
+            // cluster. Clients reset their position after this answer, and would ask for ever after an error.
+            return CompletableFuture.completedFuture(Found.nothing(committed.leaderEpoch()));
         }
         CompletableFuture<OffsetFinding> told = new CompletableFuture<>();
-        boolean isAsked = partition.endOfEpoch(
-                leaderEpoch, end -> told.complete(Found.at(end, OffsetFinding.NONE, committed.leaderEpoch())));
+        boolean isAsked = partition.endOfEpoch(leaderEpoch, end -> {
+            int last = partition.log().epochAt(end - 1);
+            int ended = last < 0 || leaderEpoch == committed.leaderEpoch() ? leaderEpoch : last;
+            told.complete(new Found(end, OffsetFinding.NONE, committed.leaderEpoch(), ended, 0, 0));
+        });
         if (!isAsked) {
             told.complete(Refused.of(ErrorCode.BUSY, "the loop of " + partition.name() + " has too much to do"));
         }

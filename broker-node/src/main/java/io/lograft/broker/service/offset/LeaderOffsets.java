@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -42,98 +43,101 @@ public final class LeaderOffsets {
         }
         PartitionRuntime partition = led.get();
         int epoch = question.clientLeaderEpoch();
+        Judge ofLeadership = answer -> partition.judgeLeadership(epoch, answer);
+        Judge ofEnd = answer -> partition.judgeEnd(epoch, answer);
         return switch (question.position()) {
             case OffsetQuestion.Position.Earliest earliest ->
-                judged(partition, epoch)
-                        .thenApply(answered(committed ->
-                                Found.at(committed.logStartOffset(), OffsetFinding.NONE, committed.leaderEpoch())));
+                judged(partition, ofLeadership)
+                        .thenApply(answered(committed -> at(committed.logStartOffset(), partition, committed)));
             case OffsetQuestion.Position.Latest latest ->
-                afterBarrier(
-                        partition,
-                        epoch,
-                        verdict -> verdict.thenApply(answered(committed ->
-                                Found.at(committed.highWatermark(), OffsetFinding.NONE, committed.leaderEpoch()))));
-            case OffsetQuestion.Position.AtOrAfter time ->
-                judged(partition, epoch)
-                        .thenApplyAsync(
-                                answered(committed -> found(
-                                        partition,
-                                        committed,
-                                        end -> partition.log().offsetForTime(time.timestampMs(), end))),
-                                readers);
+                confirmed(partition, ofEnd)
+                        .thenApply(answered(committed -> at(committed.highWatermark(), partition, committed)));
+            case OffsetQuestion.Position.AtOrAfter time -> atOrAfter(time.timestampMs(), partition, epoch);
             case OffsetQuestion.Position.GreatestTime greatest ->
-                afterBarrier(
-                        partition,
-                        epoch,
-                        verdict -> verdict.thenApplyAsync(
+                confirmed(partition, ofEnd)
+                        .thenApplyAsync(
                                 answered(committed ->
                                         found(partition, committed, partition.log()::offsetOfGreatestTime)),
-                                readers));
+                                readers);
             case OffsetQuestion.Position.AgeOf age ->
-                judged(partition, epoch)
+                judged(partition, ofEnd)
                         .thenApplyAsync(
                                 answered(committed -> RecordAges.of(age.offset(), partition, committed)), readers);
             case OffsetQuestion.Position.LastOf producer ->
-                afterBarrier(
-                        partition,
-                        epoch,
-                        verdict -> verdict.thenCompose(judged -> switch (judged) {
-                            case FetchVerdict.Committed committed ->
-                                ProducerEnds.of(producer.producer(), partition, committed);
-                            case FetchVerdict.Refused refused -> CompletableFuture.completedFuture(Refused.of(refused));
-                        }));
+                confirmed(partition, ofEnd)
+                        .thenCompose(
+                                answeredLater(committed -> ProducerEnds.of(producer.producer(), partition, committed)));
             case OffsetQuestion.Position.EndOfEpoch end ->
-                afterBarrier(
-                        partition,
-                        epoch,
-                        verdict -> verdict.thenCompose(judged -> switch (judged) {
-                            case FetchVerdict.Committed committed ->
-                                EpochEnds.of(end.leaderEpoch(), partition, committed);
-                            case FetchVerdict.Refused refused -> CompletableFuture.completedFuture(Refused.of(refused));
-                        }));
+                confirmed(partition, ofLeadership)
+                        .thenCompose(answeredLater(committed -> EpochEnds.of(end.leaderEpoch(), partition, committed)));
         };
     }
 
-    private static CompletableFuture<FetchVerdict> judged(PartitionRuntime partition, int clientLeaderEpoch) {
+    /** A new leader that does not know its end yet can name a record that it finds, but cannot say that there is none. */
+    private CompletableFuture<OffsetFinding> atOrAfter(long timestampMs, PartitionRuntime partition, int epoch) {
+        Function<FetchVerdict, OffsetFinding> search = answered(
+                committed -> found(partition, committed, end -> partition.log().offsetForTime(timestampMs, end)));
+        return judged(partition, answer -> partition.judgeEnd(epoch, answer)).thenCompose(verdict -> {
+            if (verdict instanceof FetchVerdict.Refused refused && refused.code() == ErrorCode.OFFSET_NOT_AVAILABLE) {
+                return judged(partition, answer -> partition.judgeLeadership(epoch, answer))
+                        .thenApplyAsync(search, readers)
+                        .thenApply(finding -> finding instanceof Found found && found.offset() == OffsetFinding.NONE
+                                ? Refused.of(refused)
+                                : finding);
+            }
+            return CompletableFuture.supplyAsync(() -> search.apply(verdict), readers);
+        });
+    }
+
+    /** Asks a replica for its verdict; false if its loop has too much to do. */
+    private interface Judge {
+        boolean ask(Consumer<FetchVerdict> answer);
+    }
+
+    private static CompletableFuture<FetchVerdict> judged(PartitionRuntime partition, Judge judge) {
         CompletableFuture<FetchVerdict> verdict = new CompletableFuture<>();
-        if (!partition.judgeEnd(clientLeaderEpoch, verdict::complete)) {
-            verdict.complete(new FetchVerdict.Refused(
-                    ErrorCode.BUSY,
-                    "the loop of " + partition.name() + " has too much to do",
-                    Optional.empty(),
-                    -1,
-                    -1,
-                    -1,
-                    -1));
+        if (!judge.ask(verdict::complete)) {
+            verdict.complete(refused(ErrorCode.BUSY, "the loop of " + partition.name() + " has too much to do"));
         }
         return verdict;
     }
 
-    private CompletableFuture<OffsetFinding> afterBarrier(
-            PartitionRuntime partition,
-            int clientLeaderEpoch,
-            Function<CompletableFuture<FetchVerdict>, CompletableFuture<OffsetFinding>> answer) {
-        return answer.apply(barrier.pass().thenCompose(passed -> confirmed(partition, clientLeaderEpoch)))
-                .exceptionally(unreachable -> Refused.of(
+    /**
+     * The verdict of a replica after a barrier. The image that the barrier has brought may say that another leads, or
+     * that this broker has no replica any more, and the replica's loop may not have seen it yet.
+     */
+    private CompletableFuture<FetchVerdict> confirmed(PartitionRuntime partition, Judge judge) {
+        return barrier.pass()
+                .thenCompose(passed -> judged(partition, judge))
+                .thenApply(verdict -> {
+                    Leaderships.Absence known = leaderships.absence(partition.id());
+                    boolean isConfirmed = verdict instanceof FetchVerdict.Committed committed
+                            && known.leader().isPresent()
+                            && known.leaderEpoch() == committed.leaderEpoch();
+                    return isConfirmed || verdict instanceof FetchVerdict.Refused
+                            ? verdict
+                            : new FetchVerdict.Refused(
+                                    known.code(), known.message(), known.leader(), known.leaderEpoch(), -1, -1, -1);
+                })
+                .exceptionally(unreachable -> refused(
                         ErrorCode.OFFSET_NOT_AVAILABLE,
                         "leadership could not be confirmed: " + unreachable.getMessage()));
     }
 
-    /**
-     * The verdict of a replica after the barrier. The image that the barrier has brought may say that another leads, or
-     * that this broker has no replica any more, and the replica's loop may not have seen it yet.
-     */
-    private CompletableFuture<FetchVerdict> confirmed(PartitionRuntime partition, int clientLeaderEpoch) {
-        return judged(partition, clientLeaderEpoch).thenApply(verdict -> {
-            Leaderships.Absence known = leaderships.absence(partition.id());
-            boolean isConfirmed = verdict instanceof FetchVerdict.Committed committed
-                    && known.leader().isPresent()
-                    && known.leaderEpoch() == committed.leaderEpoch();
-            return isConfirmed || verdict instanceof FetchVerdict.Refused
-                    ? verdict
-                    : new FetchVerdict.Refused(
-                            known.code(), known.message(), known.leader(), known.leaderEpoch(), -1, -1, -1);
-        });
+    private static FetchVerdict refused(ErrorCode code, String message) {
+        return new FetchVerdict.Refused(code, message, Optional.empty(), -1, -1, -1, -1);
+    }
+
+    private static OffsetFinding at(long offset, PartitionRuntime partition, FetchVerdict.Committed committed) {
+        return Found.at(offset, OffsetFinding.NONE, partition.log(), committed.leaderEpoch());
+    }
+
+    private static Function<FetchVerdict, CompletableFuture<OffsetFinding>> answeredLater(
+            Function<FetchVerdict.Committed, CompletableFuture<OffsetFinding>> answer) {
+        return verdict -> switch (verdict) {
+            case FetchVerdict.Committed committed -> answer.apply(committed);
+            case FetchVerdict.Refused refused -> CompletableFuture.completedFuture(Refused.of(refused));
+        };
     }
 
     private static Function<FetchVerdict, OffsetFinding> answered(
@@ -152,8 +156,9 @@ public final class LeaderOffsets {
     private static OffsetFinding found(PartitionRuntime partition, FetchVerdict.Committed committed, Search search) {
         try {
             return search.below(committed.highWatermark())
-                    .map(found -> Found.at(found.offset(), found.timestampMs(), committed.leaderEpoch()))
-                    .orElseGet(() -> Found.at(OffsetFinding.NONE, OffsetFinding.NONE, committed.leaderEpoch()));
+                    .map(found ->
+                            Found.at(found.offset(), found.timestampMs(), partition.log(), committed.leaderEpoch()))
+                    .orElseGet(() -> Found.nothing(committed.leaderEpoch()));
         } catch (IOException broken) {
             return unreadable(partition, broken);
         }

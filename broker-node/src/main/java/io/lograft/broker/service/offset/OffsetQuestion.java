@@ -29,7 +29,10 @@ public record OffsetQuestion(PartitionId partition, int clientLeaderEpoch, Posit
         /** The offset of the last record of the producer with this name. */
         record LastOf(String producer) implements Position {}
 
-        /** The one after the last record of this leader epoch or, where there is none, of the greatest below it. */
+        /**
+         * The one after the last record of this leader epoch or, where there is none, of the greatest below it. There is
+         * none for an epoch that the partition has not reached.
+         */
         record EndOfEpoch(int leaderEpoch) implements Position {}
     }
 }

@@ -34,16 +34,12 @@ final class ProducerEnds {
             FetchVerdict.Committed committed,
             Optional<ProducerStates.Entry> last) {
         if (last.isEmpty()) {
-            return Found.at(OffsetFinding.NONE, OffsetFinding.NONE, committed.leaderEpoch());
+            return Found.nothing(committed.leaderEpoch());
         }
         ProducerStates.Entry batch = last.get();
         return batch.lastOffset() < committed.highWatermark()
-                ? new Found(
-                        batch.lastOffset(),
-                        OffsetFinding.NONE,
-                        committed.leaderEpoch(),
-                        0,
-                        NamedProducerId.sequence(batch.epoch(), batch.lastSequence()))
+                ? Found.at(batch.lastOffset(), OffsetFinding.NONE, partition.log(), committed.leaderEpoch())
+                        .withSequence(NamedProducerId.sequence(batch.epoch(), batch.lastSequence()))
                 : Refused.of(
                         ErrorCode.OFFSET_NOT_AVAILABLE,
                         "the last record of producer '" + name + "' in " + partition.name() + " is not committed yet");

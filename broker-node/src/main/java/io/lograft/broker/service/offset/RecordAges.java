@@ -24,7 +24,8 @@ final class RecordAges {
                     ? timestampMs(partition, offset, committed.highWatermark())
                     : OffsetFinding.NONE;
             long ageMs = timestampMs < 0 ? 0 : Math.max(0, System.currentTimeMillis() - timestampMs);
-            return new OffsetFinding.Found(offset, timestampMs, committed.leaderEpoch(), ageMs, 0);
+            return OffsetFinding.Found.at(offset, timestampMs, partition.log(), committed.leaderEpoch())
+                    .withAge(ageMs);
         } catch (IOException broken) {
             return LeaderOffsets.unreadable(partition, broken);
         }

@@ -323,6 +323,18 @@ final class AdminServiceApiTest {
         assertThat(changes).hasSize(1);
     }
 
+    @Test
+    void aRequestForTooManyPartitionsCreatesNoTopic() {
+        CreateTopicsResponse response = create(
+                NewTopic.newBuilder().setName("a").setPartitionCount(10_000),
+                NewTopic.newBuilder().setName("b").setPartitionCount(1));
+
+        assertThat(response.getResultsList())
+                .extracting(result -> ErrorCodes.fromProto(result.getFailure().getCode()))
+                .containsOnly(ErrorCode.POLICY_VIOLATION);
+        assertThat(cluster.image().topic("b")).isEmpty();
+    }
+
     private CreateTopicsResponse create(NewTopic.Builder... topics) {
         CreateTopicsRequest.Builder request = CreateTopicsRequest.newBuilder();
         for (NewTopic.Builder topic : topics) {

@@ -6,6 +6,9 @@ import io.lograft.broker.api.ClusterFixture;
 import io.lograft.broker.api.RecordingClient;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.fuzz.FuzzedMetadata;
+import io.lograft.broker.fuzz.FuzzedState;
+import io.lograft.broker.service.ClusterState;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -68,6 +71,24 @@ final class MetadataServiceApiTest {
     @AfterEach
     void closeLoop() {
         loop.close();
+    }
+
+    @Test
+    void aBrokerWithoutMetadataDoesNotSayThatTopicsAreMissing() {
+        FuzzedMetadata metadata = new FuzzedMetadata();
+        metadata.forget();
+        ClusterState starting = new FuzzedState(metadata);
+        MetadataServiceApi early = new MetadataServiceApi(
+                starting, watches, offsets, new LogStates(cluster.self(), offsets, broker -> Optional.empty()));
+        RecordingClient<ListTopicsResponse> listed = new RecordingClient<>();
+        RecordingClient<DescribeTopicsResponse> described = new RecordingClient<>();
+
+        early.listTopics(ListTopicsRequest.getDefaultInstance(), listed);
+        early.describeTopics(
+                DescribeTopicsRequest.newBuilder().addNames("orders").build(), described);
+
+        assertThat(listed.error.code()).isEqualTo(ErrorCode.UNAVAILABLE);
+        assertThat(described.error.code()).isEqualTo(ErrorCode.UNAVAILABLE);
     }
 
     @Test

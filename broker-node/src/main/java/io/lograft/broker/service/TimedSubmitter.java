@@ -1,0 +1,27 @@
+package io.lograft.broker.service;
+
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.model.ErrorCode;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** The way to the controller for requests that name their own timeout. Safe for use by several threads. */
+public interface TimedSubmitter {
+
+    /** As {@link CommandSubmitter#submit}, and completes within this time. */
+    CompletableFuture<CommandReply> submit(MetadataCommand command, long timeoutMs);
+
+    /** A submitter whose commands all complete within this time from now. */
+    default CommandSubmitter within(long timeoutMs) {
+        long startNs = System.nanoTime();
+        return command -> {
+            long leftMs = timeoutMs - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+            return leftMs > 0
+                    ? submit(command, leftMs)
+                    : CompletableFuture.completedFuture(CommandReply.refused(
+                            ErrorCode.REQUEST_TIMED_OUT,
+                            "the request's timeout of " + timeoutMs + " ms was over before this change was begun"));
+        };
+    }
+}
