@@ -2,6 +2,7 @@ package io.lograft.broker.group;
 
 import io.lograft.broker.group.GroupRequest.CommitOffsets;
 import io.lograft.model.TopicId;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -19,7 +20,7 @@ public interface Group {
     /** Since when it has no member, as its records say; only where {@link #isEmpty}. */
     long emptySinceMs();
 
-    /** Decides about a request of its own kind; every request is answered once, perhaps later. */
+    /** Decides about a request of a member, which for a classic group is one of the classic protocol; every request is answered once, perhaps later. */
     void handle(long requestId, GroupRequest request, GroupContext context);
 
     /**
@@ -36,6 +37,12 @@ public interface Group {
 
     /** False where no member has asked for this topic. */
     boolean mayRead(TopicId topic, TopicCatalog topics);
+
+    /** The records that describe the group and its members as they are now; for a change of its protocol. */
+    List<GroupRecord> snapshot(GroupContext context);
+
+    /** Why every group of this kind would refuse this request to join, whatever its members. */
+    Optional<GroupReply.Refused> refusalToJoin(GroupRequest request, GroupSettings settings);
 
     /** A durable change of this group. */
     void replay(GroupRecord record);

@@ -29,7 +29,7 @@ public record GroupOverview(
     /**
      * A member.
      *
-     * @param metadata of classic groups: the member's subscription bytes; else empty
+     * @param metadata of members of the classic protocol: the member's subscription bytes; else empty
      * @param assignment of classic groups: the member's assignment bytes; else empty
      * @param owned of consumer groups
      * @param subscription of consumer groups: the topics that the member wants to read

@@ -29,7 +29,7 @@ public sealed interface GroupRecord {
     /**
      * A generation.
      *
-     * @param leaderId the member that assigned; empty where there is no member
+     * @param leaderId the member that assigned; empty where there is no member, or the group has just changed from the consumer protocol
      */
     record ClassicGeneration(
             String protocolType,
@@ -70,15 +70,26 @@ public sealed interface GroupRecord {
      * A member of a generation.
      *
      * @param protocols all that it offered, because the next member to join has to have one in common with it
+     * @param consumerEpoch its member epoch if the group has just changed from the consumer protocol, else 0
      */
     record ClassicMemberState(
             MemberIdentity identity,
             Timeouts timeouts,
             List<GroupRequest.Protocol> protocols,
             Bytes assignment,
-            long joinedAtMs) {
+            long joinedAtMs,
+            int consumerEpoch) {
         public ClassicMemberState {
             protocols = List.copyOf(protocols);
+        }
+
+        public ClassicMemberState(
+                MemberIdentity identity,
+                Timeouts timeouts,
+                List<GroupRequest.Protocol> protocols,
+                Bytes assignment,
+                long joinedAtMs) {
+            this(identity, timeouts, protocols, assignment, joinedAtMs, 0);
         }
 
         private ClassicMemberState offeringOnly(String protocolName) {
@@ -89,7 +100,8 @@ public sealed interface GroupRecord {
                             .filter(protocol -> protocol.name().equals(protocolName))
                             .toList(),
                     assignment,
-                    joinedAtMs);
+                    joinedAtMs,
+                    consumerEpoch);
         }
     }
 
@@ -97,6 +109,7 @@ public sealed interface GroupRecord {
      * A member that the coordinator assigns to.
      *
      * @param isAway a static member that left for a while
+     * @param classicProtocols what a member of the classic protocol offered; empty for other members
      */
     record ConsumerMemberState(
             MemberIdentity identity,
@@ -105,7 +118,28 @@ public sealed interface GroupRecord {
             int memberEpoch,
             long joinedAtMs,
             Holdings holdings,
-            boolean isAway) {}
+            boolean isAway,
+            List<GroupRequest.Protocol> classicProtocols) {
+        public ConsumerMemberState {
+            classicProtocols = List.copyOf(classicProtocols);
+        }
+
+        /** A member of the consumer protocol. */
+        public ConsumerMemberState(
+                MemberIdentity identity,
+                Timeouts timeouts,
+                Subscription subscription,
+                int memberEpoch,
+                long joinedAtMs,
+                Holdings holdings,
+                boolean isAway) {
+            this(identity, timeouts, subscription, memberEpoch, joinedAtMs, holdings, isAway, List.of());
+        }
+
+        public boolean isClassic() {
+            return !classicProtocols.isEmpty();
+        }
+    }
 
     /**
      * The partitions that a member holds, each with the time when it got it.

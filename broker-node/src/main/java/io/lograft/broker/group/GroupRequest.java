@@ -1,7 +1,9 @@
 package io.lograft.broker.group;
 
 import io.lograft.model.PartitionId;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** The requests of members and tools to a group. One handler decides about each. */
@@ -37,6 +39,17 @@ public sealed interface GroupRequest {
 
     /** A way to assign that a member of the classic protocol offers; in the order of its preference. */
     record Protocol(String name, Bytes metadata) {
+        /** The first protocol of the first offer that all offers have. */
+        public static Optional<String> firstInCommon(List<List<Protocol>> offers) {
+            Set<String> names = new LinkedHashSet<>(names(offers.getFirst()));
+            offers.forEach(offer -> names.retainAll(names(offer)));
+            return names.stream().findFirst();
+        }
+
+        private static List<String> names(List<Protocol> offer) {
+            return offer.stream().map(Protocol::name).toList();
+        }
+
         public static long sizeBytes(List<Protocol> protocols) {
             return protocols.stream()
                     .mapToLong(protocol -> protocol.name.length() + protocol.metadata.size())

@@ -38,6 +38,7 @@ public final class GroupShard {
     private final SortedMap<String, Group> groups = new TreeMap<>();
     private final CommittedOffsets offsets = new CommittedOffsets();
     private final GroupExpiry expiry;
+    private final GroupMigration migration;
 
     private TopicCatalog topics;
 
@@ -54,6 +55,7 @@ public final class GroupShard {
         this.topics = topics;
         this.memberIds = memberIds;
         this.expiry = new GroupExpiry(settings, Collections.unmodifiableSortedMap(groups), offsets);
+        this.migration = new GroupMigration(Collections.unmodifiableMap(groups), factory);
     }
 
     /** Takes over a record of the partition. */
@@ -89,8 +91,9 @@ public final class GroupShard {
     /** All was replayed. */
     public void loaded(Clocks now, List<GroupEffect> effects) {
         Turn turn = new Turn(now, effects);
-        for (Group group : List.copyOf(groups.values())) {
-            group.loaded(turn);
+        for (String groupId : List.copyOf(groups.keySet())) {
+            groups.get(groupId).loaded(turn);
+            migration.downgradeIfDue(groupId, turn);
         }
         expiry.start(now);
     }
@@ -121,15 +124,27 @@ public final class GroupShard {
         }
     }
 
-    private void dispatch(long requestId, GroupRequest request, GroupKind kind, Turn turn) {
+    private void dispatch(long requestId, GroupRequest request, GroupKind protocol, Turn turn) {
         Group group = groups.get(request.groupId());
-        if (group != null && group.kind() != kind && !group.isEmpty()) {
-            turn.refuse(
-                    requestId,
-                    ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
-                    "group '" + request.groupId() + "' has members that use the " + group.kind() + " protocol");
+        if (group == null || group.isEmpty()) {
+            dispatchToEmpty(requestId, request, protocol, turn);
             return;
         }
+        Optional<GroupReply.Refused> refusal =
+                group.kind() == protocol ? Optional.empty() : migration.admit(request, turn);
+        if (refusal.isPresent()) {
+            turn.reply(requestId, refusal.get());
+            return;
+        }
+        groups.get(request.groupId()).handle(requestId, request, turn);
+        if (turn.hasAppended) {
+            migration.downgradeIfDue(request.groupId(), turn);
+        }
+    }
+
+    /** A group without members takes the protocol of its first member. */
+    private void dispatchToEmpty(long requestId, GroupRequest request, GroupKind kind, Turn turn) {
+        Group group = groups.get(request.groupId());
         // A group that only answers with a refusal leaves nothing durable, and is forgotten if no member joined.
         boolean isKnown = group != null && group.kind() == kind;
         Group addressed = isKnown ? group : factory.create(request.groupId(), kind);
@@ -232,9 +247,11 @@ public final class GroupShard {
     /** Time has passed: members and offsets may have expired. */
     public void tick(Clocks now, List<GroupEffect> effects) {
         Turn turn = new Turn(now, effects);
-        for (Group group : List.copyOf(groups.values())) {
+        for (String groupId : List.copyOf(groups.keySet())) {
+            Group group = groups.get(groupId);
             if (group.nextDeadlineMs() <= now.nowMs()) {
                 group.tick(turn);
+                migration.downgradeIfDue(groupId, turn);
             }
         }
         expiry.tick(now, turn);
@@ -271,6 +288,7 @@ public final class GroupShard {
     private final class Turn implements GroupContext {
         private final Clocks now;
         private final List<GroupEffect> effects;
+        private boolean hasAppended;
 
         Turn(Clocks now, List<GroupEffect> effects) {
             this.now = now;
@@ -302,6 +320,7 @@ public final class GroupShard {
             if (!records.isEmpty()) {
                 records.forEach(record -> replay(record, now.nowMs()));
                 effects.add(new GroupEffect.Append(records));
+                hasAppended = true;
             }
         }
 

@@ -28,7 +28,7 @@ import org.apache.kafka.common.protocol.Errors;
  * way.
  */
 final class ConsumerGroupDescriptions implements RequestHandler {
-    /** Of a member that speaks the newer protocol. */
+    private static final byte CLASSIC_MEMBER = 0;
     private static final byte CONSUMER_MEMBER = 1;
 
     private final KafkaCluster cluster;
@@ -81,7 +81,7 @@ final class ConsumerGroupDescriptions implements RequestHandler {
                 .setAssignment(assignment(
                         member.owned().stream().map(HeldPartition::partition).toList()))
                 .setTargetAssignment(assignment(member.target()))
-                .setMemberType(CONSUMER_MEMBER);
+                .setMemberType(member.metadata().size() > 0 ? CLASSIC_MEMBER : CONSUMER_MEMBER);
     }
 
     private Assignment assignment(Collection<PartitionId> partitions) {

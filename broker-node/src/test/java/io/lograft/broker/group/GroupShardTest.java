@@ -405,15 +405,6 @@ class GroupShardTest {
     // ---- groups of the other kind
 
     @Test
-    void aGroupWithMembersKnowsOneProtocolOnly() {
-        heartbeat("g", "m", ConsumerHeartbeat.JOINING);
-        assertRefused(
-                ask(new Leave("g", new MemberRef("x", "", 0))), ErrorCode.INCONSISTENT_GROUP_PROTOCOL, "consumer");
-        join("h", "client");
-        assertRefused(heartbeat("h", "m", ConsumerHeartbeat.JOINING), ErrorCode.INCONSISTENT_GROUP_PROTOCOL, "classic");
-    }
-
-    @Test
     void aRefusedRequestOfTheOtherKindChangesNothing() {
         heartbeat("g", "m", ConsumerHeartbeat.JOINING);
         heartbeat("g", "m", ConsumerHeartbeat.LEAVING);

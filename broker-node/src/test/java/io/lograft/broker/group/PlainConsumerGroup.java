@@ -4,6 +4,7 @@ import io.lograft.broker.group.GroupRecord.ConsumerGroup;
 import io.lograft.broker.group.GroupRecord.ConsumerMember;
 import io.lograft.broker.group.GroupRecord.ConsumerMemberState;
 import io.lograft.broker.group.GroupRecord.Holdings;
+import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest.CommitOffsets;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
@@ -88,6 +89,16 @@ final class PlainConsumerGroup implements Group {
         return offset.partition().partition() % 2 == 0
                 ? Optional.empty()
                 : Optional.of(new GroupReply.Refused(ErrorCode.ILLEGAL_GENERATION, "not the member's"));
+    }
+
+    @Override
+    public List<GroupRecord> snapshot(GroupContext context) {
+        return List.of(new GroupRecord.ConsumerGroup(groupId, 1, 0));
+    }
+
+    @Override
+    public Optional<Refused> refusalToJoin(GroupRequest request, GroupSettings settings) {
+        return Optional.empty();
     }
 
     @Override

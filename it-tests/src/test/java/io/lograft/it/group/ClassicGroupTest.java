@@ -1,14 +1,12 @@
 package io.lograft.it.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.client.GroupProtocol;
 import io.lograft.client.Lograft;
-import io.lograft.client.LograftException;
 import io.lograft.client.NewTopic;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
@@ -18,7 +16,6 @@ import io.lograft.client.assign.CooperativeStickyAssignor;
 import io.lograft.client.assign.RangeAssignor;
 import io.lograft.client.assign.RoundRobinAssignor;
 import io.lograft.it.SharedCluster;
-import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -135,7 +132,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void topicsThatMatchAPatternAreFoundAndMembersOfTheOtherProtocolRefused() {
+    void topicsThatMatchAPatternAreFoundAndSharedWithAMemberOfTheOtherProtocol() {
         cluster.admin().createTopic(NewTopic.of("orders-a").withPartitions(1));
         Consumer member = member("billing", List.of(new RangeAssignor()));
         member.subscribe(Pattern.compile("orders-.*"));
@@ -144,10 +141,11 @@ class ClassicGroupTest {
         pollUntil(List.of(member), new HashMap<>(), () -> member.assignment().size() == 3);
 
         Consumer other = cluster.consumer("billing").subscribe("orders-a");
-        assertThatThrownBy(() -> pollUntil(List.of(other), new HashMap<>(), () -> false))
-                .isInstanceOfSatisfying(
-                        LograftException.class,
-                        e -> assertThat(e.code()).isEqualTo(ErrorCode.INCONSISTENT_GROUP_PROTOCOL));
+        pollUntil(
+                List.of(member, other),
+                new HashMap<>(),
+                () -> other.assignment().size() == 1 && member.assignment().size() == 2);
+        assertThat(other.assignment()).containsExactly(new TopicPartition("orders-a", 0));
     }
 
     private Consumer member(String group, List<Assignor> assignors) {

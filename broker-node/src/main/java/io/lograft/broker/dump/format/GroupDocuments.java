@@ -71,6 +71,9 @@ public final class GroupDocuments {
             fields.put("assigned", held(known.holdings().assigned()));
             fields.put("revoking", held(known.holdings().revoking()));
             fields.put("isAway", known.isAway());
+            if (known.isClassic()) {
+                fields.put("isClassic", true);
+            }
         });
         return fields;
     }
@@ -94,6 +97,9 @@ public final class GroupDocuments {
             fields.put("leaderEpoch", known.leaderEpoch());
             fields.put("metadata", known.metadata());
             fields.put("committedAtMs", known.committedAtMs());
+            if (known.retentionMs() > 0) {
+                fields.put("retentionMs", known.retentionMs());
+            }
         });
         return fields;
     }

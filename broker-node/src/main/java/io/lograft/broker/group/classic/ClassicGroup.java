@@ -1,5 +1,7 @@
 package io.lograft.broker.group.classic;
 
+import io.lograft.broker.group.ClassicJoins;
+import io.lograft.broker.group.ConsumerBytes;
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupContext;
 import io.lograft.broker.group.GroupKind;
@@ -9,6 +11,7 @@ import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupRequest.CommitOffsets;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
+import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.Subscription;
 import io.lograft.broker.group.TopicCatalog;
 import io.lograft.model.TopicId;
@@ -121,7 +124,7 @@ public final class ClassicGroup implements Group {
 
     @Override
     public boolean mayRead(TopicId topic, TopicCatalog topics) {
-        return !rebalance.protocolType().equals("consumer")
+        return !rebalance.protocolType().equals(ConsumerBytes.PROTOCOL_TYPE)
                 || members.all().stream()
                         .flatMap(member -> member.protocols().stream())
                         .anyMatch(protocol -> ConsumerBytes.topics(protocol.metadata())
@@ -129,6 +132,16 @@ public final class ClassicGroup implements Group {
                                         .flatMap(name -> topics.find(name).stream())
                                         .noneMatch(known -> known.id().equals(topic)))
                                 .isEmpty());
+    }
+
+    @Override
+    public List<GroupRecord> snapshot(GroupContext context) {
+        return List.of(new GroupRecord.ClassicGroup(groupId, rebalance.generation(members.assignments(), context)));
+    }
+
+    @Override
+    public Optional<GroupReply.Refused> refusalToJoin(GroupRequest request, GroupSettings settings) {
+        return ClassicJoins.refusal((GroupRequest.Join) request, settings);
     }
 
     @Override
@@ -142,6 +155,7 @@ public final class ClassicGroup implements Group {
     @Override
     public void loaded(GroupContext context) {
         members.all().forEach(member -> member.beginSession(context.nowMs()));
+        rebalance.loaded(context);
     }
 
     /** The leader of the group watches the topics, and joins again. */

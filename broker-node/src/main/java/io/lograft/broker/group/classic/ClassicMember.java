@@ -35,6 +35,7 @@ final class ClassicMember {
     private boolean hasJoined;
     private boolean hasMadeContact;
     private int firstMissedGeneration = NONE_MISSED;
+    private int consumerEpoch;
 
     private enum Wait {
         NONE,
@@ -100,6 +101,20 @@ final class ClassicMember {
     void assign(Bytes assigned) {
         assignment = assigned;
         hasJoined = true;
+    }
+
+    /** The member knows this number as its generation, until the next one forms; 0 if it knows the group's. */
+    void keepConsumerEpoch(int epoch) {
+        consumerEpoch = epoch;
+    }
+
+    boolean hasConsumerEpoch() {
+        return consumerEpoch > 0;
+    }
+
+    /** The generation that the member is to name, while the group is in this one. */
+    int generationIn(int groupGeneration) {
+        return hasConsumerEpoch() ? consumerEpoch : groupGeneration;
     }
 
     // ---- whether it lives
@@ -216,10 +231,12 @@ final class ClassicMember {
     }
 
     void missedJoin(int generation) {
+        consumerEpoch = 0;
         firstMissedGeneration = Math.min(firstMissedGeneration, generation);
     }
 
     void joinedGeneration() {
+        consumerEpoch = 0;
         firstMissedGeneration = NONE_MISSED;
     }
 

@@ -243,6 +243,7 @@ final class ClassicMembers {
                 member.offers(state.timeouts(), state.protocols());
             }
             member.assign(state.assignment());
+            member.keepConsumerEpoch(state.consumerEpoch());
             members.add(member);
         }
         byId.clear();

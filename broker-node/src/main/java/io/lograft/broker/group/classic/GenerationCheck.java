@@ -38,7 +38,8 @@ final class GenerationCheck {
     }
 
     private Optional<Refused> otherGeneration(MemberRef member) {
-        return member.generation() == rebalance.generationId()
+        int expected = members.find(member.memberId()).orElseThrow().generationIn(rebalance.generationId());
+        return member.generation() == expected
                 ? Optional.empty()
                 : Optional.of(new Refused(
                         ErrorCode.ILLEGAL_GENERATION,

@@ -1,5 +1,6 @@
 package io.lograft.broker.group.classic;
 
+import io.lograft.broker.group.ClassicJoins;
 import io.lograft.broker.group.GroupContext;
 import io.lograft.broker.group.GroupRecord.ClassicGeneration;
 import io.lograft.broker.group.GroupReply.Joined;
@@ -8,7 +9,6 @@ import io.lograft.broker.group.GroupRequest.Join;
 import io.lograft.broker.group.GroupRequest.Protocol;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.MemberIdentity;
-import io.lograft.broker.group.Timeouts;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Optional;
@@ -19,10 +19,6 @@ import java.util.Optional;
  * <p>Owned by: the shard's loop.
  */
 final class JoinHandler {
-    private static final int NAME_LENGTH_MAX = 249;
-    /** Protocols of members are compared with each other, one by one. */
-    static final int PROTOCOLS_MAX = 100;
-
     private final ClassicMembers members;
     private final Rebalance rebalance;
 
@@ -36,8 +32,7 @@ final class JoinHandler {
         Optional<ClassicMember> known = identity.memberId().isEmpty()
                 ? members.findStatic(identity.instanceId())
                 : members.find(identity.memberId());
-        Optional<Refused> refusal = malformed(request)
-                .or(() -> outOfBounds(request.timeouts(), context.settings()))
+        Optional<Refused> refusal = ClassicJoins.refusal(request, context.settings())
                 .or(() -> identity.memberId().isEmpty() ? Optional.empty() : refusal(identity))
                 .or(() -> inconsistent(request, known))
                 .or(() -> known.isPresent() ? Optional.empty() : full(request, context.settings()));
@@ -71,7 +66,10 @@ final class JoinHandler {
         String id = request.promisedId().isEmpty() ? context.newMemberId(given.clientId()) : request.promisedId();
         MemberIdentity identity = new MemberIdentity(id, given.instanceId(), given.clientId(), given.clientHost());
         return new ClassicMember(
-                identity, context.wallMs(), resolved(request.timeouts(), context.settings()), request.protocols());
+                identity,
+                context.wallMs(),
+                ClassicJoins.resolved(request.timeouts(), context.settings()),
+                request.protocols());
     }
 
     private void await(long requestId, ClassicMember member, GroupContext context) {
@@ -84,7 +82,7 @@ final class JoinHandler {
                 // The leader joins again when it wants to reassign: it alone watches the topics.
                 && (rebalance.state() == ClassicState.COMPLETING || !members.leads(member));
         rebalance.isFor(request.protocolType());
-        member.offers(resolved(request.timeouts(), context.settings()), request.protocols());
+        member.offers(ClassicJoins.resolved(request.timeouts(), context.settings()), request.protocols());
         if (!isToldThePresent) {
             await(requestId, member, context);
             return;
@@ -138,66 +136,6 @@ final class JoinHandler {
     }
 
     // ---- refusals
-
-    private static Optional<Refused> malformed(Join request) {
-        if (request.protocolType().isEmpty() || request.protocols().isEmpty()) {
-            return Optional.of(new Refused(
-                    ErrorCode.INVALID_REQUEST,
-                    "a member of group '" + request.groupId() + "' names a protocol type and at least one protocol"));
-        }
-        if (request.protocols().size() > PROTOCOLS_MAX) {
-            return Optional.of(new Refused(
-                    ErrorCode.INVALID_REQUEST,
-                    request.protocols().size() + " protocols, at most " + PROTOCOLS_MAX + " are allowed"));
-        }
-        int longest = longestName(request);
-        if (longest > NAME_LENGTH_MAX) {
-            return Optional.of(new Refused(
-                    ErrorCode.INVALID_REQUEST,
-                    "an instance id, client id, protocol type or name of a protocol has " + longest
-                            + " characters, at most " + NAME_LENGTH_MAX + " are allowed"));
-        }
-        List<String> names = request.protocols().stream().map(Protocol::name).toList();
-        if (names.stream().distinct().count() < names.size() || names.contains("")) {
-            return Optional.of(new Refused(
-                    ErrorCode.INVALID_REQUEST,
-                    "protocols have different names, none of them empty; these are " + names));
-        }
-        return Optional.empty();
-    }
-
-    private static int longestName(Join request) {
-        MemberIdentity identity = request.identity();
-        int longest = request.protocols().stream()
-                .mapToInt(protocol -> protocol.name().length())
-                .max()
-                .orElse(0);
-        longest = Math.max(longest, identity.instanceId().length());
-        longest = Math.max(longest, identity.clientId().length());
-        return Math.max(longest, request.protocolType().length());
-    }
-
-    private static Optional<Refused> outOfBounds(Timeouts asked, GroupSettings settings) {
-        int sessionMs = resolved(asked, settings).sessionMs();
-        if (sessionMs < settings.sessionMsMin() || sessionMs > settings.sessionMsMax()) {
-            return Optional.of(new Refused(
-                    ErrorCode.INVALID_SESSION_TIMEOUT,
-                    "session timeout " + sessionMs + " ms is not within " + settings.sessionMsMin() + " to "
-                            + settings.sessionMsMax() + " ms"));
-        }
-        if (asked.rebalanceMs() < 0) {
-            return Optional.of(new Refused(
-                    ErrorCode.INVALID_REQUEST, "rebalance timeout " + asked.rebalanceMs() + " ms is negative"));
-        }
-        return Optional.empty();
-    }
-
-    /** Zero stands for the broker's own. */
-    private static Timeouts resolved(Timeouts asked, GroupSettings settings) {
-        return new Timeouts(
-                asked.sessionMs() == 0 ? settings.sessionMsDefault() : asked.sessionMs(),
-                asked.rebalanceMs() == 0 ? settings.rebalanceMsDefault() : asked.rebalanceMs());
-    }
 
     private Optional<Refused> inconsistent(Join request, Optional<ClassicMember> joining) {
         List<ClassicMember> others = members.othersThan(joining);

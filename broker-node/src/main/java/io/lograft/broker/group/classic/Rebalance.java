@@ -1,6 +1,7 @@
 package io.lograft.broker.group.classic;
 
 import io.lograft.broker.group.Bytes;
+import io.lograft.broker.group.ConsumerBytes;
 import io.lograft.broker.group.GroupContext;
 import io.lograft.broker.group.GroupRecord.ClassicGeneration;
 import io.lograft.broker.group.GroupRecord.ClassicGroup;
@@ -20,6 +21,7 @@ import java.util.Map;
  * PREPARING   all have joined, or the time is over       COMPLETING  all are told the new generation
  * COMPLETING  the leader brings the assignments          STABLE      they are written, then all are told
  * COMPLETING, STABLE   a member comes, goes, changes     PREPARING   until all have joined again, or the time is over
+ * STABLE      it came from the consumer protocol         PREPARING   its members elect a leader
  * any         the last member goes                       EMPTY       a generation without members is written
  * </pre>
  *
@@ -73,6 +75,13 @@ final class Rebalance {
     /** All members share a protocol type; the first member sets it. */
     void isFor(String type) {
         protocolType = type;
+    }
+
+    /** A group that comes from the consumer protocol has no leader yet that would watch its topics. */
+    void loaded(GroupContext context) {
+        if (members.all().stream().anyMatch(ClassicMember::hasConsumerEpoch)) {
+            begin(context);
+        }
     }
 
     // ---- joining
@@ -187,7 +196,7 @@ final class Rebalance {
         Bytes now = ClassicMember.metadata(offer, protocolName).orElseThrow();
         return former.metadata(protocolName)
                 .filter(before -> now.equals(before)
-                        || (type.equals("consumer")
+                        || (type.equals(ConsumerBytes.PROTOCOL_TYPE)
                                 && ConsumerBytes.topics(now).equals(ConsumerBytes.topics(before))
                                 && ConsumerBytes.keepsAllItOwned(before, former.assignment())))
                 .isPresent();

@@ -12,11 +12,13 @@ import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupRequest.CommitOffsets;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
+import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.RefusalReason;
 import io.lograft.broker.group.TopicCatalog;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -44,12 +46,14 @@ public final class ConsumerGroup implements Group {
     private final String groupId;
     private final MemberAssignments membership;
     private final HeartbeatHandler heartbeats;
+    private final ClassicMemberHandler classicMembers;
 
     /** Creates a group without members. */
     public ConsumerGroup(String groupId) {
         this.groupId = groupId;
         membership = new MemberAssignments(groupId);
         heartbeats = new HeartbeatHandler(groupId, membership);
+        classicMembers = new ClassicMemberHandler(groupId, membership);
     }
 
     @Override
@@ -69,11 +73,17 @@ public final class ConsumerGroup implements Group {
 
     @Override
     public void handle(long requestId, GroupRequest request, GroupContext context) {
-        if (!(request instanceof ConsumerHeartbeat heartbeat)) {
-            throw new IllegalArgumentException(
-                    "not a request of this protocol: " + request.getClass().getSimpleName());
+        switch (request) {
+            case ConsumerHeartbeat heartbeat -> heartbeats.handle(requestId, heartbeat, context);
+            case GroupRequest.Join join -> classicMembers.join(requestId, join, context);
+            case GroupRequest.Sync sync -> context.reply(requestId, classicMembers.sync(sync, context));
+            case GroupRequest.Heartbeat heartbeat ->
+                context.reply(requestId, classicMembers.heartbeat(heartbeat, context));
+            case GroupRequest.Leave leave -> context.reply(requestId, classicMembers.leave(leave, context));
+            default ->
+                throw new IllegalArgumentException(
+                        "not a request of a member: " + request.getClass().getSimpleName());
         }
-        heartbeats.handle(requestId, heartbeat, context);
     }
 
     /**
@@ -97,6 +107,13 @@ public final class ConsumerGroup implements Group {
     @Override
     public Optional<Refused> refusalToCommit(CommitOffsets request, GroupContext context) {
         GroupRequest.MemberRef ref = request.member();
+        Optional<Member> meant = membership
+                .members()
+                .find(ref.memberId())
+                .or(() -> membership.members().withInstance(ref.instanceId()));
+        if (meant.filter(member -> member.state().isClassic()).isPresent()) {
+            return classicMembers.refusal(ref);
+        }
         return heartbeats
                 .refusal(ref.memberId(), ref.instanceId())
                 .or(() -> membership
@@ -132,6 +149,23 @@ public final class ConsumerGroup implements Group {
     @Override
     public boolean mayRead(TopicId topic, TopicCatalog topics) {
         return membership.subscribesTo(topic);
+    }
+
+    @Override
+    public List<GroupRecord> snapshot(GroupContext context) {
+        List<GroupRecord> records = new ArrayList<>();
+        records.add(new GroupRecord.ConsumerGroup(groupId, membership.epoch(), membership.writtenAtMs()));
+        membership
+                .members()
+                .view()
+                .forEach(member ->
+                        records.add(new GroupRecord.ConsumerMember(groupId, member.id(), Optional.of(member.state()))));
+        return records;
+    }
+
+    @Override
+    public Optional<Refused> refusalToJoin(GroupRequest request, GroupSettings settings) {
+        return HeartbeatChecks.refusal((ConsumerHeartbeat) request, settings);
     }
 
     @Override
@@ -193,6 +227,10 @@ public final class ConsumerGroup implements Group {
             return Optional.of("member '" + member.id() + "' was not heard of for "
                     + member.state().timeouts().sessionMs() + " ms");
         }
+        if (member.session().classic().dueMs() <= nowMs) {
+            return Optional.of("member '" + member.id() + "' did not join or sync within "
+                    + member.state().timeouts().rebalanceMs() + " ms");
+        }
         return member.session()
                 .overdue(nowMs)
                 .map(partition -> "member '" + member.id() + "' did not give up " + partition + " within "
@@ -228,7 +266,7 @@ public final class ConsumerGroup implements Group {
                 state.identity(),
                 state.memberEpoch(),
                 state.joinedAtMs(),
-                Bytes.EMPTY,
+                state.isClassic() ? state.classicProtocols().getFirst().metadata() : Bytes.EMPTY,
                 Bytes.EMPTY,
                 owned,
                 state.subscription(),

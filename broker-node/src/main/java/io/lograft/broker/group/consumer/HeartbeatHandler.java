@@ -63,6 +63,10 @@ final class HeartbeatHandler {
                 return refusal;
             }
         }
+        if (known.filter(member -> member.state().isClassic()).isPresent()) {
+            return Optional.of(new Refused(
+                    ErrorCode.INVALID_REQUEST, "member '" + identity.memberId() + "' uses the classic protocol"));
+        }
         return known.filter(member -> !member.state().identity().instanceId().equals(identity.instanceId()))
                 .map(member -> new Refused(
                         ErrorCode.INVALID_REQUEST,
@@ -83,7 +87,7 @@ final class HeartbeatHandler {
                         ErrorCode.UNKNOWN_MEMBER, "group '" + groupId + "' has no member '" + memberId + "'"));
     }
 
-    private static Refused fenced(String memberId, String instanceId, Member rightful) {
+    static Refused fenced(String memberId, String instanceId, Member rightful) {
         return new Refused(
                 ErrorCode.FENCED_INSTANCE_ID,
                 "instance id '" + instanceId + "' belongs to member '" + rightful.id() + "', not to '" + memberId
@@ -133,13 +137,16 @@ final class HeartbeatHandler {
     }
 
     /**
-     * One that left for a while, or whose connection broke, is replaced at once. Any other may live, or may have died
+     * One that left for a while, whose connection broke, or that uses the classic protocol is replaced at once. Any other may live, or may have died
      * without a word; so it is asked, by an answer to its heartbeat if one waits, and the successor tries again until
      * the member has sent a heartbeat, or was silent for longer than a live one would be.
      */
     private Optional<Refused> refusalToReplace(Member member, ConsumerHeartbeat successor, GroupContext context) {
         MemberSession session = member.session();
-        if (member.state().isAway() || session.isConnectionLost() || session.isSilent(context.nowMs())) {
+        if (member.state().isAway()
+                || member.state().isClassic()
+                || session.isConnectionLost()
+                || session.isSilent(context.nowMs())) {
             return Optional.empty();
         }
         boolean isAsked = session.waiting().isPresent();

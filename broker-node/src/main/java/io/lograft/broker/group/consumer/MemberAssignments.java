@@ -129,6 +129,41 @@ final class MemberAssignments {
         settle(context);
     }
 
+    /**
+     * A classic member joins, joins again, or replaces a static member. It gets a new epoch in any case, which fences
+     * the commits that it sent before.
+     *
+     * @param owned the partitions that it goes on reading; those others that it is to give up are free at once
+     */
+    void enterClassic(
+            ConsumerMemberState declared, Optional<Member> former, Set<PartitionId> owned, GroupContext context) {
+        String id = declared.identity().memberId();
+        Change change = new Change(context);
+        Optional<String> formerId = former.map(Member::id);
+        formerId.filter(other -> !other.equals(id)).ifPresent(change::remove);
+        if (former.filter(member -> member.state().subscription().equals(declared.subscription()))
+                .isPresent()) {
+            target = target.renamed(formerId.orElseThrow(), id);
+        } else {
+            change.raiseEpoch();
+            retarget(statesWith(declared, formerId.map(Set::of).orElse(Set.of())), context);
+        }
+        Holdings kept = Reconciliation.keptOfRevoking(step(declared, context), owned);
+        Holdings next = step(withEpoch(declared, kept, declared.memberEpoch()), context);
+        change.put(withEpoch(declared, next, change.epochAbove(declared.memberEpoch())));
+        change.append();
+        settle(context);
+    }
+
+    /** True if the member has partitions to give up, or can get further ones now. */
+    boolean canMove(Member member) {
+        Set<PartitionId> wanted = target.of(member.id());
+        return !member.revoking().isEmpty()
+                || holdsOutsideTarget(member)
+                || wanted.stream()
+                        .anyMatch(partition -> !member.holds(partition) && members.isFreeFor(member.id(), partition));
+    }
+
     /** Applies the state that a member declares; where that changes nothing, nothing is written. */
     void update(Member member, ConsumerMemberState declared, GroupContext context) {
         Change change = new Change(context);
@@ -241,7 +276,8 @@ final class MemberAssignments {
                 memberEpoch,
                 declared.joinedAtMs(),
                 holdings,
-                declared.isAway());
+                declared.isAway(),
+                declared.classicProtocols());
     }
 
     private void retarget(Collection<ConsumerMemberState> states, GroupContext context) {

@@ -15,6 +15,7 @@ final class MemberSession {
     private static final int CHALLENGERS_MAX = 100;
 
     private final SortedMap<PartitionId, Long> giveUpByMs = new TreeMap<>();
+    private final ClassicSteps classic = new ClassicSteps();
     private long endsAtMs = Long.MAX_VALUE;
     private boolean isConnectionLost;
     private long heartbeatCount;
@@ -29,6 +30,10 @@ final class MemberSession {
 
     /** A heartbeat and its answer, to notice when a member asks the same again. */
     record Repeatable(int epoch, Set<PartitionId> owned, HeldHeartbeat.Told told) {}
+
+    ClassicSteps classic() {
+        return classic;
+    }
 
     /** The member has sent a heartbeat. */
     void restart(long nowMs, Timeouts timeouts) {
@@ -124,7 +129,9 @@ final class MemberSession {
     }
 
     long nextDeadlineMs() {
-        long dueMs = Math.min(endsAtMs, wait.map(HeldHeartbeat::endsAtMs).orElse(Long.MAX_VALUE));
+        long dueMs = Math.min(
+                Math.min(endsAtMs, classic.dueMs()),
+                wait.map(HeldHeartbeat::endsAtMs).orElse(Long.MAX_VALUE));
         return giveUpByMs.isEmpty() ? dueMs : Math.min(dueMs, Collections.min(giveUpByMs.values()));
     }
 }

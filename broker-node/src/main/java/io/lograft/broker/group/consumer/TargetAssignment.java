@@ -55,10 +55,11 @@ final class TargetAssignment {
                 interest, assignor, assignor.assign(new AssignorInput(inputs, interest.partitionCounts())));
     }
 
-    /** The first of all where several are wanted by equally many. */
+    /** The first of all where several are wanted by equally many. Classic members have no say. */
     private static CoordinatorAssignor wantedByMost(Collection<ConsumerMemberState> members) {
         return CoordinatorAssignor.ALL.stream()
                 .max(Comparator.comparingLong((CoordinatorAssignor assignor) -> members.stream()
+                                .filter(member -> !member.isClassic())
                                 .filter(member -> CoordinatorAssignor.named(
                                                 member.subscription().assignor())
                                         .filter(assignor::equals)

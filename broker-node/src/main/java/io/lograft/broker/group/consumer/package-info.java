@@ -13,6 +13,9 @@
  * which may have been under way for long, changes nothing; nor does a commit with an epoch from before the member got
  * the partition.
  *
+ * <p>While a group changes its protocol it also has members of the classic one, which {@link
+ * io.lograft.broker.group.consumer.ClassicMemberHandler} serves. They have targets, holdings and epochs like all others.
+ *
  * <p>Pure. Uses the group package, its assignors, the model, and RE2 for patterns. Owned by: the shard's loop.
  */
 package io.lograft.broker.group.consumer;

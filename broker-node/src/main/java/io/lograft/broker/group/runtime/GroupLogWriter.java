@@ -25,6 +25,10 @@ import java.util.function.BiConsumer;
  */
 final class GroupLogWriter {
     private static final int BATCH_BYTES = 256 << 10;
+
+    /** Well below the largest message between brokers. */
+    private static final int WHOLE_BATCH_BYTES_MAX = 12 << 20;
+
     private static final long COMMIT_TIMEOUT_MS = 5_000;
     private static final long AGAIN_AFTER_MS = 50;
     /** After this long without success the owner is told; clients wait little longer for their answers. */
@@ -71,25 +75,51 @@ final class GroupLogWriter {
         leaderEpoch = epoch;
     }
 
-    /** Puts records into the next batch; {@link #send} has it sent. */
+    /**
+     * Puts records into the next batch; {@link #send} has it sent. Offsets may be spread over several batches. Records
+     * about members stay in one, so that the next coordinator reads all of a change or none of it.
+     */
     void append(List<GroupRecord> records) {
+        List<GroupRecordCodec.Encoded> encoded =
+                records.stream().map(GroupRecordCodec::encode).toList();
+        long bytes = BatchHeader.SIZE_BYTES
+                + encoded.stream().mapToLong(GroupLogWriter::sizeBytesMax).sum();
+        boolean isDivisible = records.stream().anyMatch(GroupRecord.Offset.class::isInstance);
+        if (isDivisible || (builder.isEmpty() ? 0 : builder.sizeBytes()) + bytes <= BATCH_BYTES) {
+            encoded.forEach(record -> append(record, builder));
+            return;
+        }
+        if (!builder.isEmpty()) {
+            closeBatch(builder);
+        }
+        BatchBuilder own = new BatchBuilder(WHOLE_BATCH_BYTES_MAX);
+        encoded.forEach(record -> append(record, own));
+        closeBatch(own);
+    }
+
+    private static long sizeBytesMax(GroupRecordCodec.Encoded record) {
+        return BatchBuilder.recordSizeBytesMax(
+                record.key().size()
+                        + (long) record.value().map(ByteString::size).orElse(0),
+                0,
+                0);
+    }
+
+    private void append(GroupRecordCodec.Encoded record, BatchBuilder batch) {
         long timeMs = loop.clock().wallMs();
-        for (GroupRecord record : records) {
-            GroupRecordCodec.Encoded encoded = GroupRecordCodec.encode(record);
-            byte[] key = encoded.key().toByteArray();
-            byte[] value = encoded.value().map(ByteString::toByteArray).orElse(null);
-            if (!builder.append(timeMs, key, value)) {
-                closeBatch();
-                builder.append(timeMs, key, value);
-            }
+        byte[] key = record.key().toByteArray();
+        byte[] value = record.value().map(ByteString::toByteArray).orElse(null);
+        if (!batch.append(timeMs, key, value)) {
+            closeBatch(batch);
+            batch.append(timeMs, key, value);
         }
     }
 
-    private void closeBatch() {
-        byte[] batch = builder.build(BatchOptions.plain(Compression.NONE));
+    private void closeBatch(BatchBuilder open) {
+        byte[] batch = open.build(BatchOptions.plain(Compression.NONE));
         closed.addLast(batch);
         closedBytes += batch.length;
-        builder.reset();
+        open.reset();
         lastBatch++;
     }
 
@@ -114,7 +144,7 @@ final class GroupLogWriter {
             return;
         }
         if (closed.isEmpty() && !builder.isEmpty()) {
-            closeBatch();
+            closeBatch(builder);
         }
         if (!closed.isEmpty()) {
             isUnderWay = true;

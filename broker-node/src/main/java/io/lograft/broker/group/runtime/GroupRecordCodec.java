@@ -83,15 +83,10 @@ public final class GroupRecordCodec {
                     .setClientHost(member.identity().clientHost())
                     .setSessionTimeoutMs(member.timeouts().sessionMs())
                     .setRebalanceTimeoutMs(member.timeouts().rebalanceMs())
-                    .addAllProtocols(member.protocols().stream()
-                            .map(protocol -> ClassicProtocolValue.newBuilder()
-                                    .setName(protocol.name())
-                                    .setMetadata(ByteString.copyFrom(
-                                            protocol.metadata().toArray()))
-                                    .build())
-                            .toList())
+                    .addAllProtocols(values(member.protocols()))
                     .setAssignment(ByteString.copyFrom(member.assignment().toArray()))
-                    .setJoinedAtMs(member.joinedAtMs()));
+                    .setJoinedAtMs(member.joinedAtMs())
+                    .setConsumerEpoch(member.consumerEpoch()));
         }
         return value.build();
     }
@@ -112,7 +107,17 @@ public final class GroupRecordCodec {
                 .addAllAssigned(held(state.holdings().assigned()))
                 .addAllRevoking(held(state.holdings().revoking()))
                 .setIsAway(state.isAway())
+                .addAllClassicProtocols(values(state.classicProtocols()))
                 .build();
+    }
+
+    private static List<ClassicProtocolValue> values(List<GroupRequest.Protocol> protocols) {
+        return protocols.stream()
+                .map(protocol -> ClassicProtocolValue.newBuilder()
+                        .setName(protocol.name())
+                        .setMetadata(ByteString.copyFrom(protocol.metadata().toArray()))
+                        .build())
+                .toList();
     }
 
     private static OffsetValue value(CommittedOffset committed) {
@@ -197,13 +202,10 @@ public final class GroupRecordCodec {
                                         member.getClientId(),
                                         member.getClientHost()),
                                 new Timeouts(member.getSessionTimeoutMs(), member.getRebalanceTimeoutMs()),
-                                member.getProtocolsList().stream()
-                                        .map(protocol -> new GroupRequest.Protocol(
-                                                protocol.getName(),
-                                                Bytes.of(protocol.getMetadata().toByteArray())))
-                                        .toList(),
+                                protocols(member.getProtocolsList()),
                                 Bytes.of(member.getAssignment().toByteArray()),
-                                member.getJoinedAtMs()))
+                                member.getJoinedAtMs(),
+                                member.getConsumerEpoch()))
                         .toList(),
                 value.getWrittenAtMs());
     }
@@ -217,7 +219,15 @@ public final class GroupRecordCodec {
                 value.getMemberEpoch(),
                 value.getJoinedAtMs(),
                 new GroupRecord.Holdings(partitions(value.getAssignedList()), partitions(value.getRevokingList())),
-                value.getIsAway());
+                value.getIsAway(),
+                protocols(value.getClassicProtocolsList()));
+    }
+
+    private static List<GroupRequest.Protocol> protocols(List<ClassicProtocolValue> values) {
+        return values.stream()
+                .map(protocol -> new GroupRequest.Protocol(
+                        protocol.getName(), Bytes.of(protocol.getMetadata().toByteArray())))
+                .toList();
     }
 
     private static CommittedOffset committed(OffsetValue value) {

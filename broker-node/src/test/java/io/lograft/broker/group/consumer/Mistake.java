@@ -8,6 +8,7 @@ import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupRecord.ConsumerMemberState;
 import io.lograft.broker.group.GroupRecord.Holdings;
 import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupRequest.CommitOffsets;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
@@ -111,6 +112,16 @@ enum Mistake {
         @Override
         public boolean mayRead(TopicId topic, TopicCatalog topics) {
             return group.mayRead(topic, topics);
+        }
+
+        @Override
+        public List<GroupRecord> snapshot(GroupContext context) {
+            return group.snapshot(context);
+        }
+
+        @Override
+        public Optional<Refused> refusalToJoin(GroupRequest request, GroupSettings settings) {
+            return group.refusalToJoin(request, settings);
         }
 
         @Override

@@ -55,6 +55,21 @@ final class GroupRecordCodecTest {
                                 1_000,
                                 holdings,
                                 true))),
+                new GroupRecord.ConsumerMember(
+                        "g",
+                        "member-1",
+                        Optional.of(new GroupRecord.ConsumerMemberState(
+                                MEMBER, TIMEOUTS, Subscription.NONE, 6, 1_000, holdings, false, classic.protocols()))),
+                new GroupRecord.ClassicGroup(
+                        "g",
+                        new GroupRecord.ClassicGeneration(
+                                "consumer",
+                                7,
+                                "range",
+                                "",
+                                List.of(new GroupRecord.ClassicMemberState(
+                                        MEMBER, TIMEOUTS, classic.protocols(), Bytes.EMPTY, 1_000, 6)),
+                                2_000)),
                 new GroupRecord.ConsumerMember("g", "member-1", Optional.empty()),
                 new GroupRecord.Offset("g", PARTITION, Optional.of(new CommittedOffset(42, 2, "text", 9_000))),
                 new GroupRecord.Offset("g", PARTITION, Optional.of(new CommittedOffset(-2, -1, "", 9_000, 60_000))),
@@ -76,7 +91,7 @@ final class GroupRecordCodecTest {
     /** Logs are kept for ever, so these bytes never change. */
     @Test
     void theBytesOfAnOffsetAreTheGoldenOnes() {
-        GroupRecordCodec.Encoded encoded = GroupRecordCodec.encode(records().get(4));
+        GroupRecordCodec.Encoded encoded = GroupRecordCodec.encode(records().get(6));
         assertThat(HexFormat.of().formatHex(encoded.key().toByteArray()))
                 .isEqualTo("0a01672a140a100102030405060708ffffffffffffffff1003");
         assertThat(HexFormat.of().formatHex(encoded.value().orElseThrow().toByteArray()))

@@ -45,6 +45,10 @@ final class GroupChecker {
 
     /** What the coordinator has in mind. */
     void decided(GroupOverview group, SimKind kind) {
+        if (kind instanceof SimMigratingKind && group.members().isEmpty()) {
+            // Generations start over if the next member uses the other protocol.
+            ownerInGeneration.keySet().removeIf(key -> key.startsWith(group.groupId() + "/"));
+        }
         Map<Integer, String> owners = new HashMap<>();
         for (GroupOverview.Member member : group.members()) {
             String memberId = member.identity().memberId();

@@ -18,17 +18,27 @@ import org.junit.jupiter.api.Test;
 @Tag("simulation")
 class GroupSimulationTest {
     private static final int FIXED_SEEDS = TestSize.of(40, 250);
+    private static final int MIGRATION_SEEDS = 12;
     private static final List<SimKind> KINDS = SimGroupClients.ALL_KINDS;
 
     @Test
     void noSeedBreaksAPromise() {
+        runSeeds("groups", KINDS, FIXED_SEEDS);
+    }
+
+    @Test
+    void noSeedBreaksAPromiseWhileGroupsChangeTheirProtocol() {
+        runSeeds("migrating groups", SimMigratingKind.ALL, MIGRATION_SEEDS);
+    }
+
+    private static void runSeeds(String name, List<SimKind> kinds, int fixedSeeds) {
         Long only = Long.getLong("sim.seed");
         if (only != null) {
-            System.out.println("groups: seed " + only + ": " + run(only));
+            System.out.println(name + ": seed " + only + ": " + run(only, kinds));
         } else {
-            SeedRange seeds = SeedRange.freshOrFirst(FIXED_SEEDS);
-            LongStream.iterate(seeds.first(), seeds::contains, seed -> seed + 1).forEach(GroupSimulationTest::run);
-            System.out.println("groups: " + seeds.count() + " seeds from " + seeds.first() + " on");
+            SeedRange seeds = SeedRange.freshOrFirst(fixedSeeds);
+            LongStream.iterate(seeds.first(), seeds::contains, seed -> seed + 1).forEach(seed -> run(seed, kinds));
+            System.out.println(name + ": " + seeds.count() + " seeds from " + seeds.first() + " on");
         }
     }
 
@@ -42,11 +52,11 @@ class GroupSimulationTest {
     }
 
     /** A failure tells how to replay it, and what happened last. */
-    private static String run(long seed) {
+    private static String run(long seed, List<SimKind> kinds) {
         try {
-            return new SimGroups(seed, KINDS, GroupMutation.NONE, false).run();
+            return new SimGroups(seed, kinds, GroupMutation.NONE, false).run();
         } catch (RuntimeException first) {
-            SimGroups again = new SimGroups(seed, KINDS, GroupMutation.NONE, true);
+            SimGroups again = new SimGroups(seed, kinds, GroupMutation.NONE, true);
             String second = "nothing: the run is not deterministic";
             try {
                 again.run();

@@ -124,6 +124,16 @@ final class MistakenGroup implements Group {
     }
 
     @Override
+    public List<GroupRecord> snapshot(GroupContext context) {
+        return group.snapshot(context);
+    }
+
+    @Override
+    public Optional<Refused> refusalToJoin(GroupRequest request, GroupSettings settings) {
+        return group.refusalToJoin(request, settings);
+    }
+
+    @Override
     public void replay(GroupRecord record) {
         group.replay(record);
     }

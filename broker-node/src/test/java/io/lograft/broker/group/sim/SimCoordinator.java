@@ -97,7 +97,7 @@ final class SimCoordinator implements SimCoordination, SimShardHost.Scenario, Si
     public GroupShard newCore() {
         return new GroupShard(
                 SETTINGS,
-                (groupId, kind) -> mutation.mistaken(groups.create(groupId)),
+                (groupId, kind) -> mutation.mistaken(groups.kindOf(groupId).create(groupId, kind)),
                 groups.topic(),
                 clientId -> clientId + "-" + ++memberIds);
     }
@@ -120,7 +120,10 @@ final class SimCoordinator implements SimCoordination, SimShardHost.Scenario, Si
 
     @Override
     public void turnEnded() {
-        host.groups().forEach(group -> groups.checker().decided(group, groups.kindOf(group.groupId())));
+        host.groups().forEach(group -> {
+            groups.checker().decided(group, groups.kindOf(group.groupId()));
+            groups.checkReaders(group);
+        });
     }
 
     @Override

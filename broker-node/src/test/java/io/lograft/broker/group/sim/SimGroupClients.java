@@ -6,7 +6,9 @@ import io.lograft.broker.group.Timeouts;
 import io.lograft.broker.group.TopicCatalog;
 import io.lograft.broker.sim.world.SimWorld;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -125,6 +127,31 @@ public final class SimGroupClients {
 
     SimKind kindOf(String groupId) {
         return kinds.get(groupId);
+    }
+
+    /** While a group changes its protocol, no two members that are up to date read the same partition. */
+    void checkReaders(GroupOverview group) {
+        if (!(kindOf(group.groupId()) instanceof SimMigratingKind)) {
+            return;
+        }
+        Map<Integer, String> readers = new HashMap<>();
+        seats.stream()
+                .filter(seat -> seat.groupId().equals(group.groupId()))
+                .flatMap(seat -> seat.alive().stream())
+                .filter(member -> member.isSettled() && isKnown(member, group))
+                .forEach(member -> member.partitions().forEach(partition -> {
+                    String other = readers.put(partition, member.memberId());
+                    GroupChecker.that(
+                            other == null,
+                            () -> other + " and " + member.memberId() + " read partition " + partition + " of "
+                                    + group);
+                }));
+    }
+
+    private static boolean isKnown(SimMember member, GroupOverview group) {
+        return group.members().stream()
+                .anyMatch(one -> one.identity().memberId().equals(member.memberId())
+                        && one.memberEpoch() == member.generation());
     }
 
     void checkRival(SimProcess fenced) {
@@ -258,10 +285,7 @@ public final class SimGroupClients {
         }
         Set<Integer> read = new TreeSet<>();
         for (SimMember member : members) {
-            boolean isKnown = group.members().stream()
-                    .anyMatch(one -> one.identity().memberId().equals(member.memberId())
-                            && one.memberEpoch() == member.generation());
-            if (!member.isSettled() || !isKnown) {
+            if (!member.isSettled() || !isKnown(member, group)) {
                 return Optional.of(member.memberId() + " in generation " + member.generation()
                         + " has not come to rest in " + group);
             }

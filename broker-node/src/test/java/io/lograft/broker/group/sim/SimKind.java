@@ -11,6 +11,11 @@ interface SimKind {
 
     Group create(String groupId);
 
+    /** For members that may use either protocol. */
+    default Group create(String groupId, GroupKind kind) {
+        return create(groupId);
+    }
+
     /** A client of such a group, in a process of its own; {@code place} says what stays the same when it comes back. */
     SimMember member(SimProcess process, SimPlace place);
 

@@ -1,0 +1,81 @@
+package io.lograft.broker.group;
+
+import io.lograft.broker.group.GroupReply.Refused;
+import io.lograft.broker.group.GroupRequest.Join;
+import io.lograft.broker.group.GroupRequest.Protocol;
+import io.lograft.model.ErrorCode;
+import java.util.List;
+import java.util.Optional;
+
+/** The checks of a classic join that do not depend on the group, which may be of either kind. */
+public final class ClassicJoins {
+    private static final int NAME_LENGTH_MAX = 249;
+    /** Protocols of members are compared with each other, one by one. */
+    public static final int PROTOCOLS_MAX = 100;
+
+    private ClassicJoins() {}
+
+    public static Optional<Refused> refusal(Join request, GroupSettings settings) {
+        return malformed(request).or(() -> outOfBounds(request.timeouts(), settings));
+    }
+
+    private static Optional<Refused> malformed(Join request) {
+        if (request.protocolType().isEmpty() || request.protocols().isEmpty()) {
+            return Optional.of(new Refused(
+                    ErrorCode.INVALID_REQUEST,
+                    "a member of group '" + request.groupId() + "' names a protocol type and at least one protocol"));
+        }
+        if (request.protocols().size() > PROTOCOLS_MAX) {
+            return Optional.of(new Refused(
+                    ErrorCode.INVALID_REQUEST,
+                    request.protocols().size() + " protocols, at most " + PROTOCOLS_MAX + " are allowed"));
+        }
+        int longest = longestName(request);
+        if (longest > NAME_LENGTH_MAX) {
+            return Optional.of(new Refused(
+                    ErrorCode.INVALID_REQUEST,
+                    "an instance id, client id, protocol type or name of a protocol has " + longest
+                            + " characters, at most " + NAME_LENGTH_MAX + " are allowed"));
+        }
+        List<String> names = request.protocols().stream().map(Protocol::name).toList();
+        if (names.stream().distinct().count() < names.size() || names.contains("")) {
+            return Optional.of(new Refused(
+                    ErrorCode.INVALID_REQUEST,
+                    "protocols have different names, none of them empty; these are " + names));
+        }
+        return Optional.empty();
+    }
+
+    private static int longestName(Join request) {
+        MemberIdentity identity = request.identity();
+        int longest = request.protocols().stream()
+                .mapToInt(protocol -> protocol.name().length())
+                .max()
+                .orElse(0);
+        longest = Math.max(longest, identity.instanceId().length());
+        longest = Math.max(longest, identity.clientId().length());
+        return Math.max(longest, request.protocolType().length());
+    }
+
+    private static Optional<Refused> outOfBounds(Timeouts asked, GroupSettings settings) {
+        int sessionMs = resolved(asked, settings).sessionMs();
+        if (sessionMs < settings.sessionMsMin() || sessionMs > settings.sessionMsMax()) {
+            return Optional.of(new Refused(
+                    ErrorCode.INVALID_SESSION_TIMEOUT,
+                    "session timeout " + sessionMs + " ms is not within " + settings.sessionMsMin() + " to "
+                            + settings.sessionMsMax() + " ms"));
+        }
+        if (asked.rebalanceMs() < 0) {
+            return Optional.of(new Refused(
+                    ErrorCode.INVALID_REQUEST, "rebalance timeout " + asked.rebalanceMs() + " ms is negative"));
+        }
+        return Optional.empty();
+    }
+
+    /** Zero stands for the broker's own. */
+    public static Timeouts resolved(Timeouts asked, GroupSettings settings) {
+        return new Timeouts(
+                asked.sessionMs() == 0 ? settings.sessionMsDefault() : asked.sessionMs(),
+                asked.rebalanceMs() == 0 ? settings.rebalanceMsDefault() : asked.rebalanceMs());
+    }
+}
