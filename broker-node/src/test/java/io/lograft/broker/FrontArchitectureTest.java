@@ -57,6 +57,8 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule PRODUCED_BATCHES = mayUseOnly(
             "api.produce",
+            ROOT + "access",
+            ROOT + "transport",
             ROOT + "api",
             ROOT + "concurrent",
             ROOT + "replica",
@@ -148,6 +150,8 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule OFFSET_ANSWERS = mayUseOnly(
             "api.offsets",
+            ROOT + "access",
+            ROOT + "transport",
             ROOT + "api",
             ROOT + "api.metadata",
             ROOT + "log",

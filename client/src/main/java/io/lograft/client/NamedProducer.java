@@ -40,6 +40,8 @@ import java.util.concurrent.CompletableFuture;
  * <p>Each partition remembers a name for {@code producer.id.expiration.ms} (a day) after the last record that it got
  * there. After that time the partition no longer recognises duplicates.
  *
+ * <p>In a secure cluster each user has separate sequences: the same name under another user is another producer.
+ *
  * <p>Two producers must not use a name for different records at the same time. {@link #send} is for one thread at a
  * time (the order of calls is the order of sequences) and may wait as {@link Producer#send} does; callbacks run on the
  * client's network thread. {@link #close} sends the waiting records.
@@ -60,7 +62,7 @@ public final class NamedProducer implements AutoCloseable {
         if (options.acks() != Acks.ALL) {
             throw new IllegalArgumentException("a named producer needs acks ALL, not " + options.acks());
         }
-        this.producer = new Producer(session, options, NamedProducerId.of(name));
+        this.producer = new Producer(session, options, name);
     }
 
     /** Sends a record; the future has its outcome, a failure as {@link LograftException}. */

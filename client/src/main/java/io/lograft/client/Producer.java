@@ -15,6 +15,7 @@ import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import io.lograft.record.BatchBuilder;
+import io.lograft.record.NamedProducerId;
 import io.lograft.record.RecordHeader;
 import java.time.Duration;
 import java.util.HashMap;
@@ -66,23 +67,23 @@ public final class Producer implements AutoCloseable {
     private volatile boolean isClosed;
 
     Producer(Session session, ProducerOptions options) {
-        this(session, options, SenderConfig.NO_NAME);
+        this(session, options, "");
     }
 
-    /** With the id of a name, whose records bring their sequences along. */
-    Producer(Session session, ProducerOptions options, long namedId) {
+    /** With a name, unless it is empty; its records bring their sequences along. */
+    Producer(Session session, ProducerOptions options, String name) {
         options.compression().whyUnusable().ifPresent(why -> {
             throw new LograftException(ErrorCode.UNSUPPORTED_COMPRESSION, why);
         });
         this.session = session;
         this.options = options;
-        this.namedId = namedId;
+        this.namedId = name.isEmpty() ? SenderConfig.NO_NAME : NamedProducerId.of(name);
         this.stops = namedId == SenderConfig.NO_NAME ? null : new NamedStops();
         this.counts = new SendCounts(session.observers());
-        this.runtime = session.producer(settings(options, namedId));
+        this.runtime = session.producer(settings(options, name, namedId));
     }
 
-    private static ProducerSettings settings(ProducerOptions options, long namedId) {
+    private static ProducerSettings settings(ProducerOptions options, String name, long namedId) {
         boolean isAnswered = options.acks() != Acks.NONE;
         SenderConfig sender = new SenderConfig(
                 options.inFlightMax(),
@@ -106,7 +107,8 @@ public final class Producer implements AutoCloseable {
                 options.batchBytes(),
                 options.bufferBytes(),
                 options.blockTimeout().toMillis(),
-                REQUEST_TIMEOUT_MS);
+                REQUEST_TIMEOUT_MS,
+                name);
     }
 
     /** Sends a record; the future has its outcome, a failure as {@link LograftException}. */

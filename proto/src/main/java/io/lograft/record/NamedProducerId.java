@@ -23,13 +23,32 @@ public final class NamedProducerId {
 
     private static final long MARKER = 1L << 62;
     private static final int EPOCH_SHIFT = 31;
+    /** No name begins with this byte, so no name has the id of a user's producer. */
+    private static final byte NOT_UTF_8 = (byte) 0xff;
 
     private NamedProducerId() {}
 
     /** The id of a name. */
     public static long of(String name) {
+        return hashed(name.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * The id under which a broker stores what a user sends with the id of a name. Each user has separate sequences, so
+     * no user can make another's records count as duplicates.
+     */
+    public static long ofUser(String user, long idOfName) {
+        byte[] name = user.getBytes(StandardCharsets.UTF_8);
+        return hashed(ByteBuffer.allocate(1 + Long.BYTES + name.length)
+                .put(NOT_UTF_8)
+                .putLong(idOfName)
+                .put(name)
+                .array());
+    }
+
+    private static long hashed(byte[] bytes) {
         try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(bytes);
             return MARKER | (ByteBuffer.wrap(hash).getLong() >>> 2);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JDK has SHA-256", e);

@@ -136,6 +136,12 @@ public final class RecordBatch {
         renewCrc();
     }
 
+    /** Replaces the producer id, and renews the checksum. */
+    public void assignProducerId(long producerId) {
+        buffer.putLong(BatchHeader.PRODUCER_ID_POSITION, producerId);
+        renewCrc();
+    }
+
     /** Gives all records the time of their appending, in milliseconds since the epoch, and renews the checksum. */
     public void assignLogAppendTime(long appendTimeMs) {
         short attributes = buffer.getShort(BatchHeader.ATTRIBUTES_POSITION);

@@ -7,8 +7,10 @@ package io.lograft.record;
  * @param previous the sequence that the producer sent to the partition before this batch, 0 for none
  * @param isOldestPending a producer without a name has gone back to this batch, so no earlier one is still to be
  *     written
+ * @param idOfName the producer id that the client sent, if the broker has replaced it by {@link NamedProducerId#ofUser};
+ *     else 0
  */
-public record SentSequences(long first, long previous, boolean isOldestPending) {
+public record SentSequences(long first, long previous, boolean isOldestPending, long idOfName) {
     /** For producers without a name, and clients that send no sequences. */
     public static final SentSequences NONE = new SentSequences(0, 0);
 
@@ -17,5 +19,14 @@ public record SentSequences(long first, long previous, boolean isOldestPending) 
     /** The sequences from a producer with a name. */
     public SentSequences(long first, long previous) {
         this(first, previous, false);
+    }
+
+    public SentSequences(long first, long previous, boolean isOldestPending) {
+        this(first, previous, isOldestPending, 0);
+    }
+
+    /** The same for a batch that was sent with this producer id, and has its user's now. */
+    public SentSequences sentAs(long producerId) {
+        return new SentSequences(first, previous, isOldestPending, producerId);
     }
 }

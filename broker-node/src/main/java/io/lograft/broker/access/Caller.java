@@ -80,18 +80,55 @@ public record Caller(Gatekeeper gatekeeper, Identity identity, String clientId, 
                                         + " the topic with the id " + topic));
     }
 
-    /** A producer that writes under another's name can raise its sequence, and so silence it. */
-    public Optional<Refusal> refusalToWriteAs(long producerId) {
-        return isJudged() && NamedProducerId.isNamed(producerId)
-                ? gatekeeper.rights().reservedProducer(producerId).flatMap(name -> refusal(Operation.WRITE, name))
+    /** For a producer with this name; see {@link ProducerNames}. */
+    public Optional<Refusal> refusalToWriteAs(String producerName) {
+        return isJudged()
+                ? gatekeeper
+                        .rights()
+                        .producerNames()
+                        .guarding(identity, producerName, metadataVersion())
+                        .flatMap(name -> refusal(Operation.WRITE, name))
                 : Optional.empty();
     }
 
-    /** The same for the producer of a batch that is not checked yet. */
-    public Optional<Refusal> refusalToWriteAs(ByteBuffer batch) {
-        return batch.remaining() < BatchHeader.PRODUCER_ID_POSITION + Long.BYTES
+    /**
+     * The same for the producer of a batch that is not checked yet.
+     *
+     * @param producerName empty if the client has sent none beside the batch
+     */
+    public Optional<Refusal> refusalToWriteAs(ByteBuffer batch, String producerName) {
+        if (!isJudged() || batch.remaining() < BatchHeader.PRODUCER_ID_POSITION + Long.BYTES) {
+            return Optional.empty();
+        }
+        long producerId = batch.getLong(batch.position() + BatchHeader.PRODUCER_ID_POSITION);
+        if (!NamedProducerId.isNamed(producerId)) {
+            return Optional.empty();
+        }
+        if (producerName.isEmpty()) {
+            return gatekeeper
+                    .rights()
+                    .producerNames()
+                    .guarding(identity, producerId, metadataVersion())
+                    .flatMap(name -> refusal(Operation.WRITE, name));
+        }
+        return NamedProducerId.of(producerName) == producerId
+                ? refusalToWriteAs(producerName)
+                : Optional.of(new Refusal(
+                        ErrorCode.INVALID_REQUEST, "the batch's producer id is not that of its producer_name"));
+    }
+
+    /**
+     * The user under whom the sequences of this caller's named producers are kept. Empty for a caller who is no user,
+     * and while some broker might keep them under the name alone.
+     */
+    public Optional<String> producerUser() {
+        return identity.isAnonymous() || identity.isBroker() || metadataVersion() < MetadataVersion.KAFKA_PARITY
                 ? Optional.empty()
-                : refusalToWriteAs(batch.getLong(batch.position() + BatchHeader.PRODUCER_ID_POSITION));
+                : Optional.of(identity.name());
+    }
+
+    private int metadataVersion() {
+        return gatekeeper.image().metadataVersion();
     }
 
     /**
@@ -99,8 +136,7 @@ public record Caller(Gatekeeper gatekeeper, Identity identity, String clientId, 
      * read.
      */
     public String readerOf(String pattern) {
-        boolean isKept =
-                isJudged() && !pattern.isEmpty() && gatekeeper.image().metadataVersion() >= MetadataVersion.ACCESS;
+        boolean isKept = isJudged() && !pattern.isEmpty() && metadataVersion() >= MetadataVersion.ACCESS;
         return isKept ? identity.text() : "";
     }
 

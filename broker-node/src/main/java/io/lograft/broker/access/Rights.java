@@ -9,7 +9,6 @@ import io.lograft.access.Quota;
 import io.lograft.access.Resource;
 import io.lograft.access.RoleMember;
 import io.lograft.access.StoredPassword;
-import io.lograft.record.NamedProducerId;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -34,7 +33,6 @@ public final class Rights {
     public record Verdict(Ground ground, Optional<AccessRule> rule) {
         public boolean isAllowed() {
             return ground == Ground.BROKER
-                    || ground == Ground.UNRESERVED
                     || ground == Ground.SUPER_USER
                     || rule.filter(found -> !found.isDeny()).isPresent();
         }
@@ -45,7 +43,6 @@ public final class Rights {
                 case BROKER -> "brokers may do everything";
                 case BLOCKED -> "the user is blocked";
                 case SUPER_USER -> "the user is among super.users";
-                case UNRESERVED -> "no rule spells out this name, so whoever may write a topic may use it there";
                 case RULES -> rule.map(found -> "by the rule \"" + found + "\"").orElse("no rule allows it");
             };
         }
@@ -56,7 +53,6 @@ public final class Rights {
         BROKER,
         BLOCKED,
         SUPER_USER,
-        UNRESERVED,
         RULES
     }
 
@@ -68,7 +64,7 @@ public final class Rights {
     private final Map<String, Set<String>> roles = new HashMap<>();
     private final Map<String, List<StoredPassword>> passwords = new HashMap<>();
     private final Set<String> blocked = new HashSet<>();
-    private final Map<Long, Resource> reservedProducers = new HashMap<>();
+    private final ProducerNames producerNames;
     private final Map<Quota.Kind, Map<Quota.Owner, Quota>> quotas = new EnumMap<>(Quota.Kind.class);
 
     /** Sorts the entries for quick answers; super users are names. */
@@ -91,6 +87,7 @@ public final class Rights {
                             .put(quota.owner(), quota);
             }
         }
+        producerNames = new ProducerNames(this, allRules());
     }
 
     private void add(AccessRule rule) {
@@ -99,9 +96,6 @@ public final class Rights {
                 .add(address(rule.host()).map(rule::from).orElse(rule));
         if (rule.isPrefix()) {
             prefixLengths.add(resource.name().length());
-        } else if (resource.type() == Resource.Type.TRANSACTIONAL_ID
-                && !resource.name().equals(Names.ANY)) {
-            reservedProducers.put(NamedProducerId.of(resource.name()), resource);
         }
     }
 
@@ -126,10 +120,6 @@ public final class Rights {
         if (isSuperUser(who)) {
             return new Verdict(Ground.SUPER_USER, Optional.empty());
         }
-        if (resource.type() == Resource.Type.TRANSACTIONAL_ID
-                && reservedProducer(NamedProducerId.of(resource.name())).isEmpty()) {
-            return new Verdict(Ground.UNRESERVED, Optional.empty());
-        }
         if (operation == Operation.CREATE && resource.type() == Resource.Type.TOPIC) {
             // As in Kafka, create on the cluster is good for every topic.
             Verdict ofCluster = decide(who, operation, Resource.CLUSTER);
@@ -144,7 +134,7 @@ public final class Rights {
                         .max(Comparator.comparing(AccessRule::isDeny)));
     }
 
-    private Stream<AccessRule> rulesAbout(Resource resource) {
+    Stream<AccessRule> rulesAbout(Resource resource) {
         String name = resource.name();
         Stream<String> beginnings = prefixLengths.stream()
                 .filter(length -> length < name.length())
@@ -193,9 +183,9 @@ public final class Rights {
         return Collections.unmodifiableList(passwords.getOrDefault(user, List.of()));
     }
 
-    /** Batches carry only the hash of a producer's name, so a name is guarded once a rule spells it out. */
-    Optional<Resource> reservedProducer(long producerId) {
-        return Optional.ofNullable(reservedProducers.get(producerId));
+    /** The ACLs on the names of producers. */
+    public ProducerNames producerNames() {
+        return producerNames;
     }
 
     /** The most particular of Kafka's eight levels. */

@@ -119,13 +119,18 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
             refuse(response, ErrorCode.INVALID_REQUEST, "topic or producer_name is missing");
             return;
         }
+        Optional<Identity> user = signedInUser();
         run(
                 fetchCalls,
                 request.getTopic(),
                 response,
                 () -> LastSequencesResponse.newBuilder()
-                        .addAllSequences(gateway.lastSequences(request.getProducerName(), request.getTopic()))
+                        .addAllSequences(gateway.lastSequences(request.getProducerName(), request.getTopic(), user))
                         .build());
+    }
+
+    private static Optional<Identity> signedInUser() {
+        return Callers.current().map(Caller::identity).filter(who -> !who.isAnonymous() && !who.isBroker());
     }
 
     private static String fault(FetchOneRequest request) {
@@ -145,8 +150,11 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
 
     @Override
     public StreamObserver<PublishRequest> publish(StreamObserver<PublishResponse> responses) {
+        Optional<Identity> user = signedInUser();
         PublishSession session = new PublishSession(
-                (ServerCallStreamObserver<PublishResponse>) responses, gateway::writer, PUBLISH_STREAM);
+                (ServerCallStreamObserver<PublishResponse>) responses,
+                name -> gateway.writer(name, user),
+                PUBLISH_STREAM);
         publishSessions.add(session);
         boolean isTaken = publishStreams.tryExecute(() -> {
             try {

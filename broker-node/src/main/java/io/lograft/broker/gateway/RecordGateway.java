@@ -41,11 +41,11 @@ interface RecordGateway extends AutoCloseable {
     /** Writes a record with acks=all. */
     Written write(ProducerRecord record);
 
-    /** For the records of a stream; of a named producer unless the name is empty. */
-    RecordWriter writer(String producerName);
+    /** For the records of a stream; of a named producer unless the name is empty. Its sequences are the user's. */
+    RecordWriter writer(String producerName, Optional<Identity> user);
 
     /** The last sequence of a producer name in each partition of a topic, 0 for none. */
-    List<Long> lastSequences(String producerName, String topic);
+    List<Long> lastSequences(String producerName, String topic, Optional<Identity> user);
 
     /** For the partitions of a stream, whose first message has been checked. */
     RecordReader reader(SubscribeRequest.Start start, Optional<Identity> user);

@@ -48,6 +48,7 @@ final class SdkGateway implements RecordGateway {
 
     private final StreamBytes streamBytes = new StreamBytes(STREAM_BYTES_MAX);
     private final OwnClients clients;
+    private final SharedUserClients userClients;
     private final Lazy<Connection> connection;
     private volatile boolean isClosed;
 
@@ -57,6 +58,7 @@ final class SdkGateway implements RecordGateway {
     /** Will connect to this broker's own address, {@code host:port}. */
     SdkGateway(OwnClients clients) {
         this.clients = clients;
+        this.userClients = new SharedUserClients(user -> clients.charged().onBehalfOf(user, REQUEST_TIMEOUT));
         this.connection = new Lazy<>(() -> connect(clients.asBroker(REQUEST_TIMEOUT)));
     }
 
@@ -65,18 +67,33 @@ final class SdkGateway implements RecordGateway {
     }
 
     @Override
-    public RecordWriter writer(String producerName) {
+    public RecordWriter writer(String producerName, Optional<Identity> user) {
         checkOpen();
-        Connection made = connection.value();
-        return producerName.isEmpty()
-                ? StreamWriter.plain(streamBytes, made.streams())
-                : StreamWriter.named(streamBytes, made.cluster().namedProducer(producerName, OPTIONS));
+        if (producerName.isEmpty()) {
+            return StreamWriter.plain(streamBytes, connection.value().streams());
+        }
+        SharedUserClients.Lease lease = clientOf(user);
+        try {
+            return StreamWriter.named(streamBytes, lease.cluster().namedProducer(producerName, OPTIONS), lease::close);
+        } catch (RuntimeException refused) {
+            lease.close();
+            throw refused;
+        }
+    }
+
+    /** Leaders keep the sequences of named producers by user, so they must know whose a batch is. */
+    private SharedUserClients.Lease clientOf(Optional<Identity> user) {
+        return user.map(userClients::lease)
+                .orElseGet(() -> new SharedUserClients.Lease(connection.value().cluster(), () -> {}));
     }
 
     @Override
-    public List<Long> lastSequences(String producerName, String topic) {
+    public List<Long> lastSequences(String producerName, String topic, Optional<Identity> user) {
         checkOpen();
-        Map<TopicPartition, Long> found = connection.value().cluster().lastSequences(producerName, topic);
+        Map<TopicPartition, Long> found;
+        try (SharedUserClients.Lease lease = clientOf(user)) {
+            found = lease.cluster().lastSequences(producerName, topic);
+        }
         return IntStream.range(0, found.size())
                 .mapToObj(partition -> found.get(new TopicPartition(topic, partition)))
                 .toList();

@@ -45,8 +45,15 @@ final class StreamWriter implements RecordWriter {
     }
 
     /** By a producer of the stream's own, which ends with it. */
-    static StreamWriter named(StreamBytes bytes, NamedProducer own) {
-        return new StreamWriter(bytes, own::send, () -> own.close(Duration.ZERO), true);
+    static StreamWriter named(StreamBytes bytes, NamedProducer own, Runnable afterClosing) {
+        Runnable closer = () -> {
+            try {
+                own.close(Duration.ZERO);
+            } finally {
+                afterClosing.run();
+            }
+        };
+        return new StreamWriter(bytes, own::send, closer, true);
     }
 
     @Override

@@ -82,7 +82,8 @@ final class ProduceHandler implements RequestHandler {
                                     acks.get(),
                                     limits.timeoutMs(request.timeoutMs()),
                                     -1,
-                                    SentSequences.NONE),
+                                    SentSequences.NONE,
+                                    call.caller().producerUser()),
                             (outcome, appendTimeMs) -> answers.take(at, outcome, appendTimeMs));
                 }
             }
@@ -104,7 +105,7 @@ final class ProduceHandler implements RequestHandler {
     private static Optional<Refusal> refusal(Caller caller, TopicProduceData topic, PartitionProduceData data) {
         return RequestRules.ofTopic(caller, Operation.WRITE, topic.name(), topic.topicId())
                 .or(() -> data.records() instanceof MemoryRecords records
-                        ? caller.refusalToWriteAs(records.buffer())
+                        ? caller.refusalToWriteAs(records.buffer(), "")
                         : Optional.empty());
     }
 

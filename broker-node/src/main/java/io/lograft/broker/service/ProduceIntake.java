@@ -17,6 +17,7 @@ import io.lograft.model.PartitionId;
 import io.lograft.record.BatchFault;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchVerdict;
+import io.lograft.record.NamedProducerId;
 import io.lograft.record.RecordBatch;
 import io.lograft.record.RecordFault;
 import io.lograft.record.SentSequences;
@@ -47,6 +48,7 @@ public final class ProduceIntake {
      * @param bytes the batch, which the partition takes over
      * @param clientLeaderEpoch the leader epoch that the client knows, -1 for no check
      * @param sequences those that the client sent beside the batch
+     * @param producerUser the user whose sequences a named producer counts under; empty for those of the name alone
      */
     public record Batch(
             PartitionId partition,
@@ -54,9 +56,11 @@ public final class ProduceIntake {
             RequiredAcks acks,
             long timeoutMs,
             int clientLeaderEpoch,
-            SentSequences sequences) {
+            SentSequences sequences,
+            Optional<String> producerUser) {
         Batch asOldestPending() {
-            return new Batch(partition, bytes, acks, timeoutMs, clientLeaderEpoch, SentSequences.OLDEST_PENDING);
+            return new Batch(
+                    partition, bytes, acks, timeoutMs, clientLeaderEpoch, SentSequences.OLDEST_PENDING, producerUser);
         }
     }
 
@@ -159,6 +163,7 @@ public final class ProduceIntake {
             refuse(reply, partition, fault, isAboutRecords ? check.faultyRecords(framed, wallMs) : List.of());
             return;
         }
+        SentSequences sequences = assignToUser(verdict.batch(), batch);
         ProduceWork work = new ProduceWork(
                 verdict.batch().bytes(),
                 verdict.batch().header(),
@@ -166,13 +171,23 @@ public final class ProduceIntake {
                 arrivedNs,
                 batch.timeoutMs(),
                 batch.clientLeaderEpoch(),
-                batch.sequences(),
+                sequences,
                 reply,
                 answers);
         if (!partition.produce(work)) {
             partition.countRefusal(ErrorCode.BUSY);
             refuse(reply, ErrorCode.BUSY, "the loop of " + partition.name() + " has too much to do");
         }
+    }
+
+    /** Gives the batch of a named producer its user's id, and returns the sequences that go with it. */
+    private static SentSequences assignToUser(RecordBatch checked, Batch batch) {
+        long sentId = checked.header().producerId();
+        if (!NamedProducerId.isNamed(sentId) || batch.producerUser().isEmpty()) {
+            return batch.sequences();
+        }
+        checked.assignProducerId(NamedProducerId.ofUser(batch.producerUser().get(), sentId));
+        return batch.sequences().sentAs(sentId);
     }
 
     private void refuse(

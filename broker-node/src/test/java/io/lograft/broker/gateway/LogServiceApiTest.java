@@ -282,7 +282,7 @@ class LogServiceApiTest {
         }
 
         @Override
-        public RecordWriter writer(String producerName) {
+        public RecordWriter writer(String producerName, Optional<Identity> user) {
             return new RecordWriter() {
                 @Override
                 public void write(ProducerRecord record, long sequence, RecordWriter.Answer answer) {
@@ -297,7 +297,7 @@ class LogServiceApiTest {
         }
 
         @Override
-        public List<Long> lastSequences(String producerName, String topic) {
+        public List<Long> lastSequences(String producerName, String topic, Optional<Identity> user) {
             return List.of(7L, 0L);
         }
 

@@ -45,7 +45,7 @@ public final class LogServiceFuzz {
     /** Nothing listens on this port. Made before the first input, whose time it would take; closed with the process. */
     private static SdkGateway connected() {
         SdkGateway sdk = new SdkGateway(new OwnClients(() -> "127.0.0.1:1", Credentials.none()));
-        sdk.writer("").close();
+        sdk.writer("", Optional.empty()).close();
         sdk.reader(SubscribeRequest.Start.getDefaultInstance(), Optional.empty())
                 .close();
         return sdk;
@@ -66,13 +66,13 @@ public final class LogServiceFuzz {
         }
 
         @Override
-        public RecordWriter writer(String producerName) {
-            SDK.writer(producerName).close();
+        public RecordWriter writer(String producerName, Optional<Identity> user) {
+            SDK.writer(producerName, user).close();
             return new Writer(this);
         }
 
         @Override
-        public List<Long> lastSequences(String producerName, String topic) {
+        public List<Long> lastSequences(String producerName, String topic, Optional<Identity> user) {
             return List.of(7L, 0L);
         }
 

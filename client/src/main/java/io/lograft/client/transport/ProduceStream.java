@@ -71,6 +71,7 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
                 .setTimeoutMs(settings.requestTimeoutMs())
                 .setRecords(UnsafeByteOperations.unsafeWrap(batch.bytes()));
         if (settings.sender().isNamed()) {
+            request.setProducerName(settings.name());
             request.setPreviousSequence(batch.previousSequence());
             request.setFirstSequence(batch.leavesOut() ? batch.firstSequence() : 0);
         }

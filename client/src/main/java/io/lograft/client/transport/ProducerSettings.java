@@ -11,6 +11,7 @@ import io.lograft.record.Compression;
  * @param bufferBytes memory for records that wait to be acknowledged
  * @param blockMs how long adding a record may wait for memory or metadata
  * @param requestTimeoutMs how long a leader may wait for its followers before it answers
+ * @param name empty for a producer without one
  */
 public record ProducerSettings(
         SenderConfig sender,
@@ -20,4 +21,5 @@ public record ProducerSettings(
         int batchBytes,
         long bufferBytes,
         long blockMs,
-        int requestTimeoutMs) {}
+        int requestTimeoutMs,
+        String name) {}

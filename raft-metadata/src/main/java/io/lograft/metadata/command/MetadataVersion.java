@@ -19,7 +19,8 @@ import java.util.Set;
  *       logging</td></tr>
  *   <tr><td>4</td><td>{@link MetadataCommand.AlterAccess}, readers of patterns in the groups' log</td></tr>
  *   <tr><td>5</td><td>{@link MetadataCommand.ChangeTopics},
- *       Kafka's further topic settings, an empty cleanup policy, topic defaults of one running broker, and
+ *       Kafka's further topic settings, an empty cleanup policy, topic defaults of one running broker,
+ *       named producers' sequences by user, ACLs that reserve producers' names by prefix, and
  *       what else refers to {@link #KAFKA_PARITY}</td></tr>
  * </table>
  */

@@ -14,13 +14,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** The state of one call, as its method's rule uses it. Owned by: the call's events. */
 final class Judging<R> {
     private final Caller caller;
     private final Consumer<R> client;
     private final Set<Resource> read = new HashSet<>();
+    private Optional<String> producerName = Optional.empty();
     private Rights judgedBy;
     private volatile UnaryOperator<R> completion = UnaryOperator.identity();
 
@@ -48,6 +48,12 @@ final class Judging<R> {
         if (caller.gatekeeper().isEnforcing()) {
             read.add(resource);
         }
+    }
+
+    /** Only the first request of a stream has the producer's name, so the call ends when the right to it does. */
+    void writesAs(String name) {
+        caller.refusalToWriteAs(name).ifPresent(Refusal::raise);
+        producerName = producerName.or(() -> Optional.of(name));
     }
 
     /** Answers in the service's place; a call with one answer ends by it. */
@@ -97,11 +103,17 @@ final class Judging<R> {
     /** Why the call may not go on. */
     Optional<Refusal> lapse() {
         Rights now = caller.gatekeeper().rights();
-        Stream<Resource> doubted = now.equals(judgedBy) ? Stream.empty() : read.stream();
+        boolean haveRightsChanged = !now.equals(judgedBy);
         judgedBy = now;
         return caller.gatekeeper()
                 .refusalOf(caller.identity())
-                .or(() -> doubted.flatMap(resource -> caller.refusal(Operation.READ, resource).stream())
-                        .findFirst());
+                .or(() -> haveRightsChanged ? lostRight() : Optional.empty());
+    }
+
+    private Optional<Refusal> lostRight() {
+        return read.stream()
+                .flatMap(resource -> caller.refusal(Operation.READ, resource).stream())
+                .findFirst()
+                .or(() -> producerName.flatMap(caller::refusalToWriteAs));
     }
 }

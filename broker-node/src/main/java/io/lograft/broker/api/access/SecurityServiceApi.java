@@ -90,12 +90,21 @@ public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServic
         Resource resource = valid(() -> Resource.parse(request.getResource()));
         Rights rights = gatekeeper.rights();
         Rights.Verdict verdict = rights.decide(who, operation, resource);
+        boolean isFreeName = resource.type() == Resource.Type.TRANSACTIONAL_ID
+                && operation == Operation.WRITE
+                && verdict.ground() == Rights.Ground.RULES
+                && rights.producerNames()
+                        .guarding(who, resource.name(), gatekeeper.image().metadataVersion())
+                        .isEmpty();
         answer(
                 client,
                 ExplainAccessResponse.newBuilder()
-                        .setAllowed(verdict.isAllowed())
+                        .setAllowed(verdict.isAllowed() || isFreeName)
                         .setEnforced(gatekeeper.isEnforcing())
-                        .setReason(verdict.reason())
+                        .setReason(
+                                isFreeName
+                                        ? "no ACL guards this name, so a named producer may use it"
+                                        : verdict.reason())
                         .addAllNearMisses(new NearMisses(rights, who, operation, resource).find())
                         .build());
     }

@@ -23,7 +23,6 @@ import io.lograft.proto.v1.PublishResponse;
 import io.lograft.proto.v1.SubscribeRequest;
 import io.lograft.proto.v1.SubscribeResponse;
 import io.lograft.record.BatchHeader;
-import io.lograft.record.NamedProducerId;
 import io.lograft.wire.WireBytes;
 import java.util.Optional;
 
@@ -43,8 +42,10 @@ final class StreamChecks {
             ByteString records = batch.getRecords();
             BatchChecks.refusal(call, WRITE, batch.getTopicId())
                     .or(() -> call.caller()
-                            .refusalToWriteAs(records.substring(0, Math.min(HEAD_BYTES, records.size()))
-                                    .asReadOnlyByteBuffer()))
+                            .refusalToWriteAs(
+                                    records.substring(0, Math.min(HEAD_BYTES, records.size()))
+                                            .asReadOnlyByteBuffer(),
+                                    batch.getProducerName()))
                     .ifPresentOrElse(
                             why -> refused.addResultsBuilder()
                                     .setCorrelationId(batch.getCorrelationId())
@@ -92,8 +93,7 @@ final class StreamChecks {
 
     static void producerName(Judging<PublishResponse> call, PublishRequest request) {
         if (!request.getProducerName().isEmpty()) {
-            long producerId = NamedProducerId.of(request.getProducerName());
-            call.caller().refusalToWriteAs(producerId).ifPresent(Refusal::raise);
+            call.writesAs(request.getProducerName());
         }
     }
 

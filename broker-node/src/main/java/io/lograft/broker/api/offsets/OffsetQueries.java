@@ -1,5 +1,6 @@
 package io.lograft.broker.api.offsets;
 
+import io.lograft.broker.access.Caller;
 import io.lograft.broker.api.ClusterFacts;
 import io.lograft.broker.api.Failures;
 import io.lograft.broker.api.metadata.PartitionOffsets;
@@ -11,6 +12,7 @@ import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.offset.OffsetFinding;
 import io.lograft.broker.service.offset.OffsetQuestion;
 import io.lograft.broker.service.offset.OffsetQuestion.Position;
+import io.lograft.broker.transport.Callers;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.LogState;
@@ -47,7 +49,8 @@ public final class OffsetQueries implements PartitionOffsets {
             case AT_OR_AFTER_MS -> new Position.AtOrAfter(query.getAtOrAfterMs());
             case MAX_TIMESTAMP -> new Position.GreatestTime();
             case AGE_OF_OFFSET -> new Position.AgeOf(query.getAgeOfOffset());
-            case LAST_OF_PRODUCER -> new Position.LastOf(query.getLastOfProducer());
+            case LAST_OF_PRODUCER ->
+                new Position.LastOf(query.getLastOfProducer(), Callers.current().flatMap(Caller::producerUser));
             case POSITION_NOT_SET -> null;
         };
         return position == null

@@ -3,6 +3,7 @@ package io.lograft.broker.api.produce;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.lograft.broker.access.Caller;
 import io.lograft.broker.api.ClusterFacts;
 import io.lograft.broker.api.Failures;
 import io.lograft.broker.concurrent.FairRoom;
@@ -12,6 +13,7 @@ import io.lograft.broker.replica.runtime.ProduceWork;
 import io.lograft.broker.replica.transport.Flushable;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.ProduceLimits;
+import io.lograft.broker.transport.Callers;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -40,6 +42,7 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
     private final ProduceLimits limits;
     private final ProduceBacklog backlog;
     private final ProduceIntake intake;
+    private final Optional<Caller> caller = Callers.current();
     /** Serves the requests that had to wait. */
     private final Executor later;
 
@@ -142,7 +145,8 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
                 acks(request),
                 limits.timeoutMs(request.getTimeoutMs()),
                 request.getCurrentLeaderEpoch(),
-                new SentSequences(request.getFirstSequence(), request.getPreviousSequence()));
+                new SentSequences(request.getFirstSequence(), request.getPreviousSequence()),
+                caller.flatMap(Caller::producerUser));
     }
 
     private void refuse(ProduceBatch request) {

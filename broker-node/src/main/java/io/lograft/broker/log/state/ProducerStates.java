@@ -82,7 +82,10 @@ public final class ProducerStates {
         }
         Deque<Entry> known = producers.get(batch.producerId());
         if (NamedProducerId.isNamed(batch.producerId())) {
-            return NamedSequences.check(known, batch, sent);
+            // A user's producer continues the sequences that were written under its name alone: before the cluster kept
+            // users apart, or before the client signed in.
+            boolean isInherited = known == null && sent.idOfName() != 0;
+            return NamedSequences.check(isInherited ? producers.get(sent.idOfName()) : known, batch, sent);
         }
         if (known == null) {
             return batch.baseSequence() == 0 || sent.isOldestPending()

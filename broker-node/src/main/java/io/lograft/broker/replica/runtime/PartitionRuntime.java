@@ -219,9 +219,12 @@ public final class PartitionRuntime {
         return context.loop().tryExecute(() -> answer.accept(log.lastOfEachProducer()));
     }
 
-    /** Asks for the last batch that the log knows of a producer, committed or not; as {@link #judgeFetch}. */
-    public boolean lastOf(long producerId, Consumer<Optional<ProducerStates.Entry>> answer) {
-        return context.loop().tryExecute(() -> answer.accept(log.lastOf(producerId)));
+    /** Tells, on the loop, the last batch of the first of these producers that is known; false if the loop is busy. */
+    public boolean lastOf(List<Long> producerIds, Consumer<Optional<ProducerStates.Entry>> answer) {
+        return context.loop()
+                .tryExecute(() -> answer.accept(producerIds.stream()
+                        .flatMap(id -> log.lastOf(id).stream())
+                        .findFirst()));
     }
 
     /** Asks for {@link PartitionReplica#endOfEpoch}; as {@link #judgeFetch}. */

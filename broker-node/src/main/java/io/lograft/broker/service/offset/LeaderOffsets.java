@@ -66,7 +66,7 @@ public final class LeaderOffsets {
             case OffsetQuestion.Position.LastOf producer ->
                 confirmed(partition, ofEnd)
                         .thenCompose(
-                                answeredLater(committed -> ProducerEnds.of(producer.producer(), partition, committed)));
+                                answeredLater(committed -> ProducerEnds.of(producer, partition, committed)));
             case OffsetQuestion.Position.EndOfEpoch end ->
                 confirmed(partition, ofLeadership)
                         .thenCompose(answeredLater(committed -> EpochEnds.of(end.leaderEpoch(), partition, committed)));

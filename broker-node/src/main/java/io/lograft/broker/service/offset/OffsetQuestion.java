@@ -1,6 +1,7 @@
 package io.lograft.broker.service.offset;
 
 import io.lograft.model.PartitionId;
+import java.util.Optional;
 
 /**
  * A client's question about a partition's offsets.
@@ -26,8 +27,8 @@ public record OffsetQuestion(PartitionId partition, int clientLeaderEpoch, Posit
         /** This one itself, to learn how old its record is. */
         record AgeOf(long offset) implements Position {}
 
-        /** The offset of the last record of the producer with this name. */
-        record LastOf(String producer) implements Position {}
+        /** The offset of the last record of the producer with this name, of this user if there is one. */
+        record LastOf(String producer, Optional<String> user) implements Position {}
 
         /**
          * The one after the last record of this leader epoch or, where there is none, of the greatest below it. There is

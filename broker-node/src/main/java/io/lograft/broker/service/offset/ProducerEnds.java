@@ -7,6 +7,7 @@ import io.lograft.broker.service.offset.OffsetFinding.Found;
 import io.lograft.broker.service.offset.OffsetFinding.Refused;
 import io.lograft.model.ErrorCode;
 import io.lograft.record.NamedProducerId;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -18,10 +19,15 @@ final class ProducerEnds {
     private ProducerEnds() {}
 
     static CompletableFuture<OffsetFinding> of(
-            String name, PartitionRuntime partition, FetchVerdict.Committed committed) {
+            OffsetQuestion.Position.LastOf asked, PartitionRuntime partition, FetchVerdict.Committed committed) {
+        String name = asked.producer();
+        long idOfName = NamedProducerId.of(name);
+        // A user's producer that has written nothing yet continues the sequences of the name alone.
+        List<Long> ids = asked.user()
+                .map(user -> List.of(NamedProducerId.ofUser(user, idOfName), idOfName))
+                .orElse(List.of(idOfName));
         CompletableFuture<OffsetFinding> told = new CompletableFuture<>();
-        boolean isAsked = partition.lastOf(
-                NamedProducerId.of(name), last -> told.complete(finding(name, partition, committed, last)));
+        boolean isAsked = partition.lastOf(ids, last -> told.complete(finding(name, partition, committed, last)));
         if (!isAsked) {
             told.complete(Refused.of(ErrorCode.BUSY, "the loop of " + partition.name() + " has too much to do"));
         }

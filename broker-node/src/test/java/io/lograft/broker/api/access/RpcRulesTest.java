@@ -3,10 +3,15 @@ package io.lograft.broker.api.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.access.AccessRule;
+import io.lograft.access.Operation;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
 import io.lograft.proto.v1.AdminServiceGrpc;
 import io.lograft.proto.v1.AlterTopicRequest;
+import io.lograft.proto.v1.LogServiceGrpc;
+import io.lograft.proto.v1.PublishRequest;
+import io.lograft.proto.v1.PublishResponse;
 import org.junit.jupiter.api.Test;
 
 class RpcRulesTest {
@@ -39,5 +44,24 @@ class RpcRulesTest {
                 .asString()
                 .contains("set: retention.ms=5", "remove: segment.ms", "ssl.key.password=(hidden)")
                 .doesNotContain("hunter2");
+    }
+
+    @Test
+    void aPublishStreamEndsWithTheRightToItsProducersName() {
+        TestAccess access = new TestAccess(SecurityMode.REQUIRED);
+        access.put(AccessRule.allow("alice", Operation.WRITE, "orders"));
+        Judging<PublishResponse> stream = new Judging<>(access.caller("alice", ""), answer -> {});
+        RpcRules.of(LogServiceGrpc.getPublishMethod())
+                .judge(
+                        stream,
+                        PublishRequest.newBuilder()
+                                .setTopic("orders")
+                                .setProducerName("n")
+                                .build());
+        assertThat(stream.lapse()).isEmpty();
+
+        access.put(AccessRule.allow("bob", Operation.WRITE, "transactional-id:n"));
+
+        assertThat(stream.lapse().orElseThrow().message()).contains("may not write transactional-id:n");
     }
 }

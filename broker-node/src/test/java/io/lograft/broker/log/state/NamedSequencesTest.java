@@ -3,8 +3,12 @@ package io.lograft.broker.log.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.model.ErrorCode;
+import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchHeader;
+import io.lograft.record.BatchOptions;
+import io.lograft.record.Compression;
 import io.lograft.record.NamedProducerId;
+import io.lograft.record.RecordBatch;
 import io.lograft.record.SentSequences;
 import org.junit.jupiter.api.Test;
 
@@ -164,5 +168,28 @@ final class NamedSequencesTest {
     @Test
     void aBatchMustNotPassTheEndOfItsEpoch() {
         assertRefused(check((1L << 31) - 1, 2), ErrorCode.INVALID_REQUEST, "the end of its epoch");
+    }
+
+    @Test
+    void usersContinueTheSequencesOfTheNameAloneAndThenDoNotAffectEachOther() {
+        append(5, 1, 10);
+        SentSequences sent = SentSequences.NONE.sentAs(ID);
+        assertThat(states.check(ofUser("alice", 5, 0), sent)).isEqualTo(new SequenceCheck.Duplicate(10, 10));
+
+        states.appended(ofUser("bob", 1_000_000, 11), 1_000);
+
+        assertThat(states.check(ofUser("alice", 6, 0), new SentSequences(0, 5).sentAs(ID)))
+                .isEqualTo(SequenceCheck.NEW);
+        assertThat(states.check(ofUser("bob", 6, 0), sent)).isInstanceOf(SequenceCheck.Duplicate.class);
+    }
+
+    private static BatchHeader ofUser(String user, int sequence, long offset) {
+        BatchBuilder builder = new BatchBuilder(1_000);
+        builder.append(5, null, new byte[1]);
+        RecordBatch batch =
+                RecordBatch.of(builder.build(BatchOptions.idempotent(Compression.NONE, ID, (short) 0, sequence)));
+        batch.assignProducerId(NamedProducerId.ofUser(user, ID));
+        assertThat(batch.verifyCrc()).isTrue();
+        return batch.header().assigned(offset, 0);
     }
 }

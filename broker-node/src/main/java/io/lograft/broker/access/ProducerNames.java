@@ -1,0 +1,98 @@
+package io.lograft.broker.access;
+
+import io.lograft.access.AccessRule;
+import io.lograft.access.Names;
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.record.NamedProducerId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Finds the {@code transactional-id} on which a named producer needs the right to write. Unlike other resources, a name
+ * is free until a stored ACL guards it:
+ *
+ * <ul>
+ *   <li>An ACL that spells a name out guards it against all users.
+ *   <li>An ACL that denies a prefix or {@code *} guards those names against its own users.
+ *   <li>An ACL that allows a prefix or {@code *} guards those names against all users. This waits for {@link
+ *       MetadataVersion#KAFKA_PARITY}, since running producers may lack an ACL that they did not need before.
+ * </ul>
+ *
+ * Immutable and pure.
+ */
+public final class ProducerNames {
+    private static final Resource ANY_NAME = resource(Names.ANY);
+
+    private final Rights rights;
+    private final Map<Long, Resource> spelledOut = new HashMap<>();
+    /** The ACLs about writing under a prefix or {@code *}. */
+    private final List<AccessRule> patterns = new ArrayList<>();
+
+    ProducerNames(Rights rights, Stream<AccessRule> rules) {
+        this.rights = rights;
+        rules.filter(rule -> rule.resource().type() == Resource.Type.TRANSACTIONAL_ID)
+                .forEach(rule -> {
+                    if (!rule.isPrefix() && !rule.resource().equals(ANY_NAME)) {
+                        spelledOut.put(NamedProducerId.of(rule.resource().name()), rule.resource());
+                    } else if (isStoredAndAboutWriting(rule)) {
+                        patterns.add(rule);
+                    }
+                });
+    }
+
+    private static Resource resource(String name) {
+        return new Resource(Resource.Type.TRANSACTIONAL_ID, name);
+    }
+
+    private static boolean isStoredAndAboutWriting(AccessRule rule) {
+        return Rights.covers(rule, Operation.WRITE) && !BuiltInRoles.RULES.contains(rule);
+    }
+
+    /** Empty if the name is free for this user. */
+    public Optional<Resource> guarding(Identity who, String name, int metadataVersion) {
+        Resource resource = resource(name);
+        boolean isGuarded = spelledOut.containsKey(NamedProducerId.of(name))
+                || rights.rulesAbout(resource)
+                        .filter(ProducerNames::isStoredAndAboutWriting)
+                        .anyMatch(rule -> rule.isDeny() ? isFor(rule, who) : hasParity(metadataVersion));
+        return isGuarded ? Optional.of(resource) : Optional.empty();
+    }
+
+    /**
+     * The same for a batch that has only the hash of its name, as the SDKs up to 0.2.0 send it. No prefix can be matched
+     * then. A user to whom one is denied is refused, as the name might begin with it. A user to whom one is allowed
+     * passes: sequences are kept by user, so another name would harm no other user.
+     */
+    Optional<Resource> guarding(Identity who, long producerId, int metadataVersion) {
+        Resource known = spelledOut.get(producerId);
+        if (known != null) {
+            return Optional.of(known);
+        }
+        List<AccessRule> own =
+                patterns.stream().filter(rule -> isFor(rule, who)).toList();
+        Optional<AccessRule> denial = own.stream()
+                .filter(rule -> rule.isDeny() && (!rule.isPrefix() || hasParity(metadataVersion)))
+                .findFirst();
+        if (denial.isPresent()) {
+            return Optional.of(
+                    resource(denial.get().resource().name() + (denial.get().isPrefix() ? Names.ANY : "")));
+        }
+        boolean isEveryNameGuarded =
+                hasParity(metadataVersion) && patterns.stream().anyMatch(rule -> !rule.isDeny() && !rule.isPrefix());
+        return isEveryNameGuarded && own.isEmpty() ? Optional.of(ANY_NAME) : Optional.empty();
+    }
+
+    private boolean isFor(AccessRule rule, Identity who) {
+        return rights.isFor(rule, who) && Rights.isFrom(rule, who);
+    }
+
+    private static boolean hasParity(int metadataVersion) {
+        return metadataVersion >= MetadataVersion.KAFKA_PARITY;
+    }
+}
