@@ -327,6 +327,7 @@ final class BrokerArchitectureTest {
     @ArchTest
     static final ArchRule CONFIGURATION = mayUseOnly(
             "app.config",
+            ROOT + "kafka",
             ROOT + "access",
             ROOT + "access.login",
             ROOT + "controller",
@@ -364,6 +365,9 @@ final class BrokerArchitectureTest {
             .and()
             .areDeclaredInClassesThat()
             .areNotAssignableTo("io.grpc.ServerCall")
+            .and()
+            .areDeclaredInClassesThat()
+            .areNotAssignableTo("javax.net.ssl.KeyManager")
             .and()
             .arePublic()
             .should()

@@ -193,6 +193,7 @@ final class FrontArchitectureTest {
             "org.apache.kafka.common.quota",
             "org.apache.kafka.common.requests",
             "org.apache.kafka.common.resource",
+            "org.apache.kafka.common.security.ssl",
             ROOT + "concurrent",
             ROOT + "group",
             ROOT + "group.runtime",

@@ -31,11 +31,11 @@ import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.client.Credentials;
 import io.lograft.client.tls.LiveKeys;
 import io.lograft.client.tls.LiveTrust;
+import io.lograft.client.tls.PublicFiles;
 import io.lograft.client.tls.TlsFiles;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.QuorumConfig;
 import io.lograft.metadata.ratis.VoterTls;
-import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.BrokerProtection;
 import io.lograft.wire.CallHeaders;
 import java.io.IOException;
@@ -49,6 +49,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
+import org.slf4j.LoggerFactory;
 
 /** Makes and joins the parts of a broker that say who is let in. An open broker has them too, for its quotas. */
 final class NodeSecurity implements AutoCloseable {
@@ -83,7 +84,7 @@ final class NodeSecurity implements AutoCloseable {
                 .map(named -> Optional.of(named.resolve("broker-" + config.brokerId()))
                         .filter(Files::isDirectory)
                         .orElse(named));
-        certificates = directory.isPresent() ? Optional.of(read(directory.get(), config.brokerId())) : Optional.empty();
+        certificates = directory.isPresent() ? Optional.of(read(directory.get(), config)) : Optional.empty();
         auditOutput = directory.isPresent() ? Optional.of(new AuditOutput(security.auditFile())) : Optional.empty();
         gatekeeper = new Gatekeeper(
                 mode,
@@ -108,9 +109,17 @@ final class NodeSecurity implements AutoCloseable {
         survey = new ProtectionSurvey(config, image, transport);
     }
 
-    private static BrokerCertificates read(Path directory, BrokerId self) throws ConfigException {
+    private static BrokerCertificates read(Path directory, BrokerConfig config) throws ConfigException {
         try {
-            return new BrokerCertificates(new TlsFiles(directory, BrokerCertificates.demandOf(self)), Clock.SYSTEM);
+            BrokerCertificates read = new BrokerCertificates(
+                    new TlsFiles(directory, BrokerCertificates.demandOf(config.brokerId())),
+                    new PublicFiles(directory),
+                    config.security().subjectNames(),
+                    Clock.SYSTEM);
+            read.adviceOnNames()
+                    .ifPresent(advice ->
+                            LoggerFactory.getLogger(NodeSecurity.class).warn("{}", advice));
+            return read;
         } catch (IOException unusable) {
             throw new ConfigException("security.dir cannot be used: " + unusable.getMessage());
         }

@@ -9,7 +9,6 @@ import io.lograft.broker.access.Refusal;
 import io.lograft.broker.access.login.BrokerCertificates;
 import io.lograft.broker.access.login.Logins;
 import io.lograft.client.tls.Certificates;
-import io.lograft.client.tls.LiveKeys;
 import io.lograft.client.tls.LiveTrust;
 import io.lograft.client.tls.TlsFiles;
 import io.lograft.client.transport.ChannelSecurity;
@@ -67,11 +66,12 @@ public final class BrokerTls {
         this.certificates = certificates;
         this.logins = logins;
         // A handshake proves who has the key, but has no words to refuse with. So gRPC's gate judges the certificate.
-        grpc = GrpcSslContexts.configure(server(chain -> {})).build();
-        kafka = server(new KnownClients()).build();
+        grpc = GrpcSslContexts.configure(server(ServerKeys.Preference.OWN, chain -> {}))
+                .build();
+        kafka = server(ServerKeys.Preference.PUBLIC, new KnownClients()).build();
         // Browsers offer every certificate that they have unless authorities are named, and only the JDK names them
         // afresh for each handshake.
-        http = server(new KnownClients() {
+        http = server(ServerKeys.Preference.PUBLIC, new KnownClients() {
                     @Override
                     public List<X509Certificate> issuers() {
                         TlsFiles.Content now = certificates.content();
@@ -92,8 +92,8 @@ public final class BrokerTls {
         }
     }
 
-    private SslContextBuilder server(LiveTrust.Clients clients) {
-        return SslContextBuilder.forServer(new LiveKeys(certificates::content))
+    private SslContextBuilder server(ServerKeys.Preference preference, LiveTrust.Clients clients) {
+        return SslContextBuilder.forServer(new ServerKeys(certificates, preference))
                 .trustManager(new LiveTrust(certificates::content, clients))
                 .clientAuth(ClientAuth.OPTIONAL)
                 .protocols("TLSv1.3", "TLSv1.2")

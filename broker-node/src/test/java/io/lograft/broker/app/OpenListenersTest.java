@@ -50,7 +50,8 @@ class OpenListenersTest {
         "security.mode=open security.dir=x, open without security.dir",
         "sasl.oauthbearer.jwks.endpoint.url=file:/keys, expected.issuer",
         "sasl.oauthbearer.jwks.endpoint.url=http://issuer.example/keys, need TLS",
-        "'super.users=User:a,User:b', semicolons"
+        "'super.users=User:a,User:b', semicolons",
+        "'ssl.principal.mapping.rules=RULE:^CN=(.*)', RULE:PATTERN/REPLACEMENT"
     })
     void settingsThatWouldNotProtectStopTheStart(String settings, String complaint) {
         assertThatThrownBy(() -> start(settings.split(" ", -1)))

@@ -60,7 +60,7 @@ public record Issuer(TlsFiles.Own authority) {
     /** A new authority. Its name is unique, as two are trusted side by side while one replaces the other. */
     public static Issuer create() throws IOException {
         KeyPair keys = newKeys();
-        X500Name name = name("Lograft authority " + HexFormat.of().toHexDigits(RANDOM.nextInt()));
+        X500Name name = name(Certificates.AUTHORITY_NAME + HexFormat.of().toHexDigits(RANDOM.nextInt()));
         X509v3CertificateBuilder draft = draft(name, name, keys, Validity.lasting(AUTHORITY_LIFE))
                 .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
                 .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));

@@ -49,6 +49,25 @@ public final class Authorities {
                 .findFirst();
     }
 
+    /** The authority whose own key has signed this certificate. */
+    public Optional<X509Certificate> signerOf(X509Certificate certificate) {
+        return trusted.stream()
+                .filter(authority -> hasSigned(authority, certificate))
+                .findFirst();
+    }
+
+    private static boolean hasSigned(X509Certificate authority, X509Certificate certificate) {
+        if (!certificate.getIssuerX500Principal().equals(authority.getSubjectX500Principal())) {
+            return false;
+        }
+        try {
+            certificate.verify(authority.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException otherKey) {
+            return false;
+        }
+    }
+
     /** Throws unless the chain is a valid one of a client. */
     public void checkClient(List<X509Certificate> chain) throws CertificateException {
         try {

@@ -19,6 +19,9 @@ public final class Certificates {
     /** With the id behind it, the alternative name that makes a certificate a broker's. */
     public static final String BROKER_URI = "lograft://broker/";
 
+    /** With eight hexadecimal digits behind it, the common name of an authority that {@code lograft security} creates. */
+    public static final String AUTHORITY_NAME = "Lograft authority ";
+
     private static final int DNS_NAME = 2;
     private static final int URI_NAME = 6;
     private static final int IP_ADDRESS = 7;
@@ -33,6 +36,18 @@ public final class Certificates {
                 .filter(id -> id <= Integer.MAX_VALUE)
                 .mapToInt(Math::toIntExact)
                 .findFirst();
+    }
+
+    /** True for an authority that is named like those that {@code lograft security} creates. */
+    public static boolean isLograftAuthority(X509Certificate authority) {
+        return authority.getSubjectX500Principal().getName().matches("CN=" + AUTHORITY_NAME + "[0-9a-f]{8}");
+    }
+
+    /** True if it is valid for this host name, also by a wildcard. */
+    public static boolean isFor(X509Certificate certificate, String host) {
+        String wildcard = host.indexOf('.') > 0 ? "*" + host.substring(host.indexOf('.')) : host;
+        return names(certificate, DNS_NAME)
+                .anyMatch(name -> name.equalsIgnoreCase(host) || name.equalsIgnoreCase(wildcard));
     }
 
     /** The names and addresses that it is valid for. */

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -31,6 +32,7 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.protocol.types.Schema;
 import org.apache.kafka.common.protocol.types.Struct;
 import org.apache.kafka.common.protocol.types.Type;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /** A connection that sends Kafka's requests in any version, made from their schemas. */
 final class KafkaWire implements AutoCloseable {
@@ -65,7 +67,8 @@ final class KafkaWire implements AutoCloseable {
     /**
      * Sends a request with one item in each list; the answer is empty where the broker ends the connection.
      *
-     * @param fields values by the names of fields; "none" is null or an empty list, and "*" is for all other texts
+     * @param fields values by the names of fields; "none" is null or an empty list, and "*" is for all other texts;
+     *     records are hexadecimal
      */
     Optional<ApiMessage> ask(ApiKeys api, short version, Map<String, String> fields) throws IOException {
         Struct request = (Struct) value(api.messageType.requestSchemas()[version], "", fields);
@@ -115,7 +118,11 @@ final class KafkaWire implements AutoCloseable {
             case "FLOAT64" -> Double.valueOf(number);
             case "UUID" -> Uuid.fromString(fields.get("topic_id"));
             case "BYTES" -> ByteBuffer.allocate(0);
-            case "RECORDS" -> null;
+            case "RECORDS" ->
+                given == null
+                        ? null
+                        : MemoryRecords.readableRecords(
+                                ByteBuffer.wrap(HexFormat.of().parseHex(given)));
             default -> new TreeMap<Integer, Object>();
         };
     }

@@ -75,6 +75,7 @@ final class SecureCluster implements AutoCloseable {
                 "logging.level=info,io.lograft=debug",
                 "sasl.oauthbearer.jwks.endpoint.url=http://127.0.0.1:"
                         + issuer.getAddress().getPort() + "/keys",
+                "ssl.principal.mapping.rules=RULE:^CN=mapped-(.*)$/$1/U,DEFAULT",
                 "sasl.oauthbearer.expected.issuer=tests",
                 "sasl.oauthbearer.expected.audience=lograft");
         admin = connect(Credentials.of(files.root()));

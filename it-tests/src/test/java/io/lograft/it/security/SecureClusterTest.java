@@ -51,5 +51,11 @@ class SecureClusterTest {
     class Revoking extends RevocationCases {}
 
     @Nested
+    class NamedProducers extends ProducerNameCases {}
+
+    @Nested
+    class PublicCertificate extends PublicCertificateCases {}
+
+    @Nested
     class Throttling extends QuotaCases {}
 }

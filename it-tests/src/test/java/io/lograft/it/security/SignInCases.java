@@ -2,6 +2,7 @@ package io.lograft.it.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -12,8 +13,10 @@ import io.lograft.client.Lograft;
 import io.lograft.client.LograftOptions;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.tls.Certificates;
+import io.lograft.client.tls.Pem;
 import io.lograft.client.tls.TlsFiles;
 import io.lograft.client.transport.ChannelSecurity;
+import io.lograft.it.Eventually;
 import io.lograft.it.Operator;
 import io.lograft.it.Shell;
 import io.lograft.proto.v1.ListTopicsRequest;
@@ -60,6 +63,28 @@ abstract class SignInCases {
             assertThat(wire.ask(ApiKeys.API_VERSIONS, (short) 0, Map.of())).isEmpty();
         }
         cluster.awaitSaid("\"protocol\":\"kafka\",\"reason\":\"" + complaint);
+    }
+
+    @Test
+    void mappingRulesNameTheUsersOfAnotherAuthority() throws Exception {
+        Issuer company = Issuer.create();
+        HolderFiles carol = new HolderFiles(cluster.stranger());
+        carol.hold(company.user("mapped-carol", Issuer.newKeys(), Issuer.Validity.lasting(Duration.ofDays(1))));
+        Path trusted = cluster.files.broker(1).resolve("clients-ca.crt");
+        Files.writeString(
+                trusted,
+                Pem.block("CERTIFICATE", company.authority().certificate().getEncoded()));
+        try {
+            Eventually.holds(Operator.WAIT, "carol is known by her mapped name", () -> {
+                try (Lograft client = cluster.connect(Credentials.of(carol.directory()))) {
+                    return catchThrowable(() -> client.admin().describeTopic("any"))
+                            .getMessage()
+                            .contains("User:CAROL from");
+                }
+            });
+        } finally {
+            Files.delete(trusted);
+        }
     }
 
     @Test

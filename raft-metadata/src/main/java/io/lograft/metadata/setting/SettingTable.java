@@ -534,6 +534,14 @@ public final class SettingTable {
             .byDefault("User:admin")
             .described("The users who may do everything without an ACL.");
 
+    public static final Setting<String> PRINCIPAL_RULES = broker(
+                    SECURITY,
+                    "ssl.principal.mapping.rules",
+                    text("RULE:PATTERN/REPLACEMENT/[LU] or DEFAULT, several with commas"))
+            .described("Kafka's rules that turn the subject of a certificate into a user's name. By default the name is"
+                    + " the whole subject. Certificates of the authority from \"lograft security init\" are always named by"
+                    + " their common name.");
+
     public static final Setting<String> AUDIT_FILE = broker(SECURITY, "security.audit.file", text("a file"))
             .described("The file for the audit log. Ten files of 100 MB are kept. By default the audit log goes to"
                     + " standard output.");

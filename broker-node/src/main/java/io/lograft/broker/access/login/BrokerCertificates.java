@@ -6,6 +6,7 @@ import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.client.tls.Authorities;
 import io.lograft.client.tls.Certificates;
+import io.lograft.client.tls.PublicFiles;
 import io.lograft.client.tls.TlsFiles;
 import io.lograft.model.Amount;
 import io.lograft.model.BrokerId;
@@ -31,14 +32,18 @@ public final class BrokerCertificates {
     private static final Duration SOON = Duration.ofDays(30);
 
     private final TlsFiles files;
+    private final PublicFiles publicFiles;
+    private final SubjectNames subjectNames;
     private final Clock clock;
     private final LongAdder reloadFailures = new LongAdder();
     private volatile String reloadTrouble = "";
     private String lastTrouble = "";
     private String loggedNote = "";
 
-    public BrokerCertificates(TlsFiles files, Clock clock) {
+    public BrokerCertificates(TlsFiles files, PublicFiles publicFiles, SubjectNames subjectNames, Clock clock) {
         this.files = files;
+        this.publicFiles = publicFiles;
+        this.subjectNames = subjectNames;
         this.clock = clock;
     }
 
@@ -59,6 +64,24 @@ public final class BrokerCertificates {
         return files.content();
     }
 
+    /** The certificate that clients may be shown instead of the broker's own. */
+    public Optional<TlsFiles.Own> publicPair() {
+        return publicFiles.pair();
+    }
+
+    /** What an operator must know if {@code ca.crt} has an authority of their own and no rules name its users. */
+    public Optional<String> adviceOnNames() {
+        return content().authorities().certificates().stream()
+                .filter(authority ->
+                        subjectNames.equals(SubjectNames.WHOLE_SUBJECT) && !Certificates.isLograftAuthority(authority))
+                .findFirst()
+                .map(authority -> "users with a certificate of "
+                        + authority.getSubjectX500Principal().getName()
+                        + " are named by their whole subject, such as User:CN=admin,O=Shop; up to version 0.2.0 only the"
+                        + " common name counted. Name them so in super.users and in ACLs, or set"
+                        + " ssl.principal.mapping.rules, such as RULE:^CN=([^,]+),OU=Lograft,O=Shop$/$1/,DEFAULT");
+    }
+
     /** Empty where the other side has shown no certificate. */
     public static List<X509Certificate> chainOf(SSLSession session) {
         try {
@@ -71,8 +94,8 @@ public final class BrokerCertificates {
     }
 
     /**
-     * Whose a chain is. Other authorities choose their common names freely, so their users are known by the whole
-     * subject.
+     * Whose a chain is. Only the authority of {@code lograft security} signs for this cluster alone, so only its users
+     * are known by their common name. Those of other authorities are named by {@link SubjectNames}.
      *
      * @throws CertificateException with the cause, where the chain proves no identity
      */
@@ -90,7 +113,14 @@ public final class BrokerCertificates {
             return Identity.broker(broker.getAsInt(), host);
         }
         try {
-            String name = other.isPresent() ? leaf.getSubjectX500Principal().getName() : Certificates.commonName(leaf);
+            boolean isOurs = other.isEmpty()
+                    && now.authorities()
+                            .signerOf(leaf)
+                            .filter(Certificates::isLograftAuthority)
+                            .isPresent();
+            String name = isOurs
+                    ? Certificates.commonName(leaf)
+                    : subjectNames.userOf(leaf.getSubjectX500Principal().getName());
             return new Identity(Names.checkUser(name), Identity.Proof.CERTIFICATE, host);
         } catch (IllegalArgumentException reserved) {
             throw new CertificateException("the certificate names no user: " + reserved.getMessage(), reserved);
@@ -130,8 +160,17 @@ public final class BrokerCertificates {
         }
     }
 
-    /** Of the own certificate, or of an authority behind it. */
+    /** Of the certificate that expires first: the broker's own, an authority behind it, or the public one. */
     public Instant expiry() {
+        Instant own = ownExpiry();
+        return publicExpiry().filter(own::isAfter).orElse(own);
+    }
+
+    private Optional<Instant> publicExpiry() {
+        return publicPair().map(pair -> Certificates.expiry(pair.chain()));
+    }
+
+    private Instant ownExpiry() {
         TlsFiles.Content now = files.content();
         List<X509Certificate> chain = now.own().orElseThrow().chain();
         return Certificates.expiry(Stream.concat(chain.stream(), now.authorities().namedBy(chain).stream())
@@ -140,14 +179,21 @@ public final class BrokerCertificates {
 
     /** A note on expiring or unusable certificates; empty where all is well. */
     public String note() {
-        Duration left = Duration.between(now(), expiry());
-        String when = left.isNegative() ? "has expired" : "expires within " + Amount.of(left.toDays() + 1, "day");
-        String expiring = left.compareTo(SOON) < 0
-                ? "the certificate " + when + ", at " + expiry() + " (lograft security renew)"
-                : "";
-        return Stream.of(expiring, reloadTrouble)
+        return Stream.of(
+                        expiring("the certificate", ownExpiry(), "lograft security renew"),
+                        publicExpiry()
+                                .map(time ->
+                                        expiring("the public certificate", time, "replace " + PublicFiles.CERTIFICATE))
+                                .orElse(""),
+                        reloadTrouble)
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining("; "));
+    }
+
+    private String expiring(String which, Instant expiry, String remedy) {
+        Duration left = Duration.between(now(), expiry);
+        String when = left.isNegative() ? "has expired" : "expires within " + Amount.of(left.toDays() + 1, "day");
+        return left.compareTo(SOON) < 0 ? which + " " + when + ", at " + expiry + " (" + remedy + ")" : "";
     }
 
     public double reloadFailures() {
@@ -156,14 +202,8 @@ public final class BrokerCertificates {
 
     /** Takes renewed files, and logs the note when it changes, which that about expiry does daily. Reads from disk. */
     public synchronized void look() {
-        String trouble = "";
-        try {
-            if (files.reload()) {
-                LOG.info("new certificates are in use; this broker's expires at {}", expiry());
-            }
-        } catch (IOException unusable) {
-            trouble = "new certificates are not used: " + unusable.getMessage();
-        }
+        String trouble =
+                Stream.of(reloadOwn(), reloadPublic()).flatMap(Optional::stream).collect(Collectors.joining("; "));
         // Files that are being copied fit each other by the next look.
         String lasting = trouble.equals(lastTrouble) ? trouble : "";
         lastTrouble = trouble;
@@ -176,6 +216,33 @@ public final class BrokerCertificates {
             LOG.warn("{}", note);
         }
         loggedNote = note;
+    }
+
+    /** Returns the trouble, if there is any. */
+    private Optional<String> reloadOwn() {
+        try {
+            if (files.reload()) {
+                LOG.info("new certificates are in use; this broker's expires at {}", ownExpiry());
+            }
+            return Optional.empty();
+        } catch (IOException unusable) {
+            return Optional.of("new certificates are not used: " + unusable.getMessage());
+        }
+    }
+
+    private Optional<String> reloadPublic() {
+        try {
+            if (publicFiles.reload()) {
+                LOG.info(
+                        "{}",
+                        publicExpiry()
+                                .map(time -> "a new public certificate is in use; it expires at " + time)
+                                .orElse("the public certificate was removed"));
+            }
+            return Optional.empty();
+        } catch (IOException unusable) {
+            return Optional.of("the new public certificate is not used: " + unusable.getMessage());
+        }
     }
 
     private Instant now() {

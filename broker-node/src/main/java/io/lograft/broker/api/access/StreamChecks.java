@@ -58,7 +58,7 @@ final class StreamChecks {
         return allowed.build();
     }
 
-    /** Such batches choose their offsets and keep their producers, which is more than to write. */
+    /** Such batches choose their offsets, which is more than to write. */
     static void append(Judging<AppendAtOffsetResponse> call, AppendAtOffsetRequest request) {
         BatchChecks.refusal(call, WRITE, request.getTopicId())
                 .or(() -> BatchChecks.refusal(call, ALTER, request.getTopicId()))

@@ -37,6 +37,7 @@ final class ConfigKeys {
             SecurityKeys.DIRECTORY,
             SecurityKeys.MODE,
             SecurityKeys.SUPER_USERS,
+            SecurityKeys.PRINCIPAL_RULES,
             SecurityKeys.AUDIT_FILE,
             SecurityKeys.TOKEN_KEYS,
             SecurityKeys.TOKEN_AUDIENCES);

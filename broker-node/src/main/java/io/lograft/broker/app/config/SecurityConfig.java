@@ -1,6 +1,7 @@
 package io.lograft.broker.app.config;
 
 import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.access.login.SubjectNames;
 import io.lograft.broker.access.login.Tokens;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -21,5 +22,6 @@ public record SecurityConfig(
         boolean isPlaintextMeant,
         Optional<Path> directory,
         Set<String> superUsers,
+        SubjectNames subjectNames,
         Optional<Path> auditFile,
         Optional<Tokens.Settings> tokens) {}

@@ -2,7 +2,9 @@ package io.lograft.broker.app.config;
 
 import io.lograft.access.Names;
 import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.access.login.SubjectNames;
 import io.lograft.broker.access.login.Tokens;
+import io.lograft.broker.kafka.PrincipalRules;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import java.net.MalformedURLException;
@@ -20,6 +22,7 @@ final class SecurityKeys {
     static final Setting<Path> DIRECTORY = SettingTable.SECURITY_DIR.readAs(Path::of);
     static final Setting<SecurityMode> MODE = SettingTable.SECURITY_MODE.readAs(SecurityKeys::mode);
     static final Setting<Set<String>> SUPER_USERS = SettingTable.SUPER_USERS.readAs(SecurityKeys::users);
+    static final Setting<SubjectNames> PRINCIPAL_RULES = SettingTable.PRINCIPAL_RULES.readAs(PrincipalRules::new);
     static final Setting<Path> AUDIT_FILE = SettingTable.AUDIT_FILE.readAs(Path::of);
     static final Setting<URL> TOKEN_KEYS = SettingTable.TOKEN_KEYS.readAs(SecurityKeys::url);
     static final Setting<Set<String>> TOKEN_AUDIENCES =
@@ -42,6 +45,7 @@ final class SecurityKeys {
                 isPlaintextMeant,
                 directory,
                 settings.value(SUPER_USERS),
+                settings.optional(PRINCIPAL_RULES).orElse(SubjectNames.WHOLE_SUBJECT),
                 settings.optional(AUDIT_FILE),
                 tokens(settings));
     }

@@ -1,0 +1,13 @@
+package io.lograft.broker.access.login;
+
+import java.security.cert.CertificateException;
+
+/** Names the users whose certificates are not from the authority that {@code lograft security} creates. */
+@FunctionalInterface
+public interface SubjectNames {
+    /** As in Kafka without {@code ssl.principal.mapping.rules}. */
+    SubjectNames WHOLE_SUBJECT = subject -> subject;
+
+    /** The user's name for a subject in the form of RFC 2253; throws if the subject has none. */
+    String userOf(String subject) throws CertificateException;
+}
