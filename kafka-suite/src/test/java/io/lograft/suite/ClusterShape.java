@@ -4,10 +4,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.test.api.ClusterConfig;
 
 /** What a test needs of its cluster; tests of one shape share one that runs. */
-record ClusterShape(int brokerCount, boolean hasSpareDirectories, Map<String, String> settings) {
+record ClusterShape(
+        int brokerCount,
+        boolean hasSpareDirectories,
+        Map<String, String> settings,
+        Map<Integer, String> racks,
+        Protection protection) {
+    /** How clients are known. */
+    enum Protection {
+        OPEN,
+        /** Every client is the super user. */
+        CERTIFICATE,
+        /** The same, unless a client signs in as one of the users of Kafka's tests. */
+        PASSWORDS
+    }
+
     private static final int BROKERS_MIN = 3;
 
     /** What Kafka has by default where Lograft differs, and limits that are wide enough for all tests. */
@@ -28,14 +43,38 @@ record ClusterShape(int brokerCount, boolean hasSpareDirectories, Map<String, St
             "num.partitions",
             "producer.id.expiration.ms");
 
-    static ClusterShape of(ClusterConfig config) {
+    static ClusterShape of(ClusterConfig config, Class<?> test) {
         Map<String, String> settings = new TreeMap<>(COMMON);
         List<Map<String, String>> asked = new ArrayList<>(List.of(config.serverProperties()));
         asked.addAll(config.perServerOverrideProperties().values());
         for (String name : SEEN) {
             asked.stream().filter(each -> each.containsKey(name)).forEach(each -> settings.put(name, each.get(name)));
         }
+        Map<Integer, String> racks = new TreeMap<>();
+        config.perServerOverrideProperties().forEach((id, own) -> {
+            if (own.containsKey("broker.rack")) {
+                racks.put(id, own.get("broker.rack"));
+            }
+        });
+        Protection protection = protection(config, test);
+        // The tests of ACLs expect every broker to know a change at once, so they get no more brokers than they ask
+        // for.
+        int brokersMin = protection == Protection.OPEN ? BROKERS_MIN : 1;
         return new ClusterShape(
-                Math.max(BROKERS_MIN, config.numBrokers()), config.numDisksPerBroker() > 1, Map.copyOf(settings));
+                Math.max(brokersMin, config.numBrokers()),
+                config.numDisksPerBroker() > 1,
+                Map.copyOf(settings),
+                Map.copyOf(racks),
+                protection);
+    }
+
+    private static Protection protection(ClusterConfig config, Class<?> test) {
+        if (config.brokerSecurityProtocol() == SecurityProtocol.SASL_PLAINTEXT) {
+            return Protection.PASSWORDS;
+        }
+        // Kafka stores passwords without any security, so the tests of SCRAM ask for none.
+        boolean needsUsers = config.serverProperties().containsKey("authorizer.class.name")
+                || test.getSimpleName().contains("Scram");
+        return needsUsers ? Protection.CERTIFICATE : Protection.OPEN;
     }
 }

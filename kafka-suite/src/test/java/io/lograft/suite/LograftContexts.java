@@ -54,7 +54,7 @@ public final class LograftContexts implements TestTemplateInvocationContextProvi
     private record Cluster(LograftInstance instance) implements BeforeEachCallback, ParameterResolver {
         @Override
         public void beforeEach(ExtensionContext context) {
-            instance.open();
+            instance.open(context.getRequiredTestClass());
         }
 
         @Override

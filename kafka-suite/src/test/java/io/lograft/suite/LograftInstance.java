@@ -3,15 +3,20 @@ package io.lograft.suite;
 import io.lograft.it.Eventually;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import kafka.server.ControllerServer;
 import kafka.server.KafkaBroker;
 import org.apache.kafka.clients.ClientDnsLookup;
 import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.consumer.GroupProtocol;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.test.ClusterInstance;
 import org.apache.kafka.common.test.api.ClusterConfig;
@@ -30,8 +35,8 @@ final class LograftInstance implements ClusterInstance {
     }
 
     /** Finds the brokers for the next test. */
-    void open() {
-        cluster = RunningCluster.ready(ClusterShape.of(config));
+    void open(Class<?> test) {
+        cluster = RunningCluster.ready(ClusterShape.of(config, test));
     }
 
     @Override
@@ -78,7 +83,7 @@ final class LograftInstance implements ClusterInstance {
 
     @Override
     public String bootstrapServers() {
-        return cluster.brokers().kafkaBootstrap();
+        return cluster.bootstrap();
     }
 
     @Override
@@ -160,6 +165,17 @@ final class LograftInstance implements ClusterInstance {
         waitForPartitions(topic, 0);
     }
 
+    @Override
+    public void waitAcls(AclBindingFilter filter, Collection<AccessControlEntry> entries) {
+        Eventually.holds(
+                TOPIC_MAX,
+                "the ACLs of " + filter + " are " + entries,
+                () -> cluster.admin().describeAcls(filter).values().get().stream()
+                        .map(AclBinding::entry)
+                        .collect(Collectors.toSet())
+                        .equals(Set.copyOf(entries)));
+    }
+
     /** Clients may ask any broker next, so each that lives has to know. */
     private void waitForPartitions(String topic, int count) {
         for (InetSocketAddress broker : liveAddresses()) {
@@ -173,7 +189,7 @@ final class LograftInstance implements ClusterInstance {
     private List<InetSocketAddress> liveAddresses() {
         List<String> live = cluster.brokers().ids().stream()
                 .filter(cluster.brokers()::isAlive)
-                .map(cluster.brokers()::kafkaAddress)
+                .map(cluster::address)
                 .toList();
         return ClientUtils.parseAndValidateAddresses(live, ClientDnsLookup.USE_ALL_DNS_IPS);
     }

@@ -12,10 +12,13 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.utils.Utils;
 
 /** The brokers of one shape, which many tests use one after the other. For one thread. */
@@ -31,6 +34,7 @@ final class RunningCluster {
 
     private final ClusterProcesses brokers;
     private final Path directory;
+    private final Optional<SecureSetup> security;
     private final Admin admin;
     private final String clusterId;
 
@@ -43,12 +47,24 @@ final class RunningCluster {
         shape.settings().forEach((name, value) -> settings.add(name + "=" + value));
         Path target = Files.createDirectories(Path.of("target"));
         directory = Files.createTempDirectory(target, "cluster").toAbsolutePath();
+        security = shape.protection() == ClusterShape.Protection.OPEN
+                ? Optional.empty()
+                : Optional.of(await(() -> new SecureSetup(directory, brokers)));
+        for (int id : brokers.ids()) {
+            List<String> own = new ArrayList<>();
+            Optional.ofNullable(shape.racks().get(id)).ifPresent(rack -> own.add("broker.rack=" + rack));
+            security.ifPresent(setup -> own.addAll(setup.settings(id)));
+            brokers.configure(id, own.toArray(String[]::new));
+        }
         brokers.start(directory, settings.toArray(String[]::new));
-        admin = Admin.create(Map.of("bootstrap.servers", brokers.kafkaBootstrap()));
+        if (shape.protection() == ClusterShape.Protection.PASSWORDS) {
+            security.orElseThrow().addUsers(bootstrap());
+        }
+        admin = Admin.create(Map.of("bootstrap.servers", bootstrap()));
         clusterId = await(() -> admin.describeCluster().clusterId().get(30, TimeUnit.SECONDS));
     }
 
-    /** A cluster of this shape that is as new: without topics and groups, and with all its brokers. */
+    /** A cluster of this shape that is as new: without topics, groups and ACLs, and with all its brokers. */
     static RunningCluster ready(ClusterShape shape) {
         RunningCluster cluster = RUNNING.remove(shape);
         if (cluster == null) {
@@ -75,6 +91,19 @@ final class RunningCluster {
         return brokers;
     }
 
+    /** The address at which Kafka's tests reach a broker. */
+    String address(int id) {
+        return security.map(setup -> setup.address(id)).orElseGet(() -> brokers.kafkaAddress(id));
+    }
+
+    String bootstrap() {
+        return brokers.ids().stream().map(this::address).collect(Collectors.joining(","));
+    }
+
+    Admin admin() {
+        return admin;
+    }
+
     String clusterId() {
         return clusterId;
     }
@@ -90,6 +119,9 @@ final class RunningCluster {
                     .map(GroupListing::groupId)
                     .toList();
             admin.deleteConsumerGroups(groups).all().get();
+            if (security.isPresent()) {
+                admin.deleteAcls(List.of(AclBindingFilter.ANY)).all().get();
+            }
             return true;
         });
     }
@@ -97,6 +129,7 @@ final class RunningCluster {
     private void end() {
         admin.close(Duration.ZERO);
         brokers.end();
+        security.ifPresent(SecureSetup::close);
         try {
             Utils.delete(directory.toFile());
         } catch (IOException e) {

@@ -1,0 +1,85 @@
+package io.lograft.suite;
+
+import io.lograft.it.ClusterProcesses;
+import io.lograft.it.Eventually;
+import io.lograft.it.Shell;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
+import org.apache.kafka.common.utils.Utils;
+
+/**
+ * Makes a cluster require security. Kafka's tests of ACLs and passwords speak no TLS, and Lograft has neither without it.
+ * So each broker advertises a {@link TlsTunnel}, which shows the administrator's certificate.
+ */
+final class SecureSetup implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    private final Path files;
+    private final Map<Integer, TlsTunnel> tunnels = new HashMap<>();
+
+    /** Issues the certificates, and opens the tunnels. */
+    SecureSetup(Path directory, ClusterProcesses brokers) throws IOException, InterruptedException {
+        files = directory.resolve("security");
+        String hosts = String.join(
+                ",", brokers.ids().stream().map(id -> id + "@localhost").toList());
+        Shell.asBuilt()
+                .run(TIMEOUT, "bin/lograft", "security", "init", "--dir", files.toString(), "--brokers", hosts)
+                .orFail();
+        SSLContext tls = ofAdministrator();
+        for (int id : brokers.ids()) {
+            tunnels.put(id, new TlsTunnel(tls, () -> Utils.getPort(brokers.kafkaAddress(id))));
+        }
+    }
+
+    private SSLContext ofAdministrator() throws IOException {
+        Properties settings = Utils.loadProps(files.resolve("client.properties").toString());
+        try (DefaultSslEngineFactory factory = new DefaultSslEngineFactory()) {
+            factory.configure(new AdminClientConfig(settings).values());
+            return factory.sslContext();
+        }
+    }
+
+    List<String> settings(int broker) {
+        return List.of(
+                "security.dir=" + files,
+                "super.users=User:admin;User:plain-admin",
+                "advertised.listeners=kafka://" + address(broker));
+    }
+
+    String address(int broker) {
+        return "127.0.0.1:" + tunnels.get(broker).port();
+    }
+
+    /** Adds the users that Kafka's tests sign in as. */
+    void addUsers(String bootstrap) {
+        List<UserScramCredentialAlteration> users = Stream.of("plain-admin", "plain-user1")
+                .<UserScramCredentialAlteration>map(user -> new UserScramCredentialUpsertion(
+                        user, new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4_096), user + "-secret"))
+                .toList();
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
+            Eventually.holds(TIMEOUT, "the users are added", () -> {
+                admin.alterUserScramCredentials(users).all().get();
+                return true;
+            });
+        }
+    }
+
+    @Override
+    public void close() {
+        tunnels.values().forEach(TlsTunnel::close);
+    }
+}
