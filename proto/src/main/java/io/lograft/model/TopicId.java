@@ -26,6 +26,11 @@ public record TopicId(long high, long low) implements Comparable<TopicId> {
         return fromBytes(HexFormat.of().parseHex(text));
     }
 
+    /** Stands for the topic in a denial to a user who may not learn its name. */
+    public String inDenial() {
+        return "the topic with the id " + this;
+    }
+
     public byte[] toBytes() {
         return ByteBuffer.allocate(SIZE_BYTES).putLong(high).putLong(low).array();
     }

@@ -76,8 +76,8 @@ public record Caller(Gatekeeper gatekeeper, Identity identity, String clientId, 
                         ? why
                         : new Refusal(
                                 why.code(),
-                                identity.principal() + " from " + identity.host() + " may not " + operation.word()
-                                        + " the topic with the id " + topic));
+                                identity.principal() + " from " + identity.host() + " may not " + operation.word() + " "
+                                        + topic.inDenial()));
     }
 
     /** For a producer with this name; see {@link ProducerNames}. */

@@ -279,7 +279,8 @@ public final class ProducerRuntime {
             step(lane, SenderEvent.TakesGaps.INSTANCE);
         }
         if (result.hasFailure()) {
-            Failure failure = WireFailures.read(result.getFailure());
+            Failure failure = WireFailures.read(result.getFailure())
+                    .naming(lane.topicId(), lane.partition().topic());
             observers.tell(observer -> observer.batchRefused(failure.code()));
             step(lane, new SenderEvent.Refused(sent.batch(), sent.senderCorrelationId(), failure));
             return;

@@ -15,6 +15,7 @@ import io.lograft.client.ProducerRecord;
 import io.lograft.client.RecordMetadata;
 import io.lograft.proto.v1.LastSequencesRequest;
 import io.lograft.proto.v1.LogServiceGrpc;
+import io.lograft.proto.v1.NewRecord;
 import io.lograft.proto.v1.PublishRequest;
 import io.lograft.proto.v1.PublishResponse;
 import io.lograft.record.BatchBuilder;
@@ -98,6 +99,7 @@ abstract class ProducerNameCases {
                     .setTopic(topic)
                     .setProducerName(name)
                     .setSequence(sequence)
+                    .setRecord(NewRecord.getDefaultInstance())
                     .build());
             return stream.read(1, TimeUnit.MINUTES);
         } finally {
