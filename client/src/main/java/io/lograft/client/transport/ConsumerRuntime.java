@@ -226,7 +226,7 @@ public final class ConsumerRuntime {
             metadata.hint(lane.topicId, lane.partition.partition(), message.getLeaderHint());
         }
         if (message.hasFailure()) {
-            Failure failure = WireFailures.read(message.getFailure());
+            Failure failure = WireFailures.read(message.getFailure()).naming(lane.topicId, lane.partition.topic());
             step(lane, new ReaderEvent.Refused(message.getNumber(), failure));
             return;
         }

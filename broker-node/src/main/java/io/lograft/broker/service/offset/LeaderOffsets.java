@@ -65,8 +65,7 @@ public final class LeaderOffsets {
                                 answered(committed -> RecordAges.of(age.offset(), partition, committed)), readers);
             case OffsetQuestion.Position.LastOf producer ->
                 confirmed(partition, ofEnd)
-                        .thenCompose(
-                                answeredLater(committed -> ProducerEnds.of(producer, partition, committed)));
+                        .thenCompose(answeredLater(committed -> ProducerEnds.of(producer, partition, committed)));
             case OffsetQuestion.Position.EndOfEpoch end ->
                 confirmed(partition, ofLeadership)
                         .thenCompose(answeredLater(committed -> EpochEnds.of(end.leaderEpoch(), partition, committed)));
