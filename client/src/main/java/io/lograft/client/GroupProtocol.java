@@ -1,7 +1,7 @@
 package io.lograft.client;
 
 /**
- * Whether the coordinator or a member assigns the partitions of a group. All members of a group use the same.
+ * Whether the coordinator or a member assigns the partitions of a group. While a group has members of both protocols, the coordinator assigns.
  *
  * <pre>{@code
  * ConsumerOptions options = ConsumerOptions.builder()

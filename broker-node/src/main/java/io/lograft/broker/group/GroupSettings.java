@@ -13,6 +13,7 @@ package io.lograft.broker.group;
  * @param offsetsRetentionMs offsets that no member reads are removed after this time
  * @param generationBytesMax of the subscriptions and assignments of a classic group, which are one record
  * @param consumerSessionMs of Kafka's clients that use the consumer protocol, which cannot name one
+ * @param consumerHeartbeatMs how often these clients send a heartbeat
  * @param migration in which directions a group with members may change its protocol
  */
 public record GroupSettings(
@@ -26,10 +27,12 @@ public record GroupSettings(
         long offsetsRetentionMs,
         int generationBytesMax,
         int consumerSessionMs,
+        int consumerHeartbeatMs,
         MigrationPolicy migration) {
     private static final int GENERATION_BYTES_LEAST = 1 << 20;
     private static final int GENERATION_BYTES_MOST = 8 << 20;
     private static final int CONSUMER_SESSION_MS = 45_000;
+    private static final int CONSUMER_HEARTBEAT_MS = 3_000;
 
     /** As of a broker without configuration. */
     public static final GroupSettings DEFAULT =
@@ -61,6 +64,7 @@ public record GroupSettings(
                 offsetsRetentionMs,
                 GENERATION_BYTES_LEAST,
                 CONSUMER_SESSION_MS,
+                CONSUMER_HEARTBEAT_MS,
                 MigrationPolicy.BIDIRECTIONAL);
     }
 }

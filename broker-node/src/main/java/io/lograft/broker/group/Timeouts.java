@@ -6,4 +6,7 @@ package io.lograft.broker.group;
  * @param sessionMs a member without a heartbeat for this long is taken for dead
  * @param rebalanceMs how long it may take to join a rebalance, or to give up partitions
  */
-public record Timeouts(int sessionMs, int rebalanceMs) {}
+public record Timeouts(int sessionMs, int rebalanceMs) {
+    /** A member sends at least so many, so that a lost one does not end its session. */
+    public static final int HEARTBEATS_PER_SESSION = 3;
+}

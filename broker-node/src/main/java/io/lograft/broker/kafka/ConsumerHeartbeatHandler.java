@@ -9,6 +9,7 @@ import io.lograft.broker.group.Subscription;
 import io.lograft.broker.group.Timeouts;
 import io.lograft.broker.service.GroupCoordination;
 import io.lograft.metadata.control.RuntimeSettings;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.EnumSet;
@@ -89,8 +90,7 @@ final class ConsumerHeartbeatHandler implements RequestHandler {
         return owned;
     }
 
-    private static ConsumerGroupHeartbeatResponseData answer(
-            ConsumerGroupHeartbeatRequestData request, GroupReply reply) {
+    private ConsumerGroupHeartbeatResponseData answer(ConsumerGroupHeartbeatRequestData request, GroupReply reply) {
         return switch (reply) {
             case GroupReply.Refused refused ->
                 new ConsumerGroupHeartbeatResponseData()
@@ -100,7 +100,7 @@ final class ConsumerHeartbeatHandler implements RequestHandler {
                 new ConsumerGroupHeartbeatResponseData()
                         .setMemberId(request.memberId())
                         .setMemberEpoch(assigned.memberEpoch())
-                        .setHeartbeatIntervalMs(assigned.heartbeatIntervalMs())
+                        .setHeartbeatIntervalMs(heartbeatIntervalMs(request.groupId()))
                         .setAssignment(new Assignment().setTopicPartitions(byTopic(assigned.assignment())));
             default ->
                 new ConsumerGroupHeartbeatResponseData()
@@ -122,7 +122,14 @@ final class ConsumerHeartbeatHandler implements RequestHandler {
     /** The group's own session timeout, or else the broker's. */
     private int sessionMs(String groupId) {
         GroupSettings settings = groups.settings();
-        int ownMs = RuntimeSettings.groupSessionMs(cluster.image(), groupId);
-        return ownMs == 0 ? settings.consumerSessionMs() : ownMs;
+        return RuntimeSettings.ofGroup(cluster.image(), groupId, SettingTable.CONSUMER_SESSION)
+                .map(ownMs -> Math.clamp(ownMs, settings.sessionMsMin(), settings.sessionMsMax()))
+                .orElse(settings.consumerSessionMs());
+    }
+
+    private int heartbeatIntervalMs(String groupId) {
+        int wantedMs = RuntimeSettings.ofGroup(cluster.image(), groupId, SettingTable.CONSUMER_HEARTBEAT)
+                .orElse(groups.settings().consumerHeartbeatMs());
+        return Math.min(wantedMs, sessionMs(groupId) / Timeouts.HEARTBEATS_PER_SESSION);
     }
 }

@@ -137,7 +137,7 @@ final class MigrationPlayer {
         MigrationPolicy policy = MigrationPolicy.valueOf(
                 options.getOrDefault("policy", "bidirectional").toUpperCase(Locale.ROOT));
         shard = new GroupShard(
-                new GroupSettings(1_000, 60_000, 10_000, 30_000, 50, 3, 100, 3_600_000, 0, 45_000, policy),
+                new GroupSettings(1_000, 60_000, 10_000, 30_000, 50, 3, 100, 3_600_000, 0, 45_000, 3_000, policy),
                 (id, kind) -> kind == GroupKind.CLASSIC ? new ClassicGroup(id) : new ConsumerGroup(id),
                 new OneTopic(!options.containsKey("parity")),
                 name -> name);

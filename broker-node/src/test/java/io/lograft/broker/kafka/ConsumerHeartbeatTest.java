@@ -3,9 +3,13 @@ package io.lograft.broker.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.fuzz.FuzzedBroker;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
 import java.util.List;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -70,6 +74,34 @@ final class ConsumerHeartbeatTest {
         assertThat(error(joining().setMemberEpoch(1))).isEqualTo(Errors.NONE);
         assertThat(error(joining().setMemberId("two").setInstanceId("host-1")))
                 .isEqualTo(Errors.UNRELEASED_INSTANCE_ID);
+    }
+
+    @Test
+    void aGroupHasItsOwnHeartbeatIntervalUpToAThirdOfItsSession() {
+        broker.metadata().submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.KAFKA_PARITY));
+        ConsumerGroupHeartbeatRequestData request = joining().setSubscribedTopicNames(List.of(ServedBroker.TOPIC));
+        assertThat(ask(request).heartbeatIntervalMs()).isEqualTo(3_000);
+        set("consumer.heartbeat.interval.ms", "7000");
+        assertThat(ask(request).heartbeatIntervalMs()).isEqualTo(7_000);
+        set("consumer.heartbeat.interval.ms", "40000");
+        assertThat(ask(request).heartbeatIntervalMs())
+                .as("of a session of 45 s")
+                .isEqualTo(15_000);
+        set("consumer.session.timeout.ms", "6000");
+        assertThat(ask(request).heartbeatIntervalMs()).isEqualTo(2_000);
+    }
+
+    private void set(String key, String value) {
+        var resource = new IncrementalAlterConfigsRequestData.AlterConfigsResource()
+                .setResourceType(ConfigResource.Type.GROUP.id())
+                .setResourceName("readers");
+        resource.configs()
+                .add(new IncrementalAlterConfigsRequestData.AlterableConfig()
+                        .setName(key)
+                        .setValue(value));
+        IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
+        request.resources().add(resource);
+        broker.ask(ApiKeys.INCREMENTAL_ALTER_CONFIGS, request);
     }
 
     @Test

@@ -3,9 +3,13 @@ package io.lograft.broker.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.model.ErrorCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -87,5 +91,39 @@ final class KafkaErrorsTest {
                     .filteredOn(cause -> KafkaErrors.of(request, cause) == Errors.NONE)
                     .containsExactly(ErrorCode.NONE);
         }
+    }
+
+    /** The manual's table has requests, causes and the code, where "passing trouble" stands for the transient causes. */
+    @Test
+    void theManualsTableIsTrue() throws IOException {
+        List<String[]> rows = Files.readAllLines(Path.of("../docs/reference/kafka-compatibility.md")).stream()
+                .dropWhile(line -> !line.startsWith("| request | cause |"))
+                .takeWhile(line -> line.startsWith("|"))
+                .skip(2)
+                .map(line -> line.replace("`", "").split(" *\\| *", -1))
+                .toList();
+        assertThat(rows).isNotEmpty();
+        for (String[] row : rows) {
+            for (String name : row[1].split(", ", -1)) {
+                ApiKeys request = Stream.of(ApiKeys.values())
+                        .filter(api -> api.name.equals(name))
+                        .findFirst()
+                        .orElseThrow();
+                Stream.of(row[2].split(", ", -1))
+                        .flatMap(cause -> cause.equals("passing trouble")
+                                ? KafkaErrors.TRANSIENT.stream()
+                                : Stream.of(ErrorCode.valueOf(cause)))
+                        .filter(cause -> !isDecidedEarlier(rows, row, name, cause))
+                        .forEach(cause -> assertThat(KafkaErrors.of(request, cause))
+                                .as("%s, %s", name, cause)
+                                .isEqualTo(Errors.valueOf(row[3])));
+            }
+        }
+    }
+
+    private static boolean isDecidedEarlier(List<String[]> rows, String[] row, String request, ErrorCode cause) {
+        return rows.subList(0, rows.indexOf(row)).stream()
+                .anyMatch(earlier -> List.of(earlier[1].split(", ", -1)).contains(request)
+                        && List.of(earlier[2].split(", ", -1)).contains(cause.name()));
     }
 }

@@ -62,11 +62,9 @@ public final class RuntimeSettings {
                 .orElse(0);
     }
 
-    /** How long the members of a group are missed before they count as gone; 0 where that is as for all groups. */
-    public static int groupSessionMs(ClusterImage image, String groupId) {
-        return SettingTable.CONSUMER_SESSION
-                .ofGroup(image.settings(SettingsOwner.group(groupId)))
-                .orElse(0);
+    /** A group's own value of a setting; empty if the broker's value applies. */
+    public static <T> Optional<T> ofGroup(ClusterImage image, String groupId, Setting<T> setting) {
+        return setting.ofGroup(image.settings(SettingsOwner.group(groupId)));
     }
 
     static Decision alter(ClusterImage image, AlterSettings command) {

@@ -453,7 +453,8 @@ public final class SettingTable {
     public static final Setting<Integer> OFFSETS_RETENTION_MINUTES = broker(
                     GROUPS, "offsets.retention.minutes", intsFrom(1).orNoLimit())
             .byDefault(10_080)
-            .described("A group's offsets are deleted when it has had no member for this long.");
+            .described(
+                    "A group's offsets are deleted when it has had no member for this long. So are older offsets of topics that no member subscribes to.");
 
     public static final Setting<Integer> OFFSET_METADATA_BYTES_MAX = broker(
                     GROUPS, "offset.metadata.max.bytes", intsFrom(0).adjustedTo(0, 1 << 20))
@@ -486,6 +487,22 @@ public final class SettingTable {
             .described(
                     "A Kafka consumer with group.protocol=consumer is removed from its group if it sends no heartbeat"
                             + " for this long.");
+
+    public static final Setting<Integer> CONSUMER_HEARTBEAT = broker(
+                    GROUPS, "group.consumer.heartbeat.interval.ms", intsFrom(1))
+            .groupKey("consumer.heartbeat.interval.ms")
+            .newInMetadata()
+            .byDefault(3_000)
+            .described(
+                    "How often a Kafka consumer with group.protocol=consumer sends a heartbeat. It sends at least three in a session timeout.");
+
+    public static final Setting<String> CONSUMER_MIGRATION = broker(
+                    GROUPS,
+                    "group.consumer.migration.policy",
+                    oneOf("bidirectional", "upgrade", "downgrade", "disabled"))
+            .byDefault("bidirectional")
+            .described(
+                    "Whether a group with members may change from the classic protocol to the consumer protocol (upgrade), and back (downgrade).");
 
     // ---- Operations
 

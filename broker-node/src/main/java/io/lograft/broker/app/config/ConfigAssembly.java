@@ -2,6 +2,7 @@ package io.lograft.broker.app.config;
 
 import io.lograft.broker.controller.LeaderReturnSettings;
 import io.lograft.broker.group.GroupSettings;
+import io.lograft.broker.group.MigrationPolicy;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.LogConfig;
@@ -239,7 +240,9 @@ final class ConfigAssembly {
                         .toMillis(),
                 values.value(SettingTable.MESSAGE_BYTES_MAX),
                 values.value(SettingTable.CONSUMER_SESSION),
-                standard.migration());
+                values.value(SettingTable.CONSUMER_HEARTBEAT),
+                MigrationPolicy.valueOf(
+                        values.value(SettingTable.CONSUMER_MIGRATION).toUpperCase(Locale.ROOT)));
         return new GroupConfig(
                 settings,
                 values.value(SettingTable.OFFSETS_PARTITIONS),

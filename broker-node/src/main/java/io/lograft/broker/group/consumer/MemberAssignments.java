@@ -7,6 +7,7 @@ import io.lograft.broker.group.GroupRecord.ConsumerMember;
 import io.lograft.broker.group.GroupRecord.ConsumerMemberState;
 import io.lograft.broker.group.GroupRecord.Holdings;
 import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.group.Timeouts;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -24,7 +25,6 @@ import java.util.function.Predicate;
  * their heartbeat, or at once while one waits for its answer.
  */
 final class MemberAssignments {
-    private static final int HEARTBEATS_PER_SESSION = 3;
     private static final int HEARTBEAT_MS_MAX = 3_000;
 
     private final String groupId;
@@ -234,12 +234,12 @@ final class MemberAssignments {
     }
 
     static int heartbeatIntervalMs(Member member) {
-        return Math.min(HEARTBEAT_MS_MAX, member.state().timeouts().sessionMs() / HEARTBEATS_PER_SESSION);
+        return Math.min(HEARTBEAT_MS_MAX, member.state().timeouts().sessionMs() / Timeouts.HEARTBEATS_PER_SESSION);
     }
 
     /** How long an answer may wait, so that the member's next heartbeat comes well within its session. */
     static long longestWaitMs(Member member) {
-        return member.state().timeouts().sessionMs() / HEARTBEATS_PER_SESSION;
+        return member.state().timeouts().sessionMs() / Timeouts.HEARTBEATS_PER_SESSION;
     }
 
     private void advance(ConsumerMemberState declared, Optional<ConsumerMemberState> before, Change change) {
