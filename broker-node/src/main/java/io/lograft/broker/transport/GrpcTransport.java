@@ -1,5 +1,6 @@
 package io.lograft.broker.transport;
 
+import io.lograft.client.transport.HostChannels;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
@@ -132,7 +133,7 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
      */
     @Override
     public ManagedChannel channel(String host, int port) {
-        return dialling.apply(Http2Tuning.applyTo(NettyChannelBuilder.forAddress(host, port), sockets))
+        return dialling.apply(Http2Tuning.applyTo(HostChannels.to(host, port), sockets))
                 .eventLoopGroup(eventLoops)
                 .withOption(ChannelOption.ALLOCATOR, BUFFERS)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)

@@ -9,7 +9,7 @@ public record ServerAddress(String host, int port) {
     private static final int DEFAULT_PORT = 7400;
 
     public ServerAddress {
-        if (host.isBlank() || port < 1 || port > 65_535) {
+        if (!host.matches("[\\w.:%\\[\\]-]+") || port < 1 || port > 65_535) {
             throw new IllegalArgumentException("'" + host + ":" + port + "' is not HOST:PORT");
         }
     }

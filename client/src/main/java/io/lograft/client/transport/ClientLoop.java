@@ -1,7 +1,6 @@
 package io.lograft.client.transport;
 
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import io.lograft.client.core.Failure;
 import io.lograft.client.core.ServerAddress;
 import io.lograft.model.ErrorCode;
@@ -97,7 +96,7 @@ public final class ClientLoop implements AutoCloseable {
 
     ManagedChannel channel(ServerAddress address, int connectTimeoutMs, ChannelSecurity security) {
         return security.applyTo(
-                        Http2Tuning.applyTo(NettyChannelBuilder.forAddress(address.host(), address.port()), sockets))
+                        Http2Tuning.applyTo(HostChannels.to(address.host(), address.port()), sockets))
                 .eventLoopGroup(group)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMs)
                 .directExecutor()

@@ -109,6 +109,7 @@ final class QuorumProperties {
     }
 
     private static void transport(RaftProperties properties, QuorumConfig config) {
+        VoterNames.register();
         GrpcConfigKeys.Server.setHost(properties, config.bindHost());
         GrpcConfigKeys.Server.setPort(properties, config.self().raftPort());
         GrpcConfigKeys.Server.setHeartbeatChannel(properties, true);
