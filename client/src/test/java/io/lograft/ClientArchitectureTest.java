@@ -183,7 +183,6 @@ final class ClientArchitectureTest {
                     "com.google.gson.stream",
                     "java..");
 
-    /** They go by way of the commands, and know nothing of the protocol that they are named after. */
     @ArchTest
     static final ArchRule TOOLS_OF_KAFKA_STAND_ON_THE_COMMANDS = classes()
             .that()
@@ -191,7 +190,24 @@ final class ClientArchitectureTest {
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
-                    "io.lograft.cli", "io.lograft.cli.kafka", "io.lograft.cli.security", "com.google.gson", "java..");
+                    "io.lograft.cli",
+                    "io.lograft.cli.kafka",
+                    "io.lograft.cli.security",
+                    "io.lograft.client",
+                    "io.lograft.client.group",
+                    "io.lograft.model",
+                    "org.apache.kafka..",
+                    "com.google.gson",
+                    "javax.net.ssl",
+                    "java..");
+
+    @ArchTest
+    static final ArchRule KAFKAS_LIBRARY_IS_OPTIONAL = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.lograft.cli.kafka")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("org.apache.kafka..");
 
     @ArchTest
     static final ArchRule KAFKA_FILES_KNOW_NO_CLUSTER = classes()

@@ -17,6 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
  * The global options and the streams of a command.
  *
  * @param bootstrap brokers to ask first, {@code HOST:PORT,…}
+ * @param given credentials that count instead of those in {@code security}
  * @param environment the process's environment variables
  * @param format how to print
  * @param out results
@@ -26,6 +27,7 @@ import picocli.CommandLine.Model.CommandSpec;
 public record CliContext(
         String bootstrap,
         Optional<Path> security,
+        Optional<Credentials> given,
         Map<String, String> environment,
         OutputFormat format,
         ResultStream out,
@@ -41,21 +43,26 @@ public record CliContext(
 
     /** Connects to the cluster; throws CliFailure with USAGE for addresses that are none. The caller closes it. */
     public Lograft connect() {
+        return connect(bootstrap, credentials());
+    }
+
+    /** The same without a context. */
+    public static Lograft connect(String bootstrap, Credentials credentials) {
         return Lograft.connect(
-                options().withRequestTimeout(REQUEST_TIMEOUT).withConnectTimeout(CONNECT_TIMEOUT), credentials());
+                options(bootstrap).withRequestTimeout(REQUEST_TIMEOUT).withConnectTimeout(CONNECT_TIMEOUT), credentials);
     }
 
     /** The same with the SDK's own timeouts, for runs that measure what applications get. */
     public Lograft connectWithSdkTimeouts() {
-        return Lograft.connect(options(), credentials());
+        return Lograft.connect(options(bootstrap), credentials());
     }
 
     /** By {@code --security}. */
     public Credentials credentials() {
-        return security.map(Credentials::of).orElseGet(Credentials::none);
+        return given.or(() -> security.map(Credentials::of)).orElseGet(Credentials::none);
     }
 
-    private LograftOptions options() {
+    private static LograftOptions options(String bootstrap) {
         try {
             return LograftOptions.of(bootstrap);
         } catch (IllegalArgumentException e) {

@@ -85,6 +85,7 @@ public final class Main implements Callable<Integer> {
     private final ResultStream out;
     private final PrintStream err;
     private final GracefulExit end;
+    private Optional<Credentials> credentials = Optional.empty();
 
     Main(Map<String, String> environment, ResultStream out, PrintStream err, GracefulExit end) {
         this.environment = environment;
@@ -122,6 +123,16 @@ public final class Main implements Callable<Integer> {
     /** Runs one command line and returns its exit status; never exits the JVM. */
     public static int run(String[] args, Map<String, String> environment, OutputStream out, PrintStream err) {
         return run(args, environment, ResultStream.to(out), err);
+    }
+
+    /** The same with credentials that count instead of a directory's. */
+    public static int run(
+            String[] args, Map<String, String> environment, Credentials credentials, OutputStream out, PrintStream err) {
+        try (GracefulExit end = new GracefulExit()) {
+            Main main = new Main(environment, ResultStream.to(out), new TextStream(err), end);
+            main.credentials = Optional.of(credentials);
+            return main.execute(args);
+        }
     }
 
     private static int run(String[] args, Map<String, String> environment, ResultStream out, PrintStream err) {
@@ -203,14 +214,20 @@ public final class Main implements Callable<Integer> {
         };
     }
 
-    CliContext context() {
+    /** The brokers of a command line that names none. */
+    public static String usualBootstrap(Map<String, String> environment) {
         // A variable that is empty is one that was not set: compose files pass on ${NAME:-} so.
         String usual = environment.getOrDefault("LOGRAFT_BOOTSTRAP", "");
-        String address = bootstrap != null ? bootstrap : usual.isBlank() ? "localhost:7400" : usual;
+        return usual.isBlank() ? "localhost:7400" : usual;
+    }
+
+    CliContext context() {
+        String address = bootstrap != null ? bootstrap : usualBootstrap(environment);
         String files = security != null ? security : environment.getOrDefault(Credentials.VARIABLE, "");
         return new CliContext(
                 address,
                 files.isBlank() ? Optional.empty() : Optional.of(Path.of(files)),
+                credentials,
                 environment,
                 format,
                 out,

@@ -2,6 +2,8 @@ package io.lograft.client;
 
 import static io.lograft.client.AdminCalls.join;
 
+import io.lograft.proto.v1.DescribeClusterRequest;
+import io.lograft.proto.v1.MetadataServiceGrpc;
 import io.lograft.client.group.Groups;
 import io.lograft.client.reassign.ReassignmentCalls;
 import io.lograft.client.reassign.ReassignmentOptions;
@@ -402,5 +404,16 @@ public final class Admin {
             throw new LograftException(reply.failure().code(), reply.failure().message());
         }
         return reply.answer();
+    }
+
+    /** The addresses for Kafka's clients, as {@code HOST:PORT}, of all live brokers; none from a broker before 0.3. */
+    public List<String> kafkaAddresses() {
+        return calls
+                .ask(MetadataServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance())
+                .getBrokersList()
+                .stream()
+                .filter(broker -> !broker.getFenced())
+                .flatMap(broker -> broker.getKafkaAddressesList().stream())
+                .toList();
     }
 }

@@ -1,5 +1,8 @@
 package io.lograft.client;
 
+import io.lograft.client.tls.ClientTls;
+import io.lograft.client.tls.KeyStores;
+import java.security.KeyStore;
 import io.lograft.client.tls.SecretFile;
 import io.lograft.client.tls.TlsFiles;
 import io.lograft.client.transport.ChannelSecurity;
@@ -29,11 +32,11 @@ public final class Credentials {
     /** The variable of the environment that names the directory, for clients that are given no credentials. */
     public static final String VARIABLE = "LOGRAFT_SECURITY";
 
-    private final Optional<TlsFiles> files;
+    private final Optional<ClientTls> tls;
     private final Map<String, Supplier<String>> headers;
 
-    private Credentials(Optional<TlsFiles> files, Map<String, Supplier<String>> headers) {
-        this.files = files;
+    private Credentials(Optional<ClientTls> tls, Map<String, Supplier<String>> headers) {
+        this.tls = tls;
         this.headers = Map.copyOf(headers);
     }
 
@@ -61,19 +64,59 @@ public final class Credentials {
                 throw new IOException(
                         directory + " is no directory with a client's files, such as \"lograft security init\" makes");
             }
-            Credentials tls = new Credentials(Optional.of(new TlsFiles(directory, content -> {})), Map.of());
+            Credentials trusting = new Credentials(Optional.of(ClientTls.of(new TlsFiles(directory, content -> {}))), Map.of());
             if (Files.exists(directory.resolve(SecretFile.TOKEN))) {
-                return tls.withToken(new SecretFile(directory.resolve(SecretFile.TOKEN)));
+                return trusting.withToken(new SecretFile(directory.resolve(SecretFile.TOKEN)));
             }
             if (Files.exists(directory.resolve(SecretFile.PASSWORD))) {
-                return tls.withBasic(
+                return trusting.withBasic(
                         new SecretFile(directory.resolve(SecretFile.USER)).get(),
                         new SecretFile(directory.resolve(SecretFile.PASSWORD)));
             }
-            return tls;
+            return trusting;
         } catch (IOException unusable) {
             throw new LograftException(ErrorCode.INVALID_CONFIG, unusable.getMessage());
         }
+    }
+
+    /**
+     * TLS that trusts the certificates of a key store, such as a JKS or PKCS#12 file that was loaded.
+     *
+     * @param trustStore null for the authorities that the JVM trusts
+     * @throws LograftException with INVALID_CONFIG if it has no certificate
+     */
+    public static Credentials trusting(KeyStore trustStore) {
+        try {
+            TlsFiles.Content content = KeyStores.trusting(trustStore);
+            return new Credentials(Optional.of(new ClientTls(() -> content, true)), Map.of());
+        } catch (IOException unusable) {
+            throw new LograftException(ErrorCode.INVALID_CONFIG, unusable.getMessage());
+        }
+    }
+
+    /**
+     * Signs in by the first private key of a key store, and its certificate. Throws IllegalStateException without TLS.
+     *
+     * @throws LograftException with INVALID_CONFIG if there is no such key, or the password is wrong
+     */
+    public Credentials withKey(KeyStore keyStore, char[] keyPassword) {
+        try {
+            return new Credentials(Optional.of(neededTls().showing(KeyStores.own(keyStore, keyPassword))), headers);
+        } catch (IOException unusable) {
+            throw new LograftException(ErrorCode.INVALID_CONFIG, unusable.getMessage());
+        }
+    }
+
+    /**
+     * Accepts a trusted certificate that does not name the broker's host. Any holder of a server certificate of these
+     * authorities can then pose as a broker. Throws IllegalStateException without TLS.
+     */
+    public Credentials withoutHostCheck() {
+        return new Credentials(Optional.of(new ClientTls(neededTls().content(), false)), headers);
+    }
+
+    private ClientTls neededTls() {
+        return tls.orElseThrow(() -> new IllegalStateException("this needs TLS: begin with Credentials.trusting(store)"));
     }
 
     /** Signs in by password, which counts before a certificate. Throws IllegalStateException without TLS. */
@@ -109,7 +152,7 @@ public final class Credentials {
     }
 
     private Credentials withSecret(Supplier<String> authorization) {
-        if (files.isEmpty()) {
+        if (tls.isEmpty()) {
             throw new IllegalStateException("passwords and tokens need TLS: begin with Credentials.of(directory)");
         }
         return with(CallHeaders.AUTHORIZATION.name(), authorization);
@@ -118,10 +161,10 @@ public final class Credentials {
     private Credentials with(String name, Supplier<String> value) {
         Map<String, Supplier<String>> more = new HashMap<>(headers);
         more.put(name, value);
-        return new Credentials(files, more);
+        return new Credentials(tls, more);
     }
 
     ChannelSecurity forChannels() {
-        return new ChannelSecurity(files, headers);
+        return new ChannelSecurity(tls, headers);
     }
 }

@@ -1,5 +1,6 @@
 package io.lograft.broker.app;
 
+import io.lograft.cli.kafka.KafkaTools;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.PatternLayout;
@@ -51,6 +52,10 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
             "org.apache.ratis.grpc.GrpcUtil",
             "org.apache.ratis.server.RaftServer$Division");
 
+    /** On a machine with loopback only these warn of a missing hardware address, which Netty uses for ids alone. */
+    private static final List<String> HARDWARE_ADDRESS = List.of(
+            "io.netty.util.internal.MacAddressUtil", "org.apache.ratis.thirdparty.io.netty.util.internal.MacAddressUtil");
+
     /** Says that this process is a broker; to be called before anything logs. */
     static void forBroker() {
         System.setProperty(BROKER_PROPERTY, "true");
@@ -81,6 +86,10 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         root.addAppender(console);
         QUIET.forEach(name -> context.getLogger(name).setLevel(Level.WARN));
         SILENT.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
+        HARDWARE_ADDRESS.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
+        if (Boolean.getBoolean(KafkaTools.PROCESS_PROPERTY)) {
+            context.getLogger("org.apache.kafka").setLevel(Level.OFF);
+        }
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 

@@ -9,8 +9,6 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -25,6 +23,8 @@ final class ConsoleFormat {
             "print.key",
             "print.offset",
             "print.partition",
+            "print.delivery",
+            "print.epoch",
             "print.headers",
             "print.value",
             "key.separator",
@@ -52,7 +52,7 @@ final class ConsoleFormat {
 
         /** By the name of Kafka's class, with or without its package. */
         private static Reading of(String deserializer) {
-            String name = deserializer.substring(deserializer.lastIndexOf('.') + 1);
+            String name = deserializer.substring(deserializer.lastIndexOf('.') + 1).strip();
             return switch (name) {
                 case "StringDeserializer" -> STRING;
                 case "ByteArrayDeserializer", "BytesDeserializer", "ByteBufferDeserializer" -> BYTES;
@@ -93,21 +93,23 @@ final class ConsoleFormat {
         }
     }
 
-    /** Takes {@code name=value} of each; throws {@link WrongToolUsageException} for a name that means nothing. */
-    ConsoleFormat(List<String> settings) {
-        properties = new LinkedHashMap<>();
-        for (String setting : settings) {
-            int equals = setting.indexOf('=');
-            String name = equals < 0 ? setting : setting.substring(0, equals);
+    /** Throws {@link WrongToolUsageException} for a name that means nothing. */
+    ConsoleFormat(Map<String, String> properties) {
+        this.properties = Map.copyOf(properties);
+        for (String name : properties.keySet()) {
             if (!KNOWN.contains(name)) {
                 throw new WrongToolUsageException("property " + name + " is not known; there are "
                         + String.join(", ", KNOWN.stream().sorted().toList()));
             }
-            properties.put(name, equals < 0 ? "" : setting.substring(equals + 1));
         }
         key = Reading.of(properties.getOrDefault("key.deserializer", "StringDeserializer"));
         value = Reading.of(properties.getOrDefault("value.deserializer", "StringDeserializer"));
         header = Reading.of(properties.getOrDefault("headers.deserializer", "StringDeserializer"));
+    }
+
+    /** True if it prints fields that only {@code consume --details} gives. */
+    boolean needsDetails() {
+        return isAsked("print.timestamp", false) || isAsked("print.epoch", false);
     }
 
     /** The text of a record that {@code consume --output json} has printed. */
@@ -115,13 +117,19 @@ final class ConsoleFormat {
         JsonObject record = JsonParser.parseString(json).getAsJsonObject();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         if (isAsked("print.timestamp", false)) {
-            add(out, utf8("CreateTime:" + record.get("timestampMs").getAsLong()));
+            add(out, utf8(record.get("timestampType").getAsString() + ":" + record.get("timestampMs").getAsLong()));
         }
         if (isAsked("print.partition", false)) {
             add(out, utf8("Partition:" + record.get("partition").getAsInt()));
         }
         if (isAsked("print.offset", false)) {
             add(out, utf8("Offset:" + record.get("offset").getAsLong()));
+        }
+        if (isAsked("print.delivery", false)) {
+            add(out, utf8("Delivery:NOT_PRESENT"));
+        }
+        if (isAsked("print.epoch", false)) {
+            add(out, utf8("Epoch:" + record.get("leaderEpoch").getAsInt()));
         }
         if (isAsked("print.headers", false)) {
             add(out, headers(record.getAsJsonArray("headers")));
@@ -142,7 +150,7 @@ final class ConsoleFormat {
     }
 
     private boolean isAsked(String property, boolean fallback) {
-        return Boolean.parseBoolean(properties.getOrDefault(property, Boolean.toString(fallback)));
+        return Boolean.parseBoolean(properties.getOrDefault(property, Boolean.toString(fallback)).strip());
     }
 
     private void add(ByteArrayOutputStream out, byte[] field) {

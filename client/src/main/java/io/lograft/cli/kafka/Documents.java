@@ -3,7 +3,6 @@ package io.lograft.cli.kafka;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** JSON of commands and files as the translations and shapes read it. */
+/** JSON of commands as the shapes read it. */
 final class Documents {
     private static final Pattern ESCAPE = Pattern.compile("\\\\(.)");
 
@@ -39,19 +38,6 @@ final class Documents {
     /** The objects in an array of an object. */
     static List<JsonObject> objects(JsonObject object, String name) {
         return objects(object.getAsJsonArray(name));
-    }
-
-    /** The array of this name in a file that a person has written. */
-    static JsonArray array(String file, String name) {
-        try {
-            JsonElement array = JsonParser.parseString(file).getAsJsonObject().get(name);
-            if (array != null && array.isJsonArray()) {
-                return array.getAsJsonArray();
-            }
-        } catch (JsonParseException | IllegalStateException notSo) {
-            throw new WrongToolUsageException("the file is no JSON object with \"" + name + "\"");
-        }
-        throw new WrongToolUsageException("the file has no \"" + name + "\"");
     }
 
     /** A text, or this where the field is null or missing. */

@@ -133,9 +133,11 @@ final class GroupShapes {
     }
 
     /** Lines that {@code --from-file} takes. */
-    static String exported(String json) {
-        return Documents.objects(Documents.objects(json).get(0), "partitions").stream()
-                .map(partition -> partition.get("topic").getAsString() + ","
+    static String exported(String json, boolean isWithGroup) {
+        JsonObject answer = Documents.objects(json).get(0);
+        String group = isWithGroup ? ResetFile.quoted(answer.get("group").getAsString()) + "," : "";
+        return Documents.objects(answer, "partitions").stream()
+                .map(partition -> group + partition.get("topic").getAsString() + ","
                         + partition.get("partition").getAsString() + ","
                         + partition.get("after").getAsString() + "\n")
                 .collect(Collectors.joining());

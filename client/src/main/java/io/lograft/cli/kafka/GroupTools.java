@@ -4,12 +4,10 @@ import static io.lograft.cli.kafka.Translation.step;
 
 import io.lograft.cli.kafka.Translation.Shape;
 import io.lograft.cli.kafka.Translation.Step;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,103 +15,159 @@ import java.util.stream.Stream;
 /** {@code kafka-consumer-groups.sh}. Pure. */
 final class GroupTools {
     private static final ToolSyntax GROUPS = new ToolSyntax("kafka-consumer-groups.sh")
-            .flags("list", "describe", "delete", "reset-offsets")
+            .flags("list", "describe", "delete", "reset-offsets", "delete-offsets")
             .flags("all-groups", "members", "offsets", "verbose", "all-topics", "dry-run", "execute", "export")
             .flags("to-earliest", "to-latest", "to-current")
             .optionalValues("state")
             .values("group", "topic", "to-offset", "to-datetime", "by-duration", "shift-by", "from-file")
-            .passedOver("commands end by themselves where nobody answers", "timeout")
-            .refused(
-                    "single offsets are not deleted here; --reset-offsets moves them, and --delete takes the whole group",
-                    "delete-offsets")
+            .ignored("commands end by themselves if no broker answers", "timeout")
             .refused("\"lograft group list\" shows the kinds of groups", "type")
             .refused("patterns belong to consumers here", "validate-regex");
 
-    /** Options of Kafka that have the same value here. */
-    private static final Set<String> SAME = Set.of("to-offset", "to-datetime", "by-duration", "shift-by");
+    private static final String[] TARGETS = {
+        "to-earliest", "to-latest", "to-current", "to-offset", "to-datetime", "by-duration", "shift-by", "from-file"
+    };
 
     private GroupTools() {}
 
     static Translation groups(List<String> arguments, ToolLookups surroundings) {
-        ToolLine line = GROUPS.parse(arguments);
-        return switch (line.action("list", "describe", "delete", "reset-offsets")) {
-            case "list" -> {
-                Optional<Set<String>> states = line.last("state").map(GroupTools::states);
-                yield Translation.of(
-                        line,
-                        step(
-                                line.command("group", "list"),
-                                json -> GroupShapes.names(json, line.has("state"), states.orElse(Set.of()))));
-            }
-            case "describe" -> {
-                UnaryOperator<String> shape = line.has("state")
-                        ? GroupShapes::state
-                        : line.has("members")
-                                ? json -> GroupShapes.members(json, line.has("verbose"))
-                                : GroupShapes::offsets;
-                yield each(
-                        line,
-                        surroundings,
-                        group -> step(line.command("group", "describe", group), shape, GroupShapes::idle));
-            }
-            case "delete" ->
-                each(
-                        line,
-                        surroundings,
-                        group -> step(
-                                line.command("group", "delete", group),
-                                new Shape.Whole(output ->
-                                        "Deletion of requested consumer groups ('" + group + "') was successful.\n")));
-            default -> {
-                UnaryOperator<String> shape = line.has("export") ? GroupShapes::exported : GroupShapes::moved;
-                yield each(line, surroundings, group -> reset(line, group, surroundings, shape));
-            }
+        ToolLine line = GROUPS.parse(arguments, surroundings);
+        line.atMostOne("group", "all-groups");
+        return switch (line.action("list", "describe", "delete", "reset-offsets", "delete-offsets")) {
+            case "list" -> list(line);
+            case "describe" -> describe(line, surroundings);
+            case "delete" -> delete(line, surroundings);
+            case "delete-offsets" -> deleteOffsets(line);
+            default -> reset(line, surroundings);
         };
     }
 
-    private static Set<String> states(String list) {
-        return Stream.of(list.split(",", -1))
+    private static Translation list(ToolLine line) {
+        line.only("list", "state", "all-groups", "verbose");
+        Set<String> states = line.all("state").stream()
+                .flatMap(list -> Stream.of(list.split(",", -1)))
                 .map(state -> state.strip().toLowerCase(Locale.ROOT))
                 .collect(Collectors.toSet());
+        return Translation.of(
+                line, step(line.command("group", "list"), json -> GroupShapes.names(json, line.has("state"), states)));
     }
 
-    private static Translation each(
-            ToolLine line, ToolLookups surroundings, java.util.function.Function<String, Step> step) {
-        List<String> groups = line.has("all-groups") ? surroundings.groups(line) : line.all("group");
-        if (groups.isEmpty() && !line.has("all-groups")) {
-            throw new WrongToolUsageException("kafka-consumer-groups.sh needs --group or --all-groups");
+    private static Translation describe(ToolLine line, ToolLookups surroundings) {
+        line.only("describe", "group", "all-groups", "all-topics", "state", "members", "offsets", "verbose");
+        line.atMostOne("state", "members", "offsets");
+        if (!line.all("state").isEmpty()) {
+            throw new WrongToolUsageException("--state takes a value only with --list");
         }
-        return new Translation(groups.stream().map(step).toList(), line.notes());
+        UnaryOperator<String> shape = line.has("state")
+                ? GroupShapes::state
+                : line.has("members") ? json -> GroupShapes.members(json, line.has("verbose")) : GroupShapes::offsets;
+        return each(
+                line,
+                named(line, surroundings),
+                group -> step(line.command("group", "describe", group), shape, GroupShapes::idle));
     }
 
-    private static Step reset(ToolLine line, String group, ToolLookups surroundings, UnaryOperator<String> shape) {
-        ToolLine.Command command = line.command("group", "reset-offsets", group)
-                .withIf(line.has("to-earliest"), "--to-earliest")
-                .withIf(line.has("to-latest"), "--to-latest")
-                .withIf(line.has("to-current"), "--shift-by", "0");
-        SAME.stream().sorted().forEach(name -> command.with("--" + name, line.last(name)));
-        line.last("from-file").ifPresent(file -> command.with("--to-offsets", offsets(surroundings.read(file))));
-        boolean isByFile = line.has("from-file");
-        return step(
-                command.with("--topic", isByFile ? List.of() : line.all("topic"))
-                        .withIf(line.has("all-topics") && !isByFile, "--all-topics")
-                        .with(line.has("execute") && !line.has("dry-run") ? "--execute" : "--dry-run"),
-                shape);
+    private static Translation delete(ToolLine line, ToolLookups surroundings) {
+        line.only("delete", "group", "all-groups", "all-topics", "execute");
+        return each(
+                line,
+                named(line, surroundings),
+                group -> step(
+                        line.command("group", "delete", group),
+                        new Shape.Whole(
+                                output -> "Deletion of requested consumer groups ('" + group + "') was successful.\n")));
     }
 
-    /** Lines {@code topic,partition,offset}, as {@code --export} prints them, in one word. */
-    private static String offsets(String file) {
-        Map<String, String> offsets = new LinkedHashMap<>();
-        file.lines().map(String::strip).filter(line -> !line.isEmpty()).forEach(line -> {
-            String[] parts = line.replace("\"", "").split(",", -1);
-            if (parts.length != 3) {
-                throw new WrongToolUsageException(
-                        "--from-file has a line '" + line + "', which is not like orders,0,4");
-            }
-            offsets.put(parts[0].strip() + ":" + parts[1].strip(), parts[2].strip());
-        });
-        return offsets.entrySet().stream()
-                .map(offset -> offset.getKey() + "=" + offset.getValue())
+    private static Translation deleteOffsets(ToolLine line) {
+        line.only("delete-offsets", "group", "topic", "execute");
+        if (!line.has("topic")) {
+            throw new WrongToolUsageException("--delete-offsets needs --topic");
+        }
+        return Translation.by(line, new OffsetDeletion(line.needed("group"), line.all("topic")));
+    }
+
+    private static List<String> named(ToolLine line, ToolLookups surroundings) {
+        return line.action("group", "all-groups").equals("group") ? line.all("group") : surroundings.groups(line);
+    }
+
+    private static Translation each(ToolLine line, List<String> groups, Function<String, Step> step) {
+        return Translation.of(line, groups.stream().distinct().map(step).toList());
+    }
+
+    private static Translation reset(ToolLine line, ToolLookups surroundings) {
+        List.of("state", "members").forEach(name -> line.atMostOne("reset-offsets", name));
+        line.atMostOne("execute", "dry-run");
+        line.atMostOne("topic", "all-topics");
+        String target = line.action(TARGETS);
+        List<String> groups = named(line, surroundings);
+        if (target.equals("from-file")) {
+            return resetFromFile(line, groups, surroundings);
+        }
+        if (!line.has("topic") && !line.has("all-topics")) {
+            throw new WrongToolUsageException("--reset-offsets needs --topic or --all-topics");
+        }
+        String[] to = switch (target) {
+            case "to-earliest", "to-latest" -> new String[] {"--" + target};
+            case "to-current" -> new String[] {"--shift-by", "0"};
+            default -> new String[] {"--" + target, line.needed(target)};
+        };
+        return each(
+                line,
+                groups,
+                group -> move(
+                        line,
+                        line.command("group", "reset-offsets", group)
+                                .with(to)
+                                .with("--topic", line.all("topic"))
+                                .withIf(line.has("all-topics"), "--all-topics")));
+    }
+
+    /** Only the lines for the groups and topics of the command line count. */
+    private static Translation resetFromFile(ToolLine line, List<String> groups, ToolLookups surroundings) {
+        String file = line.needed("from-file");
+        List<ResetFile.Row> rows = ResetFile.read(file, surroundings.read(file), line.all("group")).stream()
+                .filter(row -> !line.has("topic") || line.all("topic").stream().anyMatch(topic -> names(topic, row)))
+                .toList();
+        Function<String, String> offsets = group -> rows.stream()
+                .filter(row -> row.group().equals(group))
+                .map(row -> row.topic() + ":" + row.partition() + "=" + row.offset())
                 .collect(Collectors.joining(","));
+        for (String group : line.all("group")) {
+            if (offsets.apply(group).isEmpty()) {
+                throw new WrongToolUsageException(
+                        file + " has no offset for group " + group + (line.has("topic") ? " in these topics" : ""));
+            }
+        }
+        List<String> missing = rows.stream()
+                .map(ResetFile.Row::group)
+                .filter(group -> line.has("all-groups") && !groups.contains(group))
+                .distinct()
+                .toList();
+        if (!missing.isEmpty()) {
+            line.notes().add("groups of " + file + " that do not exist are ignored; name them by --group: " + missing);
+        }
+        return each(
+                line,
+                groups.stream().filter(group -> !offsets.apply(group).isEmpty()).toList(),
+                group -> move(line, line.command("group", "reset-offsets", group, "--to-offsets", offsets.apply(group))));
+    }
+
+    /** The topic is like {@code orders} or {@code orders:0,3}. */
+    private static boolean names(String topic, ResetFile.Row row) {
+        String[] parts = topic.split(":", 2);
+        return parts[0].equals(row.topic())
+                && (parts.length == 1 || OffsetTool.numbers(parts[1]).contains(row.partition()));
+    }
+
+    private static Step move(ToolLine line, ToolLine.Command command) {
+        boolean isWithGroup = line.all("group").size() != 1;
+        UnaryOperator<String> shape =
+                line.has("export") ? json -> GroupShapes.exported(json, isWithGroup) : GroupShapes::moved;
+        return step(
+                command.with(line.has("execute") ? "--execute" : "--dry-run"),
+                shape,
+                json -> line.has("execute") || line.has("dry-run") || line.has("export")
+                        ? ""
+                        : "note: nothing was changed; --execute does that\n");
     }
 }

@@ -1,5 +1,19 @@
 package io.lograft.cli.kafka;
 
+import io.lograft.client.Admin;
+import io.lograft.client.Credentials;
+import io.lograft.client.LograftException;
+import io.lograft.client.TopicListing;
+import io.lograft.model.TextEncoding;
+import java.io.InputStream;
+import java.nio.charset.CharacterCodingException;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.UnknownServerException;
+import org.apache.kafka.common.protocol.Errors;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.FileTrouble;
 import io.lograft.cli.Main;
@@ -7,7 +21,6 @@ import io.lograft.cli.ResultStream;
 import io.lograft.cli.TextStream;
 import io.lograft.cli.kafka.Translation.Shape;
 import io.lograft.cli.kafka.Translation.Step;
-import io.lograft.cli.security.HolderFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -28,16 +41,23 @@ import java.util.function.BiFunction;
  * one line on standard error.
  */
 public final class KafkaTools {
+    /** True in the process of a tool, which reports each failure of Kafka's client itself. */
+    public static final String PROCESS_PROPERTY = "lograft.kafka.tool";
+
+    private static final int FILE_BYTES_MAX = 16 << 20;
     private static final int DONE = 0;
     private static final int FAILED = 1;
 
     private static final SortedMap<String, BiFunction<List<String>, ToolLookups, Translation>> TOOLS =
             new TreeMap<>(Map.ofEntries(
                     Map.entry("kafka-topics", TopicTools::topics),
-                    Map.entry("kafka-configs", TopicTools::configs),
-                    Map.entry("kafka-get-offsets", TopicTools::offsets),
-                    Map.entry("kafka-leader-election", TopicTools::elections),
-                    Map.entry("kafka-delete-records", TopicTools::deletions),
+                    Map.entry("kafka-configs", ConfigTool::configs),
+ Map.entry("kafka-acls", AclTool::acls),
+ Map.entry("kafka-cluster", ClusterTools::cluster),
+ Map.entry("kafka-broker-api-versions", ClusterTools::versions),
+                    Map.entry("kafka-get-offsets", OffsetTool::offsets),
+                    Map.entry("kafka-leader-election", PartitionTools::elections),
+                    Map.entry("kafka-delete-records", PartitionTools::deletions),
                     Map.entry("kafka-consumer-groups", GroupTools::groups),
                     Map.entry("kafka-reassign-partitions", ReplicaTools::reassign),
                     Map.entry("kafka-console-producer", RecordTools::produce),
@@ -69,12 +89,13 @@ public final class KafkaTools {
 
     /** The first argument is the name of the tool, as {@code kafka-topics.sh}. */
     public static void main(String[] args) {
+        System.setProperty(PROCESS_PROPERTY, "true");
         PrintStream err = new PrintStream(System.err, true, StandardCharsets.UTF_8);
         System.exit(run(Arrays.asList(args), System.getenv(), ResultStream.standard(), err));
     }
 
     /** Runs one command line and returns its exit status; never exits the JVM. */
-    static int run(List<String> args, Map<String, String> environment, ResultStream out, PrintStream err) {
+    public static int run(List<String> args, Map<String, String> environment, ResultStream out, PrintStream err) {
         String tool = args.get(0).replaceFirst("\\.sh$", "");
         return new KafkaTools(environment, out, new TextStream(err)).run(tool, args.subList(1, args.size()));
     }
@@ -104,17 +125,10 @@ public final class KafkaTools {
         }
         int status = DONE;
         try {
-            arguments.stream()
-                    .filter(word -> word.endsWith(HolderFiles.KAFKA_SETTINGS))
-                    .forEach(word -> checkUnchanged(Path.of(word.replaceFirst("^--[a-z.-]+=", ""))));
             Translation translation = translate(tool, arguments, new Lookups());
-            translation.notes().forEach(note -> err.println("note: " + note));
-            for (Step step : translation.steps()) {
-                status = Math.max(status, run(step));
-            }
+            translation.line().notes().forEach(note -> err.println("note: " + note));
+            status = run(translation);
             out.deliver();
-        } catch (FailedLookupException told) {
-            status = FAILED;
         } catch (WrongToolUsageException e) {
             if (e.isHelp()) {
                 out.print(e.getMessage() + "\n");
@@ -125,52 +139,75 @@ public final class KafkaTools {
         } catch (CliFailure e) {
             err.println("error: " + e.code() + ": " + e.getMessage());
             status = FAILED;
+        } catch (LograftException e) {
+            err.println("error: " + e.getMessage());
+            status = FAILED;
+        } catch (KafkaException e) {
+            err.println("error: " + describe(e));
+            status = FAILED;
         }
         err.flush();
         return status;
     }
 
-    private int run(Step step) {
+    /** A broker's refusal goes by the name of Kafka's error code; all else is about the client's settings. */
+    private static String describe(KafkaException failure) {
+        Errors error = Errors.forException(failure);
+        boolean isKnown = error != Errors.UNKNOWN_SERVER_ERROR || failure instanceof UnknownServerException;
+        String reasons = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                .map(cause -> cause instanceof NoSuchFileException ? "there is no such file" : cause.getMessage())
+                .filter(Objects::nonNull)
+                .distinct()
+                .limit(3)
+                .collect(Collectors.joining(": "));
+        return (isKnown ? error.name() : "INVALID_CONFIG") + ": " + reasons;
+    }
+
+    private int run(Translation translation) {
+        Credentials credentials;
+        try (ToolClients clients = new ToolClients(translation.line(), environment)) {
+            translation.work().run(clients, out);
+            if (translation.steps().isEmpty()) {
+                return DONE;
+            }
+            credentials = clients.credentials();
+        }
+        int status = DONE;
+        for (Step step : translation.steps()) {
+            status = Math.max(status, run(step, credentials));
+        }
+        return status;
+    }
+
+    private int run(Step step, Credentials credentials) {
         if (step.shape() instanceof Shape.Whole whole) {
-            return run(step, whole);
+            return run(step, whole, credentials);
         }
         if (step.shape() instanceof Shape.Records records) {
             RecordLinesOut lines = new RecordLinesOut(out, records.format());
-            int status = status(Main.run(words(step), environment, lines, err));
+            int status = status(Main.run(words(step), environment, credentials, lines, err));
             err.println("Processed a total of " + lines.count() + " messages");
             return status;
         }
-        return status(Main.run(words(step), environment, out, err));
+        return status(Main.run(words(step), environment, credentials, out, err));
     }
 
-    private int run(Step step, Shape.Whole shape) {
+    private int run(Step step, Shape.Whole shape, Credentials credentials) {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         ByteArrayOutputStream captured = new ByteArrayOutputStream();
-        PrintStream notes = step.areFailuresShown() ? new PrintStream(captured, true, StandardCharsets.UTF_8) : err;
-        int status = status(Main.run(words(step), environment, printed, notes));
+        PrintStream notes = step.isHarmless().isPresent() ? new PrintStream(captured, true, StandardCharsets.UTF_8) : err;
+        int status = status(Main.run(words(step), environment, credentials, printed, notes));
         String output = Documents.withEscapedTexts(printed.toString(StandardCharsets.UTF_8));
         boolean isShown = !output.isEmpty() || status == DONE;
         if (isShown) {
             out.print(shape.print().apply(output));
             err.print(shape.aside().apply(output));
-        } else {
-            err.print(captured.toString(StandardCharsets.UTF_8));
         }
-        return isShown && step.areFailuresShown() ? DONE : status;
-    }
-
-    /** The files beside it are used in its place, so any edit of it would be passed over. */
-    private static void checkUnchanged(Path settings) {
-        try {
-            if (!Files.readString(settings)
-                    .equals(HolderFiles.in(settings.toAbsolutePath().getParent())
-                            .kafkaSettings())) {
-                throw new IOException("it was changed");
-            }
-        } catch (IOException other) {
-            throw new WrongToolUsageException(
-                    settings + " is taken only as and where \"lograft security\" wrote it: " + FileTrouble.text(other));
+        if (status == DONE || (isShown && step.isHarmless().filter(test -> test.test(output)).isPresent())) {
+            return DONE;
         }
+        err.print(captured.toString(StandardCharsets.UTF_8));
+        return FAILED;
     }
 
     private static String[] words(Step step) {
@@ -182,43 +219,45 @@ public final class KafkaTools {
         return ofCommand == DONE ? DONE : FAILED;
     }
 
-    /** The look-up failed, and its command has printed the reason. */
-    private static final class FailedLookupException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-    }
-
     /** Asks the cluster, and reads files. */
     private final class Lookups implements ToolLookups {
         @Override
         public List<String> topics(ToolLine line) {
-            return names(line.command("topic", "list"), "name");
+            return names(line, admin -> admin.listTopics().stream().map(TopicListing::name));
         }
 
         @Override
         public List<String> groups(ToolLine line) {
-            return names(line.command("group", "list"), "group");
+            return names(line, admin -> admin.groups().list().stream().map(group -> group.groupId()));
         }
 
-        private List<String> names(ToolLine.Command command, String field) {
-            ByteArrayOutputStream printed = new ByteArrayOutputStream();
-            String[] words = command.with("--output", "json").words().toArray(String[]::new);
-            if (Main.run(words, environment, printed, err) != DONE) {
-                throw new FailedLookupException();
+        private List<String> names(ToolLine line, Function<Admin, Stream<String>> question) {
+            try (ToolClients clients = new ToolClients(line, environment)) {
+                return question.apply(clients.lograft().admin()).sorted().toList();
             }
-            return Documents.objects(printed.toString(StandardCharsets.UTF_8)).stream()
-                    .map(object -> object.get(field).getAsString())
-                    .sorted()
-                    .toList();
         }
 
         @Override
         public String read(String file) {
-            try {
-                return Files.readString(Path.of(file));
+            try (InputStream in = Files.newInputStream(Path.of(file))) {
+                byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
+                if (bytes.length > FILE_BYTES_MAX) {
+                    throw new WrongToolUsageException(file + " is larger than " + FILE_BYTES_MAX + " bytes");
+                }
+                return text(bytes);
             } catch (NoSuchFileException e) {
                 throw new WrongToolUsageException("there is no file " + file);
             } catch (IOException e) {
-                throw new WrongToolUsageException("file " + file + " cannot be read: " + e.getMessage());
+                throw new WrongToolUsageException("file " + file + " cannot be read: " + FileTrouble.text(e));
+            }
+        }
+
+        /** Kafka reads its properties files as ISO 8859-1. */
+        private static String text(byte[] bytes) {
+            try {
+                return TextEncoding.decode(bytes);
+            } catch (CharacterCodingException notUnicode) {
+                return new String(bytes, StandardCharsets.ISO_8859_1);
             }
         }
     }

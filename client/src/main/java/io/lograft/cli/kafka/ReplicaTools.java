@@ -13,20 +13,26 @@ final class ReplicaTools {
     private static final ToolSyntax REASSIGNMENT = new ToolSyntax("kafka-reassign-partitions.sh")
             .flags("generate", "execute", "verify", "cancel", "list")
             .values("topics-to-move-json-file", "reassignment-json-file", "broker-list", "throttle")
-            .passedOver("what is under way goes on beside it", "additional")
-            .passedOver("a limit ends with the move it was for", "preserve-throttles")
-            .passedOver("commands end by themselves where nobody answers", "timeout")
-            .passedOver("this plan does not look at racks; lograft cluster rebalance does", "disable-rack-aware")
+            .ignored("what is under way goes on beside it", "additional")
+            .ignored("a limit ends with the move it was for", "preserve-throttles")
+            .ignored("commands end by themselves where nobody answers", "timeout")
+            .ignored("this plan does not look at racks; lograft cluster rebalance does", "disable-rack-aware")
             .refused(
                     "replica.alter.log.dirs.io.max.bytes.per.second in the broker's file limits moves between directories",
                     "replica-alter-log-dirs-throttle")
-            .refused("give the address of a broker by --bootstrap-server", "bootstrap-controller");
+            .refused(ToolSyntax.NO_CONTROLLERS, "bootstrap-controller");
 
     private ReplicaTools() {}
 
     static Translation reassign(List<String> arguments, ToolLookups surroundings) {
-        ToolLine line = REASSIGNMENT.parse(arguments);
-        return switch (line.action("generate", "execute", "verify", "cancel", "list")) {
+        ToolLine line = REASSIGNMENT.parse(arguments, surroundings);
+        String action = line.action("generate", "execute", "verify", "cancel", "list");
+        switch (action) {
+            case "generate" -> line.only(action, "topics-to-move-json-file", "broker-list");
+            case "list" -> line.only(action);
+            default -> line.only(action, "reassignment-json-file", "throttle");
+        }
+        return switch (action) {
             case "generate" ->
                 Translation.of(
                         line,
@@ -41,7 +47,7 @@ final class ReplicaTools {
                         step(
                                 line.command("partition", "reassign", "execute")
                                         .with("--file", file(line))
-                                        .with("--throttle", line.last("throttle")),
+                                        .with("--throttle", line.one("throttle")),
                                 ReplicaTools::begun));
             case "verify" ->
                 Translation.of(
@@ -50,7 +56,7 @@ final class ReplicaTools {
                                         line.command("partition", "reassign", "status")
                                                 .with("--file", file(line)),
                                         ReplicaTools::verified)
-                                .withFailuresShown());
+                                .harmlessIf(status -> true));
             case "cancel" ->
                 Translation.of(
                         line,

@@ -1,6 +1,6 @@
 package io.lograft.cli.kafka;
 
-import io.lograft.cli.security.HolderFiles;
+import java.util.Set;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,11 +11,19 @@ import java.util.stream.Stream;
  * A command line of one of Kafka's tools, read.
  *
  * @param tool its name
- * @param options with the values of each, in order; none for one that was given without
+ * @param options with the values of each, in order; a flag has an empty one for each time that it was given
  * @param plain the words that belong to no option
- * @param notes for the user
+ * @param settings of Kafka's client, from a file and from options
+ * @param notes for the user; a translation adds its own
  */
-record ToolLine(String tool, Map<String, List<String>> options, List<String> plain, List<String> notes) {
+record ToolLine(
+        String tool,
+        Map<String, List<String>> options,
+        List<String> plain,
+        Map<String, String> settings,
+        List<String> notes) {
+    private static final Set<String> OF_EVERY_ACTION = Set.of("bootstrap-server", "zookeeper", "command-config");
+
     boolean has(String name) {
         return options.containsKey(name);
     }
@@ -27,14 +35,18 @@ record ToolLine(String tool, Map<String, List<String>> options, List<String> pla
                 .toList();
     }
 
-    /** The last one given for any of these names, which mean the same. */
-    Optional<String> last(String... names) {
-        return all(names).stream().reduce((former, later) -> later);
+    /** The value of an option that takes one. A second, other value is refused, since one of them would be ignored. */
+    Optional<String> one(String... names) {
+        List<String> values = all(names).stream().distinct().toList();
+        if (values.size() > 1) {
+            throw new WrongToolUsageException(tool + " takes --" + names[0] + " only once");
+        }
+        return values.stream().findFirst();
     }
 
     /** The same of one that has to be there. */
     String needed(String... names) {
-        return last(names).orElseThrow(() -> new WrongToolUsageException(tool + " needs --" + names[0]));
+        return one(names).orElseThrow(() -> new WrongToolUsageException(tool + " needs --" + names[0]));
     }
 
     /** The one of these that is given; each of them is something else to do. */
@@ -46,24 +58,34 @@ record ToolLine(String tool, Map<String, List<String>> options, List<String> pla
         return given.get(0);
     }
 
-    /** A command of ours, which asks the brokers that are named here. */
-    Command command(String... words) {
-        List<String> all = new ArrayList<>();
-        last("bootstrap-server").ifPresent(brokers -> all.addAll(List.of("--bootstrap", brokers)));
-        last("command-config", "producer.config", "consumer.config")
-                .ifPresent(file -> all.addAll(List.of("--security", directoryOf(file))));
-        all.addAll(List.of(words));
-        return new Command(all);
+    /** Refuses all options but these, which are those that the action heeds. */
+    void only(String action, String... heeded) {
+        for (String name : options.keySet()) {
+            if (!name.equals(action) && !OF_EVERY_ACTION.contains(name) && !List.of(heeded).contains(name)) {
+                throw new WrongToolUsageException(tool + " does not take --" + name + " with "
+                        + (has(action) ? "--" : "") + action);
+            }
+        }
     }
 
-    /** These tools speak gRPC, with the files that the settings for Kafka's clients were made from. */
-    private static String directoryOf(String file) {
-        if (!("/" + file).endsWith("/" + HolderFiles.KAFKA_SETTINGS)) {
-            throw new WrongToolUsageException(
-                    file + " is not read: of files with settings only the " + HolderFiles.KAFKA_SETTINGS
-                            + " of \"lograft security\" is taken; name other settings by options, such as --producer-property or --consumer-property");
+    /** Refuses a line with more than one of these. */
+    void atMostOne(String... names) {
+        List<String> given = Stream.of(names).filter(this::has).toList();
+        if (given.size() > 1) {
+            throw new WrongToolUsageException("--" + String.join(" and --", given) + " exclude each other");
         }
-        return file.substring(0, file.length() - HolderFiles.KAFKA_SETTINGS.length()) + ".";
+    }
+
+    /** The brokers, without the names of listeners that Kafka allows before them. */
+    Optional<String> bootstrap() {
+        return one("bootstrap-server")
+                .or(() -> Optional.ofNullable(settings.get("bootstrap.servers")))
+                .map(brokers -> brokers.replaceAll("[\\w-]+://", "").strip());
+    }
+
+    /** A command of ours, which asks the brokers that are named here. */
+    Command command(String... words) {
+        return new Command(new ArrayList<>()).with("--bootstrap", bootstrap()).with(words);
     }
 
     /** A command line that grows. */

@@ -10,10 +10,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The options of one tool, and how its users may write them: {@code --name value}, {@code --name=value}, and any
- * beginning of a name that no other one has. Pure; made once, and not changed afterwards.
+ * The options of one tool, and how its users may write them: {@code --name value}, {@code --name=value}, with one dash,
+ * and any beginning of a name that no other one has. Pure; made once, and not changed afterwards.
  */
 final class ToolSyntax {
+    static final String NO_CONTROLLERS = "give the address of a broker by --bootstrap-server";
+
     private enum Kind {
         FLAG,
         VALUE,
@@ -24,7 +26,7 @@ final class ToolSyntax {
     /**
      * One option.
      *
-     * @param why what to do instead, for one that is refused; why nothing is to be done, for one that is passed over;
+     * @param why what to do instead, for one that is refused; why nothing is to be done, for one that is ignored;
      *     else null
      */
     private record Option(Kind kind, boolean isRefused, String why) {}
@@ -32,6 +34,8 @@ final class ToolSyntax {
     private final String tool;
     private final SortedMap<String, Option> options = new TreeMap<>();
     private final Map<String, String> otherNames = new HashMap<>();
+    private boolean takesWords;
+    private String wordsOption;
 
     /** Knows the options that all tools have. */
     ToolSyntax(String tool) {
@@ -53,13 +57,25 @@ final class ToolSyntax {
     }
 
     /** Adds options that have no meaning here, and nothing is lost without them. */
-    ToolSyntax passedOver(String why, String... names) {
+    ToolSyntax ignored(String why, String... names) {
         return add(new Option(Kind.OPTIONAL_VALUE, false, why), names);
     }
 
     /** Adds options that have no equivalent here, and must not be ignored. */
     ToolSyntax refused(String instead, String... names) {
         return add(new Option(Kind.OPTIONAL_VALUE, true, instead), names);
+    }
+
+    /** The tool has a subcommand, which belongs to no option. */
+    ToolSyntax withSubcommand() {
+        takesWords = true;
+        return this;
+    }
+
+    /** Words that belong to no option are further values of this one. */
+    ToolSyntax manyValues(String name) {
+        wordsOption = name;
+        return values(name);
     }
 
     /** Another name of an option, mostly a former one. */
@@ -76,18 +92,18 @@ final class ToolSyntax {
     /**
      * Reads a command line; throws {@link WrongToolUsageException}, with one line for a person, for an unknown option.
      */
-    ToolLine parse(List<String> arguments) {
+    ToolLine parse(List<String> arguments, ToolLookups surroundings) {
         Map<String, List<String>> values = new LinkedHashMap<>();
         List<String> plain = new ArrayList<>();
-        Map<String, List<String>> passedOver = new LinkedHashMap<>();
+        Map<String, List<String>> ignored = new LinkedHashMap<>();
         for (int i = 0; i < arguments.size(); i++) {
             String argument = arguments.get(i);
-            if (!argument.startsWith("--") || argument.equals("--")) {
+            if (!isOption(argument)) {
                 plain.add(argument);
                 continue;
             }
-            int equals = argument.indexOf('=');
-            String name = find(equals < 0 ? argument.substring(2) : argument.substring(2, equals));
+            String[] parts = argument.replaceFirst("--?", "").split("=", 2);
+            String name = find(parts[0]);
             if (name.equals("help")) {
                 throw WrongToolUsageException.help(usage());
             }
@@ -97,8 +113,10 @@ final class ToolSyntax {
             }
             String next = i + 1 < arguments.size() ? arguments.get(i + 1) : null;
             String value = null;
-            if (equals >= 0) {
-                value = argument.substring(equals + 1);
+            if (parts.length > 1) {
+                value = parts[1];
+            } else if (option.kind() == Kind.FLAG && "true".equals(next)) {
+                i++;
             } else if (option.kind() == Kind.VALUE || (option.kind() == Kind.OPTIONAL_VALUE && isValue(next))) {
                 value = next;
                 i++;
@@ -106,8 +124,14 @@ final class ToolSyntax {
             if (value == null && option.kind() == Kind.VALUE) {
                 throw new WrongToolUsageException("--" + name + " needs a value");
             }
+            if (option.kind() == Kind.FLAG) {
+                if (value != null && !value.equals("true")) {
+                    throw new WrongToolUsageException("--" + name + " takes no value");
+                }
+                value = "";
+            }
             if (option.why() != null) {
-                passedOver
+                ignored
                         .computeIfAbsent(option.why(), why -> new ArrayList<>())
                         .add("--" + name);
             } else {
@@ -118,19 +142,31 @@ final class ToolSyntax {
                 }
             }
         }
-        List<String> notes = new ArrayList<>();
-        if (values.containsKey("zookeeper")) {
-            notes.add("--zookeeper is not needed: there is no ZooKeeper; "
-                    + (values.containsKey("bootstrap-server")
-                            ? "--bootstrap-server is asked"
-                            : "the broker of $LOGRAFT_BOOTSTRAP or localhost:7400 is asked instead"));
+        if (values.containsKey(wordsOption)) {
+            values.get(wordsOption).addAll(plain);
+        } else if (!takesWords && !plain.isEmpty()) {
+            throw new WrongToolUsageException("'" + plain.get(0) + "' belongs to no option of " + tool);
         }
-        passedOver.forEach((why, names) -> notes.add(String.join(", ", names) + " passed over: " + why));
-        return new ToolLine(tool, values, plain, List.copyOf(notes));
+        ToolLine line = new ToolLine(tool, values, plain, new TreeMap<>(), new ArrayList<>());
+        line.one("command-config").ifPresent(file -> line.settings().putAll(ToolSettings.ofFile(file, surroundings)));
+        line.settings().putAll(ToolSettings.ofWords(line.all("command-property")));
+        if (line.has("zookeeper")) {
+            line.notes()
+                    .add("--zookeeper is not needed: there is no ZooKeeper; "
+                            + (line.bootstrap().isPresent()
+                                    ? "--bootstrap-server is asked"
+                                    : "the broker of $LOGRAFT_BOOTSTRAP or localhost:7400 is asked instead"));
+        }
+        ignored.forEach((why, names) -> line.notes().add(String.join(", ", names) + " ignored: " + why));
+        return line;
+    }
+
+    private static boolean isOption(String word) {
+        return word.matches("(?s)--?[A-Za-z].*");
     }
 
     private static boolean isValue(String next) {
-        return next != null && !next.startsWith("--");
+        return next != null && !isOption(next);
     }
 
     /** The whole name of an option. */

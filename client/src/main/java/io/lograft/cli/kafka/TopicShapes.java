@@ -3,46 +3,44 @@ package io.lograft.cli.kafka;
 import static io.lograft.cli.kafka.Documents.list;
 import static io.lograft.cli.kafka.Documents.text;
 
+import java.util.Optional;
+import java.util.function.IntPredicate;
 import com.google.gson.JsonObject;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Prints the results of our topic commands as Kafka's tools do, which scripts read by awk. Pure. */
 final class TopicShapes {
+    private static final Map<String, Predicate<JsonObject>> CONDITIONS = Map.of(
+            "under-replicated-partitions",
+            partition -> inSync(partition) < partition.getAsJsonArray("replicas").size(),
+            "unavailable-partitions",
+            partition -> partition.get("leader").getAsInt() < 0,
+            "under-min-isr-partitions",
+            partition -> inSync(partition) < partition.get("min").getAsInt(),
+            "at-min-isr-partitions",
+            partition -> inSync(partition) == partition.get("min").getAsInt());
+
     /** Which topics and partitions {@code --describe} is asked for. */
-    record Choice(
-            boolean isWithTopics, boolean isWithPartitions, boolean isWithInternal, Predicate<JsonObject> partitions) {
+    record Choice(boolean isWithTopics, boolean isOverridesOnly, Predicate<JsonObject> partitions) {
         static Choice of(ToolLine line) {
-            boolean isSome = true;
-            Predicate<JsonObject> asked = partition -> false;
-            if (line.has("under-replicated-partitions")) {
-                asked = partition -> partition.getAsJsonArray("isr").size()
-                        < partition.getAsJsonArray("replicas").size();
-            } else if (line.has("unavailable-partitions")) {
-                asked = partition -> partition.get("leader").getAsInt() < 0;
-            } else if (line.has("under-min-isr-partitions")) {
-                asked = partition -> partition.getAsJsonArray("isr").size()
-                        < partition.get("min").getAsInt();
-            } else if (line.has("at-min-isr-partitions")) {
-                asked = partition -> partition.getAsJsonArray("isr").size()
-                        == partition.get("min").getAsInt();
-            } else {
-                isSome = false;
-            }
-            return new Choice(
-                    !isSome,
-                    !line.has("topics-with-overrides"),
-                    !line.has("exclude-internal"),
-                    isSome ? asked : partition -> true);
+            Optional<Predicate<JsonObject>> some = CONDITIONS.entrySet().stream()
+                    .filter(condition -> line.has(condition.getKey()))
+                    .map(Map.Entry::getValue)
+                    .reduce(Predicate::or);
+            return new Choice(some.isEmpty(), line.has("topics-with-overrides"), some.orElse(partition -> true));
         }
     }
 
     private TopicShapes() {}
+
+    private static int inSync(JsonObject partition) {
+        return partition.getAsJsonArray("isr").size();
+    }
 
     static String names(String json, Predicate<String> asked, boolean isWithInternal) {
         return Documents.objects(json).stream()
@@ -57,7 +55,7 @@ final class TopicShapes {
     static String description(String json, Choice choice) {
         StringBuilder out = new StringBuilder();
         for (JsonObject topic : Documents.objects(json)) {
-            if (topic.get("internal").getAsBoolean() && !choice.isWithInternal()) {
+            if (choice.isOverridesOnly() && configs(topic).isEmpty()) {
                 continue;
             }
             List<JsonObject> partitions = Documents.objects(topic, "partitions");
@@ -67,7 +65,7 @@ final class TopicShapes {
             int min = Integer.parseInt(text(topic.getAsJsonObject("configs"), "min.insync.replicas", "1"));
             for (JsonObject partition : partitions) {
                 partition.addProperty("min", min);
-                if (choice.isWithPartitions() && choice.partitions().test(partition)) {
+                if (!choice.isOverridesOnly() && choice.partitions().test(partition)) {
                     out.append(partition(topic.get("name").getAsString(), partition));
                 }
             }
@@ -83,11 +81,16 @@ final class TopicShapes {
                 + "\tReplicationFactor: "
                 + partitions.get(0).getAsJsonArray("replicas").size()
                 + "\tConfigs: "
-                + topic.getAsJsonObject("configs").entrySet().stream()
-                        .map(setting ->
-                                setting.getKey() + "=" + setting.getValue().getAsString())
-                        .collect(Collectors.joining(","))
+                + configs(topic)
                 + "\n";
+    }
+
+    /** Every topic has a flush mode. The usual one is left out, since scripts copy these settings to a Kafka. */
+    private static String configs(JsonObject topic) {
+        return topic.getAsJsonObject("configs").entrySet().stream()
+                .map(setting -> setting.getKey() + "=" + setting.getValue().getAsString())
+                .filter(setting -> !setting.equals("flush.mode=commit"))
+                .collect(Collectors.joining(","));
     }
 
     private static String partition(String topic, JsonObject partition) {
@@ -102,35 +105,20 @@ final class TopicShapes {
                 + "\n";
     }
 
-    static String settings(String json) {
-        StringBuilder out = new StringBuilder();
-        for (JsonObject topic : Documents.objects(json)) {
-            out.append("Dynamic configs for topic ")
-                    .append(topic.get("name").getAsString())
-                    .append(" are:\n");
-            topic.getAsJsonObject("configs").entrySet().forEach(setting -> {
-                String text = setting.getKey() + "=" + setting.getValue().getAsString();
-                out.append("  " + text + " sensitive=false synonyms={DYNAMIC_TOPIC_CONFIG:" + text + "}\n");
-            });
-        }
-        return out.toString();
-    }
-
     /**
      * {@code topic:partition:offset} lines.
      *
-     * @param asked partitions of each topic; none for all
+     * @param asked the partitions of each topic
      */
-    static String offsets(String json, Map<String, Set<Integer>> asked, boolean isStart) {
+    static String offsets(String json, Map<String, IntPredicate> asked, String field) {
         StringBuilder out = new StringBuilder();
         for (JsonObject topic : Documents.objects(json)) {
             String name = topic.get("name").getAsString();
-            Set<Integer> numbers = asked.getOrDefault(name, Set.of());
             for (JsonObject partition : Documents.objects(topic, "partitions")) {
                 int number = partition.get("partition").getAsInt();
-                if (numbers.isEmpty() || numbers.contains(number)) {
+                if (asked.get(name).test(number)) {
                     // Without a leader there is no offset, and Kafka leaves the field empty.
-                    String offset = text(partition, isStart ? "logStart" : "highWatermark", "");
+                    String offset = text(partition, field, "");
                     out.append(name + ":" + number + ":" + offset + "\n");
                 }
             }
@@ -147,6 +135,11 @@ final class TopicShapes {
                 topic, answer, partition -> text(partition, "error", "").equals("ELECTION_NOT_NEEDED"));
         return (held.isEmpty() ? "" : "Successfully completed leader election for partitions " + held + "\n")
                 + (needless.isEmpty() ? "" : "Valid replica already elected for partitions " + needless + "\n");
+    }
+
+    static boolean areElectionsHeldOrNeedless(String json) {
+        return Documents.objects(Documents.objects(json).get(0), "partitions").stream()
+                .allMatch(partition -> text(partition, "error", "ELECTION_NOT_NEEDED").equals("ELECTION_NOT_NEEDED"));
     }
 
     private static String partitions(String topic, JsonObject answer, Predicate<JsonObject> which) {

@@ -1,25 +1,36 @@
 package io.lograft.cli.kafka;
 
+import java.io.PrintStream;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * The Lograft commands that stand for a command line of one of Kafka's tools.
+ * What stands for a command line of one of Kafka's tools.
  *
- * @param steps run one after the other, until one fails
- * @param notes for the user
+ * @param work done first, by a client
+ * @param steps Lograft commands, run one after the other; one that fails stops no other
  */
-record Translation(List<Step> steps, List<String> notes) {
+record Translation(ToolLine line, Work work, List<Step> steps) {
+    /** Work that no command of ours does. */
+    interface Work {
+        Work NONE = (clients, out) -> {};
+
+        /** Prints as Kafka's tool does; throws {@link io.lograft.cli.CliFailure}, or what its clients throw. */
+        void run(ToolClients clients, PrintStream out);
+    }
+
     /**
      * One command of ours.
      *
      * @param command the words after {@code lograft}
      * @param shape turns its output into that of Kafka's tool
-     * @param areFailuresShown true where the output reports the problem, and Kafka's tool does not call it a failure
+     * @param isHarmless tells by the output of a command that failed whether Kafka's tool would call it a success
      */
-    record Step(List<String> command, Shape shape, boolean areFailuresShown) {
-        Step withFailuresShown() {
-            return new Step(command, shape, true);
+    record Step(List<String> command, Shape shape, Optional<Predicate<String>> isHarmless) {
+        Step harmlessIf(Predicate<String> output) {
+            return new Step(command, shape, Optional.of(output));
         }
     }
 
@@ -51,11 +62,19 @@ record Translation(List<Step> steps, List<String> notes) {
     }
 
     static Translation of(ToolLine line, Step... steps) {
-        return new Translation(List.of(steps), line.notes());
+        return of(line, List.of(steps));
+    }
+
+    static Translation of(ToolLine line, List<Step> steps) {
+        return new Translation(line, Work.NONE, steps);
+    }
+
+    static Translation by(ToolLine line, Work work) {
+        return new Translation(line, work, List.of());
     }
 
     static Step step(ToolLine.Command command, Shape shape) {
-        return new Step(List.copyOf(command.words()), shape, false);
+        return new Step(List.copyOf(command.words()), shape, Optional.empty());
     }
 
     /** A command whose JSON document is printed by this. */

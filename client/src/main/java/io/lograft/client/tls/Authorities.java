@@ -1,5 +1,6 @@
 package io.lograft.client.tls;
 
+import io.lograft.model.HostAlias;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -13,7 +14,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** The authorities of one file. The JDK decides whom they vouch for; this class words its refusals. Immutable. */
+/** The authorities of one file or trust store. The JDK decides whom they vouch for; this class words its refusals. Immutable. */
 public final class Authorities {
     /** The key exchange as the JDK names it for TLS 1.3. */
     private static final String ANY_EXCHANGE = "UNKNOWN";
@@ -22,7 +23,12 @@ public final class Authorities {
     private final X509ExtendedTrustManager judge;
 
     Authorities(Path file) throws IOException {
-        trusted = Pem.certificates(file);
+        this(Pem.certificates(file), file.toString());
+    }
+
+    /** The name is for messages. */
+    Authorities(List<X509Certificate> certificates, String name) throws IOException {
+        trusted = List.copyOf(certificates);
         try {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
@@ -33,7 +39,7 @@ public final class Authorities {
             factory.init(store);
             judge = (X509ExtendedTrustManager) factory.getTrustManagers()[0];
         } catch (GeneralSecurityException unusable) {
-            throw new IOException(file + " cannot be used: " + unusable.getMessage(), unusable);
+            throw new IOException(name + " cannot be used: " + unusable.getMessage(), unusable);
         }
     }
 
@@ -92,9 +98,13 @@ public final class Authorities {
             judge.checkServerTrusted(chain, exchange, engine);
         } catch (CertificateException refused) {
             checkServer(List.of(chain));
+            String host = HostAlias.host(String.valueOf(engine.getPeerHost()));
+            if (host.contains("_") && Certificates.hosts(chain[0]).stream().anyMatch(host::equalsIgnoreCase)) {
+                return;
+            }
             throw new CertificateException(
                     Certificates.title(chain[0]) + " is for the hosts "
-                            + String.join(", ", Certificates.hosts(chain[0])) + ", not for " + engine.getPeerHost(),
+                            + String.join(", ", Certificates.hosts(chain[0])) + ", not for " + host,
                     refused);
         }
     }

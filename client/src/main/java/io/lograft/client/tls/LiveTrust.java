@@ -26,6 +26,7 @@ public final class LiveTrust extends X509ExtendedTrustManager {
 
     private final Supplier<TlsFiles.Content> files;
     private final Clients clients;
+    private final boolean checksHost;
 
     /** Takes the clients that the same authorities vouch for. */
     public LiveTrust(Supplier<TlsFiles.Content> files) {
@@ -33,8 +34,18 @@ public final class LiveTrust extends X509ExtendedTrustManager {
     }
 
     public LiveTrust(Supplier<TlsFiles.Content> files, Clients clients) {
+        this(files, clients, true);
+    }
+
+    private LiveTrust(Supplier<TlsFiles.Content> files, Clients clients, boolean checksHost) {
         this.files = files;
         this.clients = clients;
+        this.checksHost = checksHost;
+    }
+
+    /** Accepts a server whose certificate is trusted, whichever hosts it names. */
+    static LiveTrust ofAnyHost(Supplier<TlsFiles.Content> files) {
+        return new LiveTrust(files, chain -> files.get().authorities().checkClient(chain), false);
     }
 
     @Override
@@ -42,11 +53,12 @@ public final class LiveTrust extends X509ExtendedTrustManager {
             throws CertificateException {
         TlsFiles.Content content = files.get();
         OptionalInt broker = Certificates.brokerId(chain[0]);
-        if (broker.isPresent()
+        // A broker calls itself at its listener, whose address its certificate need not name.
+        boolean isItself = broker.isPresent()
                 && content.own()
                         .filter(own -> Certificates.brokerId(own.certificate()).equals(broker))
-                        .isPresent()) {
-            // A broker calls itself at its listener, whose address its certificate need not name.
+                        .isPresent();
+        if (isItself || !checksHost) {
             content.authorities().checkServer(List.of(chain));
         } else {
             content.authorities().checkServer(chain, exchange, engine);

@@ -1,5 +1,6 @@
 package io.lograft.client.transport;
 
+import io.lograft.client.tls.ClientTls;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -10,51 +11,40 @@ import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lograft.client.tls.Certificates;
 import io.lograft.client.tls.LiveKeys;
-import io.lograft.client.tls.LiveTrust;
 import io.lograft.client.tls.TlsFiles;
 import io.lograft.wire.CallHeaders;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslContext;
-import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Gives the channels of a client their TLS, and its calls their headers. */
 public final class ChannelSecurity implements ClientInterceptor {
-    private static final Logger LOG = LoggerFactory.getLogger(ChannelSecurity.class);
-
     private final Optional<SslContext> tls;
     private final Map<String, Supplier<String>> headers;
 
-    /** Plaintext where there are no files. */
-    public ChannelSecurity(Optional<TlsFiles> files, Map<String, Supplier<String>> headers) {
-        this.tls = files.map(present -> context(() -> newest(present)));
+    /** Plaintext where {@code tls} is empty. */
+    public ChannelSecurity(Optional<ClientTls> tls, Map<String, Supplier<String>> headers) {
+        this.tls = tls.map(ChannelSecurity::context);
         this.headers = headers;
     }
 
     /** For gRPC channels that show, and trust, the certificates that the files hold at each handshake. */
     public static SslContext context(Supplier<TlsFiles.Content> files) {
+        return context(new ClientTls(files, true));
+    }
+
+    private static SslContext context(ClientTls tls) {
         try {
             return GrpcSslContexts.forClient()
-                    .keyManager(new LiveKeys(files))
-                    .trustManager(new LiveTrust(files))
+                    .keyManager(new LiveKeys(tls.content()))
+                    .trustManager(tls.trust())
                     .build();
         } catch (SSLException unsupported) {
             throw new IllegalStateException("this JVM cannot speak TLS", unsupported);
         }
-    }
-
-    private static TlsFiles.Content newest(TlsFiles files) {
-        try {
-            files.reload();
-        } catch (IOException unusable) {
-            LOG.warn("going on with the former certificates: {}", unusable.getMessage());
-        }
-        return files.content();
     }
 
     boolean isEncrypted() {

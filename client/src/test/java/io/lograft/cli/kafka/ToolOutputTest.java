@@ -22,7 +22,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,7 +89,7 @@ class ToolOutputTest {
     }
 
     @Test
-    void settingsAreChangedAndShown() {
+    void settingsAreChanged() {
         cluster.createTopic("orders", 1);
         assertThat(run(
                         "kafka-configs.sh",
@@ -101,11 +100,6 @@ class ToolOutputTest {
                         "retention.ms=1000,cleanup.policy=[compact,delete]"))
                 .isZero();
         assertThat(out).isEqualTo("Completed updating config for topic orders.\n");
-        assertThat(TopicShapes.settings("{\"name\":\"orders\",\"configs\":{\"retention.ms\":\"1000\"}}"))
-                .isEqualTo("""
-                        Dynamic configs for topic orders are:
-                          retention.ms=1000 sensitive=false synonyms={DYNAMIC_TOPIC_CONFIG:retention.ms=1000}
-                        """);
     }
 
     @Test
@@ -179,8 +173,8 @@ class ToolOutputTest {
     void offsetsStandInThreeFields() {
         String json = "{\"name\":\"orders\",\"partitions\":[{\"partition\":0,\"logStart\":3,\"highWatermark\":9},"
                 + "{\"partition\":1,\"logStart\":null,\"highWatermark\":null}]}";
-        assertThat(TopicShapes.offsets(json, Map.of(), false)).isEqualTo("orders:0:9\norders:1:\n");
-        assertThat(TopicShapes.offsets(json, Map.of("orders", Set.of(0)), true)).isEqualTo("orders:0:3\n");
+        assertThat(TopicShapes.offsets(json, Map.of("orders", number -> true), "highWatermark")).isEqualTo("orders:0:9\norders:1:\n");
+        assertThat(TopicShapes.offsets(json, Map.of("orders", number -> number == 0), "logStart")).isEqualTo("orders:0:3\n");
     }
 
     @Test
@@ -267,6 +261,25 @@ class ToolOutputTest {
         assertThat(run("kafka-reassign-partitions.sh", "--reassignment-json-file", file, "--cancel"))
                 .isZero();
         assertThat(out).isEqualTo("Successfully cancelled partition reassignment for: orders-0\n");
+    }
+
+    @Test
+    void settingsAreReadAsEditorsSaveThem() throws IOException {
+        cluster.createTopic("orders", 1);
+        Path file = directory.resolve("client.properties");
+        for (byte[] content : List.of(
+                new byte[0],
+                "security.protocol = plaintext \r\n\r\n".getBytes(StandardCharsets.UTF_16),
+                "# Zürich\ngroup.id: app".getBytes(StandardCharsets.ISO_8859_1))) {
+            Files.write(file, content);
+            assertThat(run("kafka-topics.sh", "--list", "--command-config", file.toString()))
+                    .isZero();
+            assertThat(out + err).isEqualTo("orders\n");
+        }
+        Files.writeString(file, "security.protocol=SASL_PLAINTEXT");
+        assertThat(run("kafka-topics.sh", "--list", "--command-config", file.toString()))
+                .isOne();
+        assertThat(err).contains("take no password without TLS");
     }
 
     @Test

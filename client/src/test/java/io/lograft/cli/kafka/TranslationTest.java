@@ -3,6 +3,7 @@ package io.lograft.cli.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.stream.Stream;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,11 +41,24 @@ class TranslationTest {
                 case "delete.json" ->
                     "{\"partitions\":[{\"topic\":\"orders\",\"partition\":1,\"offset\":-1}],\"version\":1}";
                 case "offsets.csv" -> "orders,0,4\norders,1,10\n";
+                case "twice.json" -> partitions("\"orders\",\"partition\":1", "\"orders\",\"partition\":1.0");
+                case "null.json" -> partitions("\"orders\",\"partition\":0", "null,\"partition\":1");
+                case "half.json" -> partitions("\"orders\",\"partition\":0.5");
+                case "sheet.json" -> partitions("\"orders\",\"partition\":0.0");
+                case "groups.csv" -> "billing,orders,0,4\r\n\"mail\",orders,1,10\r\nmail,payments,0,1\r\n";
+                case "colons" -> "segment.ms: 600000 \r\n";
+                case "client" -> "bootstrap.servers=PLAINTEXT://a:9092\r\ngroup.id = app \r\nenable.auto.commit=false";
                 case "settings" -> "# a comment\nretention.ms=1000\n";
                 default -> "no JSON";
             };
         }
     };
+
+    private static String partitions(String... topicsAndNumbers) {
+        return Stream.of(topicsAndNumbers)
+                .map(fields -> "{\"offset\":5,\"topic\":" + fields + "}")
+                .collect(Collectors.joining(",", "{\"partitions\":[", "]}"));
+    }
 
     @ParameterizedTest
     @CsvSource(
@@ -74,13 +88,23 @@ class TranslationTest {
                 "kafka-configs --topic orders --alter --delete-config retention.ms,retention.bytes"
                         + "| topic alter orders --remove retention.ms --remove retention.bytes",
                 "kafka-configs --topic orders --alter --add-config-file settings | topic alter orders --config retention.ms=1000",
-                "kafka-configs --describe --entity-type topics | topic describe orders payments --output json",
+                "kafka-configs --topic orders --alter --add-config-file colons | topic alter orders --config segment.ms=600000",
                 // records
                 "kafka-console-producer --topic orders --broker-list localhost:9092 | --bootstrap localhost:9092 produce orders",
                 "kafka-console-producer --topic orders --property parse.key=true --property key.separator=:"
-                        + "| produce orders --key-separator :",
+                        + "| produce orders --key-separator=: --strict",
+                "kafka-console-producer -topic orders --property parse.headers=true --property headers.delimiter=; --property ignore.error=true"
+                        + "| produce orders --headers-delimiter=;",
+                "kafka-console-consumer --topic orders --consumer.config client --from-beginning true"
+                        + "| --bootstrap a:9092 consume orders --from-beginning --group app --no-commit --output json",
+                "kafka-consumer-groups --reset-offsets --all-groups --from-file groups.csv --topic orders --execute"
+                        + "| group reset-offsets billing --to-offsets orders:0=4 --execute --output json;"
+                        + " group reset-offsets mail --to-offsets orders:1=10 --execute --output json",
+                "kafka-delete-records --offset-json-file sheet.json"
+                        + "| topic delete-records orders --partition 0 --before 5 --output json",
+                "kafka-cluster unregister -b a:9092 -i 3 | --bootstrap a:9092 broker forget 3",
                 "kafka-console-producer --topic orders --reader-property parse.key=true --producer-property acks=1 --producer-property compression.type=zstd"
-                        + "| produce orders --key-separator `\t` --acks 1 --compression zstd",
+                        + "| produce orders --key-separator=`\t` --strict --acks 1 --compression zstd",
                 "kafka-console-producer --topic orders --compression-codec --request-required-acks all"
                         + "| produce orders --acks all --compression gzip",
                 "kafka-console-consumer --topic orders --from-beginning --bootstrap-server localhost:9092"
@@ -126,7 +150,7 @@ class TranslationTest {
                 "kafka-delete-records --offset-json-file delete.json"
                         + "| topic delete-records orders --partition 1 --before -1 --output json",
                 "kafka-producer-perf-test --topic orders --num-records 1000 --record-size 100 --throughput -1 --producer-props bootstrap.servers=localhost:9092 acks=1 batch.size=8196"
-                        + "| perf produce orders --bootstrap localhost:9092 --records 1000 --size 100 --batch-bytes 8196 --acks 1 --output json",
+                        + "| --bootstrap localhost:9092 perf produce orders --records 1000 --size 100 --batch-bytes 8196 --acks 1 --output json",
                 "kafka-consumer-perf-test --topic orders --messages 1000 --broker-list localhost:9092 --timeout 1500"
                         + "| --bootstrap localhost:9092 perf consume orders --records 1000 --idle-seconds 2 --output json",
             })
@@ -149,19 +173,47 @@ class TranslationTest {
                 "kafka-topics --topic orders | needs exactly one of --create",
                 "kafka-topics --delete | kafka-topics.sh needs --topic",
                 "kafka-topics --describe --topic 'x.*' | no topic matches",
-                "kafka-topics --create --topic a --replica-assignment 1:2 | by kafka-reassign-partitions.sh",
-                "kafka-topics --list --command-config f | f is not read",
-                "kafka-configs --alter --entity-type brokers --entity-name 1 --add-config a=b | stand in its file",
+                "kafka-topics --create --topic a --replica-assignment 1:2 --partitions 3 | exclude each other",
+                "kafka-topics --delete --topic orders --partitions 1 | does not take --partitions with --delete",
+                "kafka-topics --delete --topic '.*' --unavailable-partitions | does not take --unavailable-partitions",
+                "kafka-topics --delete --topic orders --topic payments | takes --topic only once",
+                "kafka-topics --delete --topic orders payments | belongs to no option",
+                "kafka-topics --alter --topic orders --partitions 3 --replication-factor 2 | does not take --replication-factor",
+                "kafka-configs --alter --entity-type users --entity-name '' --add-config a=1 | --entity-name is empty",
+                "kafka-configs --alter --topic orders --user alice --add-config a=1 | takes one entity",
+                "kafka-configs --alter --user-defaults --add-config SCRAM-SHA-256=[password=x] | one named user",
+                "kafka-acls --remove --topic orders --operation Write | --operation needs --allow-principal",
+                "kafka-acls --remove --topic orders --allow-host 10.0.0.1 | --allow-host needs --allow-principal",
+                "kafka-acls --add --allow-principal alice --topic orders | is not like User:alice",
+                "kafka-acls --add --allow-principal User:a --group g --operation Write | --group has no operation WRITE",
+                "kafka-acls --list --operation Read | does not take --operation with --list",
+                "kafka-consumer-groups --reset-offsets --group g --to-earliest --execute | needs --topic or --all-topics",
+                "kafka-consumer-groups --reset-offsets --group g --all-topics --to-latest --execute=false | takes no value",
+                "kafka-consumer-groups --reset-offsets --all-groups --from-file offsets.csv | without a group",
+                "kafka-consumer-groups --reset-offsets --group other --from-file groups.csv | no offset for group other",
+                "kafka-consumer-groups --delete --group g --topic orders | does not take --topic with --delete",
+                "kafka-consumer-groups --delete --group g --dry-run | does not take --dry-run with --delete",
+                "kafka-consumer-groups --delete --all-groups --state Empty | does not take --state with --delete",
+                "kafka-consumer-groups --delete --all-groups --group g | exclude each other",
+                "kafka-delete-records --offset-json-file twice.json | names partition orders-1 twice",
+                "kafka-delete-records --offset-json-file null.json | entry 2: \"topic\" is null",
+                "kafka-delete-records --offset-json-file half.json | entry 1: \"partition\" is 0.5",
+                "kafka-leader-election --election-type unclean --all-topic-partitions --topic t | needs exactly one of",
+                "kafka-leader-election --election-type clean --all-topic-partitions | neither preferred nor unclean",
+                "kafka-reassign-partitions --execute --reassignment-json-file p --broker-list 1 | does not take --broker-list",
+                "kafka-console-producer --topic t --producer-property partitioner.class=my.Own | partitioner.class=my.Own",
+                "kafka-console-consumer --topic t --group g --consumer.config client | name different groups",
+                "kafka-console-consumer --topic t --consumer-property auto.offset.reset=none | earliest and latest are there",
                 "kafka-configs --alter --topic orders --add-config retention.ms | is not KEY=VALUE",
                 "kafka-console-producer --topic orders --producer-property transactional.id=x | there are no transactions",
                 "kafka-console-consumer --topic orders --property print.colour=true | property print.colour is not known",
                 "kafka-console-consumer --topic orders --value-deserializer my.Avro | deserializer my.Avro is not there",
                 "kafka-console-consumer --from-beginning | needs --topic or --include",
-                "kafka-consumer-groups --describe | needs --group or --all-groups",
-                "kafka-consumer-groups --delete-offsets --group g --topic t | --reset-offsets moves them",
-                "kafka-get-offsets --topic orders --time 1700000000000 | lograft consume TOPIC --timestamp T",
-                "kafka-delete-records --offset-json-file other | the file is no JSON object with \"partitions\"",
-                "kafka-acls --list | there is no kafka-acls here, but kafka-configs",
+                "kafka-consumer-groups --describe | needs exactly one of --group, --all-groups",
+                "kafka-consumer-groups --delete-offsets --group g | needs --topic",
+                "kafka-get-offsets --topic orders --time yesterday | is none of latest",
+                "kafka-delete-records --offset-json-file other | other is no JSON object with \"partitions\"",
+                "kafka-features describe | there is no kafka-features here, but kafka-acls",
             })
     void whatHasNoMeaningHereIsNamedWithWhatToDo(String typed, String message) {
         List<String> words = words(typed);
@@ -177,8 +229,8 @@ class TranslationTest {
                         + " localhost:7400 is asked instead");
         assertThat(notes("kafka-console-producer --topic t --sync --timeout 9 --producer-property linger.ms=5"))
                 .containsExactly(
-                        "--sync, --timeout passed over: the client here does that by itself",
-                        "linger.ms passed over: the client here does that by itself");
+                        "--sync, --timeout ignored: the client here does that by itself",
+                        "linger.ms ignored: the client here does that by itself");
         assertThat(notes("kafka-topics --list --bootstrap-server localhost:9092"))
                 .isEmpty();
     }
@@ -186,7 +238,7 @@ class TranslationTest {
     private static List<String> notes(String typed) {
         List<String> words = words(typed);
         return KafkaTools.translate(words.get(0), words.subList(1, words.size()), SURROUNDINGS)
-                .notes();
+                .line().notes();
     }
 
     @Test

@@ -48,6 +48,9 @@ class SecureClusterTest {
     class OtherClients extends OtherClientCases {}
 
     @Nested
+    class KafkaCommands extends KafkaCommandCases {}
+
+    @Nested
     class Revoking extends RevocationCases {}
 
     @Nested

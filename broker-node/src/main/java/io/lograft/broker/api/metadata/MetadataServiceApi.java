@@ -1,5 +1,6 @@
 package io.lograft.broker.api.metadata;
 
+import io.lograft.model.AddressText;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.insight.UnreachableLeaders;
@@ -85,6 +86,9 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
         }
         for (BrokerImage broker : image.brokers().values()) {
             response.addBrokers(ImageMessages.broker(broker, state)
+                    .addAllKafkaAddresses(broker.kafkaAddresses().stream()
+                            .map(address -> AddressText.of(address.host(), address.port()))
+                            .toList())
                     .setReplicaCount(replicas.getOrDefault(broker.id().value(), 0))
                     .setLeaderCount(leaders.getOrDefault(broker.id().value(), 0)));
         }

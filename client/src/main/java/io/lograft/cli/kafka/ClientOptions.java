@@ -1,0 +1,66 @@
+package io.lograft.cli.kafka;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Turns the settings of Kafka's producer and consumer into options of our commands. Each setting is translated, refused
+ * if records or offsets would differ without it, or named in a note. Pure.
+ */
+final class ClientOptions {
+    static final String BY_ITSELF = "the client here does that by itself";
+
+    private final ToolLine line;
+    /** The settings that are not dealt with yet. */
+    private final Map<String, String> left = new TreeMap<>();
+
+    ClientOptions(ToolLine line) {
+        this.line = line;
+        line.settings().forEach((name, value) -> {
+            if (!name.matches("(ssl|sasl|security|config[.]providers)\\b.*|bootstrap[.]servers|client[.]id")) {
+                left.put(name, value.strip());
+            }
+        });
+        refuse("interceptor.classes", "", "these commands load no classes");
+    }
+
+    /** Takes a setting out. */
+    Optional<String> take(String name) {
+        return Optional.ofNullable(left.remove(name));
+    }
+
+    boolean takeFlag(String name, boolean otherwise) {
+        return ToolSettings.takeFlag(left, name, otherwise);
+    }
+
+    /** Takes a setting out; throws unless its value matches. */
+    void refuse(String name, String harmless, String why) {
+        take(name).filter(value -> !value.matches(harmless)).ifPresent(value -> {
+            throw new WrongToolUsageException(name + "=" + value + ": " + why);
+        });
+    }
+
+    /** Adds the options that {@code produce} and {@code perf produce} share. */
+    void addProducerOptions(ToolLine.Command command) {
+        refuse("transactional.id", "", "there are no transactions");
+        String byKey = "records with a key go to the partition that Kafka's default gives them";
+        refuse("partitioner.class", "|.*[.]DefaultPartitioner", byKey);
+        refuse("partitioner.ignore.keys", "(?i)false", byKey);
+        Optional<String> acks = take("acks");
+        Optional<String> codec = take("compression.type");
+        command.with("--acks", line.one("request-required-acks").or(() -> acks))
+                .with(
+                        "--compression",
+                        line.has("compression-codec")
+                                ? Optional.of(line.one("compression-codec").orElse("gzip"))
+                                : codec);
+    }
+
+    /** Names the settings that are left. */
+    void noteTheRest() {
+        if (!left.isEmpty()) {
+            line.notes().add(String.join(", ", left.keySet()) + " ignored: " + BY_ITSELF);
+        }
+    }
+}

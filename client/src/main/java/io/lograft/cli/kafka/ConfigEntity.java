@@ -1,0 +1,95 @@
+package io.lograft.cli.kafka;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An owner of settings, as a command line of {@code kafka-configs.sh} names it. Pure.
+ *
+ * @param type in the plural, as {@code --entity-type} takes it
+ * @param name empty for all of the type; {@link #DEFAULT} for the default of the type
+ */
+record ConfigEntity(String type, Optional<String> name) {
+    static final String DEFAULT = "";
+
+    private static final List<String> TYPES =
+            List.of("topics", "brokers", "broker-loggers", "groups", "client-metrics", "users", "clients", "ips");
+    private static final List<String> WITH_DEFAULT = List.of("brokers", "users", "clients", "ips");
+
+    /** One entity, or a user and a client. */
+    static List<ConfigEntity> of(ToolLine line) {
+        List<ConfigEntity> entities = byType(line);
+        for (String type : TYPES) {
+            String option = type.equals("client-metrics") ? type : singular(type);
+            line.all(option).forEach(name -> entities.add(new ConfigEntity(type, Optional.of(named(option, name)))));
+            if (line.has(option + "-defaults")) {
+                entities.add(new ConfigEntity(type, Optional.of(DEFAULT)));
+            }
+        }
+        // With --topic T, "--entity-type topics" only says the same again.
+        List.copyOf(entities).stream()
+                .filter(entity -> entity.name.isPresent())
+                .forEach(entity -> entities.remove(new ConfigEntity(entity.type, Optional.empty())));
+        if (entities.isEmpty()) {
+            entities.add(new ConfigEntity("topics", Optional.empty()));
+        }
+        List<String> types = entities.stream().map(ConfigEntity::type).sorted().toList();
+        if (types.size() > 1 && !types.equals(List.of("clients", "users"))) {
+            throw new WrongToolUsageException("kafka-configs.sh takes one entity, or a user and a client");
+        }
+        return entities;
+    }
+
+    /** Types and names belong together in the order of the line. */
+    private static List<ConfigEntity> byType(ToolLine line) {
+        List<String> names = new ArrayList<>();
+        line.options().forEach((option, values) -> {
+            if (option.equals("entity-name")) {
+                values.forEach(name -> names.add(named(option, name)));
+            } else if (option.equals("entity-default")) {
+                values.forEach(flag -> names.add(DEFAULT));
+            }
+        });
+        List<String> types = line.has("entity-type") || names.isEmpty() ? line.all("entity-type") : List.of("topics");
+        if (names.size() > types.size()) {
+            throw new WrongToolUsageException("each --entity-name or --entity-default needs its own --entity-type");
+        }
+        List<ConfigEntity> entities = new ArrayList<>();
+        for (int i = 0; i < types.size(); i++) {
+            ConfigEntity entity = new ConfigEntity(types.get(i), names.stream().skip(i).findFirst());
+            if (!TYPES.contains(entity.type)) {
+                throw new WrongToolUsageException("--entity-type " + entity.type + " is none of " + TYPES);
+            }
+            if (entity.isDefault() && !WITH_DEFAULT.contains(entity.type)) {
+                throw new WrongToolUsageException("--entity-default is for " + String.join(", ", WITH_DEFAULT));
+            }
+            entities.add(entity);
+        }
+        return entities;
+    }
+
+    /** An empty variable of a script must not turn into the default of all. */
+    private static String named(String option, String name) {
+        if (name.isEmpty()) {
+            throw new WrongToolUsageException("--" + option + " is empty");
+        }
+        return name;
+    }
+
+    boolean isDefault() {
+        return name.equals(Optional.of(DEFAULT));
+    }
+
+    boolean hasQuotas() {
+        return List.of("users", "clients", "ips").contains(type);
+    }
+
+    String singular() {
+        return singular(type);
+    }
+
+    private static String singular(String type) {
+        return type.substring(0, type.length() - 1);
+    }
+}

@@ -1,0 +1,94 @@
+package io.lograft.cli.kafka;
+
+import static io.lograft.cli.kafka.Translation.step;
+
+import io.lograft.cli.kafka.Translation.Shape;
+import io.lograft.cli.kafka.Translation.Work;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** The command line of {@code kafka-configs.sh}. Pure. */
+final class ConfigTool {
+    private static final ToolSyntax CONFIGS = new ToolSyntax("kafka-configs.sh")
+            .flags("alter", "describe", "all", "entity-default")
+            .flags("broker-defaults", "client-defaults", "user-defaults", "ip-defaults")
+            .values("entity-type", "entity-name", "add-config", "add-config-file", "delete-config")
+            .values("topic", "broker", "broker-logger", "client", "user", "ip", "group", "client-metrics")
+            .ignored("nothing asks before it changes", "force")
+            .refused(ToolSyntax.NO_CONTROLLERS, "bootstrap-controller");
+
+    /** The settings to set, and the keys to delete. */
+    record Change(Map<String, String> set, List<String> deleted) {}
+
+    private ConfigTool() {}
+
+    static Translation configs(List<String> arguments, ToolLookups surroundings) {
+        ToolLine line = CONFIGS.parse(arguments, surroundings);
+        List<ConfigEntity> entities = ConfigEntity.of(line);
+        ConfigEntity first = entities.get(0);
+        if (line.action("alter", "describe").equals("describe")) {
+            List.of("add-config", "add-config-file", "delete-config").forEach(name -> line.atMostOne("describe", name));
+            return Translation.by(
+                    line,
+                    first.hasQuotas()
+                            ? new QuotaConfigs(entities)::describe
+                            : new ResourceConfigs(first).description(line.has("all")));
+        }
+        if (entities.stream().anyMatch(entity -> entity.name().isEmpty())) {
+            throw new WrongToolUsageException("kafka-configs.sh --alter needs --entity-name or --entity-default");
+        }
+        Change change = change(line, surroundings);
+        String name = first.name().orElseThrow();
+        String done = first.isDefault()
+                ? "Completed updating default config for " + first.type() + " in the cluster."
+                : "Completed updating config for " + first.singular() + " " + name + ".";
+        if (first.type().equals("topics")) {
+            ToolLine.Command command = line.command("topic", "alter", name);
+            change.set().forEach((key, value) -> command.with("--config", key + "=" + value));
+            return Translation.of(
+                    line, step(command.with("--remove", change.deleted()), new Shape.Whole(output -> done + "\n")));
+        }
+        Work work = first.hasQuotas()
+                ? new QuotaConfigs(entities).alteration(change)
+                : new ResourceConfigs(first).alteration(change);
+        return Translation.by(line, (clients, out) -> {
+            work.run(clients, out);
+            out.println(done);
+        });
+    }
+
+    private static Change change(ToolLine line, ToolLookups surroundings) {
+        Map<String, String> set = new LinkedHashMap<>();
+        line.one("add-config-file")
+                .ifPresent(file ->
+                        ToolSettings.ofFile(file, surroundings).forEach((key, value) -> set.put(key, value.strip())));
+        line.all("add-config").forEach(list -> set.putAll(settings(list)));
+        List<String> deleted = line.all("delete-config").stream()
+                .flatMap(list -> Pattern.compile(",").splitAsStream(list))
+                .map(String::strip)
+                .toList();
+        if (set.isEmpty() && deleted.isEmpty()) {
+            throw new WrongToolUsageException("kafka-configs.sh --alter has no setting to add or to delete");
+        }
+        return new Change(set, deleted);
+    }
+
+    /** Splits {@code a=1,b=[x,y]}, where brackets hold a value with commas. */
+    private static Map<String, String> settings(String list) {
+        Map<String, String> settings = new LinkedHashMap<>();
+        for (String part : list.split(",(?![^\\[]*])", -1)) {
+            int equals = part.indexOf('=');
+            if (equals < 1) {
+                // The part is not quoted, as it may belong to a password.
+                throw new WrongToolUsageException("part " + (settings.size() + 1)
+                        + " of --add-config is not KEY=VALUE; a value with commas stands in brackets");
+            }
+            String value = part.substring(equals + 1).strip();
+            boolean isList = value.startsWith("[") && value.endsWith("]");
+            settings.put(part.substring(0, equals).strip(), isList ? value.substring(1, value.length() - 1) : value);
+        }
+        return settings;
+    }
+}

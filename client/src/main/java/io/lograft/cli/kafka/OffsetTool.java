@@ -1,0 +1,128 @@
+package io.lograft.cli.kafka;
+
+import static io.lograft.cli.kafka.Translation.step;
+
+import io.lograft.client.Consumer;
+import io.lograft.client.Lograft;
+import io.lograft.client.OffsetAndTimestamp;
+import io.lograft.model.TopicPartition;
+import java.io.PrintStream;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** {@code kafka-get-offsets.sh}. */
+final class OffsetTool {
+    private static final ToolSyntax OFFSETS = new ToolSyntax("kafka-get-offsets.sh")
+            .values("topic", "partitions", "topic-partitions", "time")
+            .flags("exclude-internal-topics")
+            .alias("broker-list", "bootstrap-server")
+            .ignored("each partition has one newest offset", "offsets", "max-wait-ms");
+
+    /** A topic or pattern, then one partition or a range whose end is not in it; each part may be left out. */
+    private static final Pattern RULE = Pattern.compile("([^:]*)(?::(?:([0-9]{1,9})|([0-9]{0,9})-([0-9]{0,9}))?)?");
+
+    private static final long MAX_TIMESTAMP = -3;
+
+    private OffsetTool() {}
+
+    static Translation offsets(List<String> arguments, ToolLookups surroundings) {
+        ToolLine line = OFFSETS.parse(arguments, surroundings);
+        line.atMostOne("topic-partitions", "topic");
+        line.atMostOne("topic-partitions", "partitions");
+        String time = line.one("time").orElse("latest").toLowerCase(Locale.ROOT);
+        Map<String, IntPredicate> asked = partitions(line, new TopicChoice(line, surroundings));
+        return switch (time) {
+            case "-1", "latest" -> ends(line, asked, "highWatermark");
+            case "-2", "earliest", "-4", "earliest-local" -> ends(line, asked, "logStart");
+            case "-3", "max-timestamp" -> search(line, asked, MAX_TIMESTAMP);
+            // No record is in tiered storage, and Kafka prints no line for a partition without such an offset.
+            case "-5", "latest-tiered", "-6", "earliest-pending-upload" -> Translation.of(line);
+            default -> {
+                if (!time.matches("[0-9]{1,18}")) {
+                    throw new WrongToolUsageException("--time " + time + " is none of latest (-1), earliest (-2),"
+                            + " max-timestamp (-3), and milliseconds since 1970");
+                }
+                yield search(line, asked, Long.parseLong(time));
+            }
+        };
+    }
+
+    private static Map<String, IntPredicate> partitions(ToolLine line, TopicChoice topics) {
+        Map<String, IntPredicate> asked = new TreeMap<>();
+        if (!line.has("topic-partitions")) {
+            IntPredicate numbers = line.one("partitions")
+                    .filter(list -> !list.isBlank())
+                    .<IntPredicate>map(list -> numbers(list)::contains)
+                    .orElse(number -> true);
+            topics.names().forEach(name -> asked.put(name, numbers));
+            return asked;
+        }
+        for (String text : line.needed("topic-partitions").split(",", -1)) {
+            Matcher rule = RULE.matcher(text.strip());
+            if (!rule.matches()) {
+                throw new WrongToolUsageException("'" + text + "' is not like orders, orders:0 or orders:0-2");
+            }
+            int from = bound(rule.group(2), bound(rule.group(3), 0));
+            int to = rule.group(2) == null ? bound(rule.group(4), Integer.MAX_VALUE) : from + 1;
+            IntPredicate numbers = number -> number >= from && number < to;
+            (rule.group(1).isEmpty() ? topics.all() : topics.matching(rule.group(1)))
+                    .forEach(name -> asked.merge(name, numbers, IntPredicate::or));
+        }
+        return asked;
+    }
+
+    private static int bound(String digits, int otherwise) {
+        return digits == null || digits.isEmpty() ? otherwise : Integer.parseInt(digits);
+    }
+
+    /** Reads {@code 0,3}. */
+    static List<Integer> numbers(String list) {
+        if (!list.matches(" *[0-9]{1,9} *(, *[0-9]{1,9} *)*+")) {
+            throw new WrongToolUsageException("'" + list + "' is no list of numbers like 0,3");
+        }
+        return Pattern.compile(",")
+                .splitAsStream(list)
+                .map(number -> Integer.valueOf(number.strip()))
+                .toList();
+    }
+
+    private static Translation ends(ToolLine line, Map<String, IntPredicate> asked, String field) {
+        return asked.isEmpty()
+                ? Translation.of(line)
+                : Translation.of(
+                        line,
+                        step(
+                                line.command("topic", "describe")
+                                        .with(asked.keySet().toArray(String[]::new)),
+                                json -> TopicShapes.offsets(json, asked, field)));
+    }
+
+    private static Translation search(ToolLine line, Map<String, IntPredicate> asked, long timeMs) {
+        return Translation.by(line, (clients, out) -> print(clients.lograft(), asked, timeMs, out));
+    }
+
+    /** Kafka prints no line for a partition without such a record. */
+    private static void print(Lograft cluster, Map<String, IntPredicate> asked, long timeMs, PrintStream out) {
+        Map<TopicPartition, Long> times = new HashMap<>();
+        asked.forEach((topic, numbers) -> cluster.admin().describeTopic(topic).partitions().stream()
+                .filter(partition -> numbers.test(partition.number()))
+                .forEach(partition -> times.put(new TopicPartition(topic, partition.number()), timeMs)));
+        if (times.isEmpty()) {
+            throw new WrongToolUsageException("no partition matches");
+        }
+        try (Consumer consumer = cluster.consumer()) {
+            Map<TopicPartition, OffsetAndTimestamp> found = timeMs == MAX_TIMESTAMP
+                    ? cluster.admin().maxTimestampOffsets(times.keySet())
+                    : consumer.offsetsForTimes(times);
+            new TreeMap<>(found)
+                    .forEach((partition, record) ->
+                            out.println(partition.topic() + ":" + partition.partition() + ":" + record.offset()));
+        }
+    }
+}

@@ -1,0 +1,193 @@
+package io.lograft.cli.kafka;
+
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.FileTrouble;
+import io.lograft.cli.Main;
+import io.lograft.cli.security.HolderFiles;
+import io.lograft.client.Credentials;
+import io.lograft.client.Lograft;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.utils.Utils;
+
+/**
+ * The clients of one run of a tool, made when they are first used. The command line may name a broker's gRPC port or
+ * its port for Kafka's clients: the latter serves both protocols, and the former tells where the latter is. For one
+ * thread.
+ */
+final class ToolClients implements AutoCloseable {
+    private static final String PROTOCOL = "security.protocol";
+
+    private final ToolLine line;
+    private final Map<String, String> environment;
+    private Credentials credentials;
+    private Lograft lograft;
+    private Admin admin;
+    private boolean isSearched;
+    /** Null unless the search has found one. */
+    private Answer answer;
+
+    /** A listener for Kafka's clients, and what it said about the cluster. */
+    private record Answer(String address, MetadataResponse cluster) {}
+
+    ToolClients(ToolLine line, Map<String, String> environment) {
+        this.line = line;
+        this.environment = environment;
+    }
+
+    /** By the client's settings; if they name no protocol, by the environment. */
+    Credentials credentials() {
+        if (credentials == null) {
+            credentials = switch (protocol()) {
+                case "" -> directory().map(Credentials::of).orElseGet(Credentials::none);
+                case "PLAINTEXT" -> Credentials.none();
+                case "SSL" -> KafkaCredentials.ofTls(line.settings());
+                default -> KafkaCredentials.ofSasl(line.settings());
+            };
+            String clientId = line.settings().getOrDefault("client.id", "").strip();
+            credentials = clientId.matches("[ -~]+") ? credentials.withClientId(clientId) : credentials;
+        }
+        return credentials;
+    }
+
+    private String protocol() {
+        String protocol = line.settings().getOrDefault(PROTOCOL, "").strip().toUpperCase(Locale.ROOT);
+        if (!protocol.matches("|PLAINTEXT|SSL|SASL_SSL")) {
+            throw new WrongToolUsageException(PROTOCOL + " is " + protocol
+                    + "; brokers speak PLAINTEXT, SSL and SASL_SSL, and take no password without TLS");
+        }
+        return protocol;
+    }
+
+    private Optional<Path> directory() {
+        return Optional.ofNullable(environment.get(Credentials.VARIABLE))
+                .filter(name -> !name.isBlank())
+                .map(Path::of);
+    }
+
+    /** The SDK. */
+    Lograft lograft() {
+        if (lograft == null) {
+            lograft = CliContext.connect(
+                    line.bootstrap().orElseGet(() -> Main.usualBootstrap(environment)), credentials());
+        }
+        return lograft;
+    }
+
+    /** Kafka's admin client. */
+    Admin admin() {
+        if (admin == null) {
+            Map<String, Object> settings = kafkaSettings();
+            settings.put("bootstrap.servers", answer().address());
+            admin = Admin.create(settings);
+        }
+        return admin;
+    }
+
+    /** The cluster, as a Kafka client sees it. */
+    MetadataResponse cluster() {
+        return answer().cluster();
+    }
+
+    /** A connection to the listener that was found; the caller closes it. */
+    KafkaPort port() {
+        return port(answer().address());
+    }
+
+    /** A connection to this listener; the caller closes it. */
+    KafkaPort port(String host, int port) {
+        return new KafkaPort(host, port, kafkaSettings());
+    }
+
+    private KafkaPort port(String address) {
+        return port(Utils.getHost(address), Utils.getPort(address));
+    }
+
+    /** False for a cluster that answers by gRPC only. */
+    boolean hasKafkaPort() {
+        if (!isSearched) {
+            isSearched = true;
+            List<String> given = List.of(line.bootstrap().orElse("").split("\\s*,\\s*", -1));
+            answer = first(given, Optional.empty())
+                    .or(() -> first(
+                            lograft().admin().kafkaAddresses(),
+                            Optional.of(lograft().admin().describeCluster().clusterId())))
+                    .orElse(null);
+        }
+        return answer != null;
+    }
+
+    private Answer answer() {
+        if (!hasKafkaPort()) {
+            throw new CliFailure(
+                    "UNAVAILABLE",
+                    line.tool() + " needs a listener for Kafka's clients, and none of this cluster answers; name one"
+                            + " by --bootstrap-server (port 9092 by default)");
+        }
+        return answer;
+    }
+
+    /** An advertised address such as localhost may lead to another cluster from here, so the id is compared. */
+    private Optional<Answer> first(List<String> addresses, Optional<String> clusterId) {
+        return addresses.stream()
+                .filter(address -> address.matches(".*:[0-9]{1,5}") && Utils.getHost(address) != null)
+                .flatMap(address -> ask(address).stream())
+                .filter(found -> clusterId.isEmpty()
+                        || clusterId.get().equals(found.cluster().clusterId()))
+                .findFirst();
+    }
+
+    private Optional<Answer> ask(String address) {
+        try (KafkaPort port = port(address)) {
+            return Optional.of(new Answer(address, port.metadata(List.of())));
+        } catch (IOException noKafkaPort) {
+            // If no other address answers either, the SDK is asked, and its failure names the cause.
+            return Optional.empty();
+        }
+    }
+
+    private Map<String, Object> kafkaSettings() {
+        Map<String, Object> settings = new HashMap<>(line.settings());
+        settings.remove("bootstrap.servers");
+        if (protocol().isEmpty() && directory().isPresent()) {
+            try {
+                String text = HolderFiles.in(directory().get()).kafkaSettings();
+                settings.putAll(ToolSettings.ofText(text, HolderFiles.KAFKA_SETTINGS));
+            } catch (IOException e) {
+                throw new CliFailure("INVALID_CONFIG", FileTrouble.text(e));
+            }
+        }
+        return settings;
+    }
+
+    /** Waits for an answer of Kafka's admin client, and throws its KafkaException. */
+    static <T> T await(KafkaFuture<T> future) {
+        try {
+            return future.toCompletionStage().toCompletableFuture().join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof KafkaException failure ? failure : e;
+        }
+    }
+
+    @Override
+    public void close() {
+        if (admin != null) {
+            admin.close(Duration.ZERO);
+        }
+        if (lograft != null) {
+            lograft.close();
+        }
+    }
+}

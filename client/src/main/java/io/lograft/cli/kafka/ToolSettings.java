@@ -1,0 +1,54 @@
+package io.lograft.cli.kafka;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+
+/** Reads settings as Kafka's tools take them: from a properties file, and as {@code KEY=VALUE} words. Pure. */
+final class ToolSettings {
+    private ToolSettings() {}
+
+    /** The settings of a properties file. */
+    static Map<String, String> ofFile(String file, ToolLookups surroundings) {
+        return ofText(surroundings.read(file), file);
+    }
+
+    /** The same of its text; the name of the file is for messages. */
+    static Map<String, String> ofText(String text, String file) {
+        Properties properties = new Properties();
+        try {
+            properties.load(new StringReader(text));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new WrongToolUsageException(file + " is no properties file: " + e.getMessage());
+        }
+        Map<String, String> settings = new TreeMap<>();
+        properties.stringPropertyNames().forEach(name -> settings.put(name, properties.getProperty(name)));
+        return settings;
+    }
+
+    /** A later word counts more than an earlier one. */
+    static Map<String, String> ofWords(List<String> words) {
+        Map<String, String> settings = new LinkedHashMap<>();
+        for (String word : words) {
+            int equals = word.indexOf('=');
+            if (equals < 1) {
+                throw new WrongToolUsageException("'" + word + "' is not KEY=VALUE");
+            }
+            settings.put(word.substring(0, equals).strip(), word.substring(equals + 1));
+        }
+        return settings;
+    }
+
+    /** Takes a setting that is true or false out of the map. */
+    static boolean takeFlag(Map<String, String> settings, String name, boolean otherwise) {
+        String value = settings.remove(name);
+        if (value != null && !value.strip().matches("(?i)true|false")) {
+            throw new WrongToolUsageException(name + "=" + value + " is neither true nor false");
+        }
+        return value == null ? otherwise : Boolean.parseBoolean(value.strip());
+    }
+}

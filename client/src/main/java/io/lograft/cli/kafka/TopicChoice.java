@@ -1,0 +1,49 @@
+package io.lograft.cli.kafka;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+
+/** The topics that a command line names, by name or by pattern. */
+record TopicChoice(ToolLine line, ToolLookups surroundings) {
+    /** The characters of a topic's name; anything else in one makes it a pattern. */
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]+");
+
+    private static final String INTERNAL = "__consumer_offsets";
+
+    /** Those of {@code --topic}; all without it. */
+    List<String> names() {
+        Optional<String> asked = line.one("topic");
+        return asked.isEmpty() ? all() : matching(asked.get());
+    }
+
+    List<String> all() {
+        return surroundings.topics(line).stream().filter(this::isWanted).toList();
+    }
+
+    List<String> matching(String asked) {
+        if (NAME.matcher(asked).matches() && !line.has("if-exists")) {
+            return isWanted(asked) ? List.of(asked) : List.of();
+        }
+        Pattern pattern = NAME.matcher(asked).matches() ? Pattern.compile(asked, Pattern.LITERAL) : pattern(asked);
+        List<String> found = all().stream().filter(pattern.asMatchPredicate()).toList();
+        if (found.isEmpty() && !line.has("if-exists")) {
+            throw new WrongToolUsageException("no topic matches '" + asked + "'");
+        }
+        return found;
+    }
+
+    private boolean isWanted(String topic) {
+        return !topic.equals(INTERNAL) || !(line.has("exclude-internal") || line.has("exclude-internal-topics"));
+    }
+
+    /** Kafka takes commas between alternatives. */
+    static Pattern pattern(String text) {
+        try {
+            return Pattern.compile(text.strip().replace(',', '|'));
+        } catch (PatternSyntaxException e) {
+            throw new WrongToolUsageException("--topic '" + text + "' is neither a name nor a pattern");
+        }
+    }
+}
