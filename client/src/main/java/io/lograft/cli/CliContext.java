@@ -49,7 +49,8 @@ public record CliContext(
     /** The same without a context. */
     public static Lograft connect(String bootstrap, Credentials credentials) {
         return Lograft.connect(
-                options(bootstrap).withRequestTimeout(REQUEST_TIMEOUT).withConnectTimeout(CONNECT_TIMEOUT), credentials);
+                options(bootstrap).withRequestTimeout(REQUEST_TIMEOUT).withConnectTimeout(CONNECT_TIMEOUT),
+                credentials);
     }
 
     /** The same with the SDK's own timeouts, for runs that measure what applications get. */

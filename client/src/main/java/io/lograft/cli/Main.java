@@ -127,7 +127,11 @@ public final class Main implements Callable<Integer> {
 
     /** The same with credentials that count instead of a directory's. */
     public static int run(
-            String[] args, Map<String, String> environment, Credentials credentials, OutputStream out, PrintStream err) {
+            String[] args,
+            Map<String, String> environment,
+            Credentials credentials,
+            OutputStream out,
+            PrintStream err) {
         try (GracefulExit end = new GracefulExit()) {
             Main main = new Main(environment, ResultStream.to(out), new TextStream(err), end);
             main.credentials = Optional.of(credentials);

@@ -2,8 +2,6 @@ package io.lograft.client;
 
 import static io.lograft.client.AdminCalls.join;
 
-import io.lograft.proto.v1.DescribeClusterRequest;
-import io.lograft.proto.v1.MetadataServiceGrpc;
 import io.lograft.client.group.Groups;
 import io.lograft.client.reassign.ReassignmentCalls;
 import io.lograft.client.reassign.ReassignmentOptions;
@@ -13,6 +11,8 @@ import io.lograft.client.transport.Calls;
 import io.lograft.client.transport.OffsetLookup;
 import io.lograft.client.transport.Session;
 import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.DescribeClusterRequest;
+import io.lograft.proto.v1.MetadataServiceGrpc;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;

@@ -2,7 +2,6 @@ package io.lograft.client;
 
 import io.lograft.client.tls.ClientTls;
 import io.lograft.client.tls.KeyStores;
-import java.security.KeyStore;
 import io.lograft.client.tls.SecretFile;
 import io.lograft.client.tls.TlsFiles;
 import io.lograft.client.transport.ChannelSecurity;
@@ -12,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
@@ -64,7 +64,8 @@ public final class Credentials {
                 throw new IOException(
                         directory + " is no directory with a client's files, such as \"lograft security init\" makes");
             }
-            Credentials trusting = new Credentials(Optional.of(ClientTls.of(new TlsFiles(directory, content -> {}))), Map.of());
+            Credentials trusting =
+                    new Credentials(Optional.of(ClientTls.of(new TlsFiles(directory, content -> {}))), Map.of());
             if (Files.exists(directory.resolve(SecretFile.TOKEN))) {
                 return trusting.withToken(new SecretFile(directory.resolve(SecretFile.TOKEN)));
             }
@@ -116,7 +117,8 @@ public final class Credentials {
     }
 
     private ClientTls neededTls() {
-        return tls.orElseThrow(() -> new IllegalStateException("this needs TLS: begin with Credentials.trusting(store)"));
+        return tls.orElseThrow(
+                () -> new IllegalStateException("this needs TLS: begin with Credentials.trusting(store)"));
     }
 
     /** Signs in by password, which counts before a certificate. Throws IllegalStateException without TLS. */

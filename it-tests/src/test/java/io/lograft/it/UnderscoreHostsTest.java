@@ -32,8 +32,8 @@ class UnderscoreHostsTest {
 
     @Test
     void brokersAndCommandsReachEachOtherByTls(@TempDir Path directory) throws Exception {
-        Path hosts = Files.writeString(
-                directory.resolve("hosts"), "127.0.0.1 localhost kafka_1 kafka_2.my_net kafka_3\n");
+        Path hosts =
+                Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost kafka_1 kafka_2.my_net kafka_3\n");
         Shell.Result result = Shell.asBuilt()
                 .with("LOGRAFT_JAVA_OPTS", "-Djdk.net.hosts.file=" + hosts)
                 .with("DIR", directory.toString())

@@ -1,6 +1,5 @@
 package io.lograft.broker.app;
 
-import io.lograft.cli.kafka.KafkaTools;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.PatternLayout;
@@ -12,6 +11,7 @@ import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import io.lograft.cli.TextStream;
+import io.lograft.cli.kafka.KafkaTools;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
@@ -54,7 +54,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
 
     /** On a machine with loopback only these warn of a missing hardware address, which Netty uses for ids alone. */
     private static final List<String> HARDWARE_ADDRESS = List.of(
-            "io.netty.util.internal.MacAddressUtil", "org.apache.ratis.thirdparty.io.netty.util.internal.MacAddressUtil");
+            "io.netty.util.internal.MacAddressUtil",
+            "org.apache.ratis.thirdparty.io.netty.util.internal.MacAddressUtil");
 
     /** Says that this process is a broker; to be called before anything logs. */
     static void forBroker() {

@@ -1,12 +1,12 @@
 package io.lograft.broker.transport;
 
-import io.lograft.client.transport.HostChannels;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.lograft.broker.access.SecurityMode;
+import io.lograft.client.transport.HostChannels;
 import io.lograft.client.transport.Http2Tuning;
 import io.lograft.model.BrokerId;
 import io.lograft.wire.CallHeaders;

@@ -71,7 +71,11 @@ record AclChoice(ToolLine line) {
                     List.of()),
             new Target("delegation-token", ResourceType.DELEGATION_TOKEN, List.of(DESCRIBE), List.of(), List.of()),
             new Target(
-                    "user-principal", ResourceType.USER, List.of(CREATE_TOKENS, DESCRIBE_TOKENS), List.of(), List.of()));
+                    "user-principal",
+                    ResourceType.USER,
+                    List.of(CREATE_TOKENS, DESCRIBE_TOKENS),
+                    List.of(),
+                    List.of()));
 
     /** Empty if the line names none. */
     List<ResourcePatternFilter> resources() {
@@ -89,7 +93,8 @@ record AclChoice(ToolLine line) {
     }
 
     PatternType patternType() {
-        return named("resource-pattern-type", line.one("resource-pattern-type").orElse("literal"), PatternType.values());
+        return named(
+                "resource-pattern-type", line.one("resource-pattern-type").orElse("literal"), PatternType.values());
     }
 
     /** The ACLs on each resource. They are empty if the line names no principal, and then it names nothing else. */

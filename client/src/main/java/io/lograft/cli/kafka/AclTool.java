@@ -2,8 +2,6 @@ package io.lograft.cli.kafka;
 
 import static io.lograft.cli.kafka.ToolClients.await;
 
-import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.resource.PatternType;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.LineReader;
 import java.io.IOException;
@@ -21,8 +19,10 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
+import org.apache.kafka.common.resource.ResourceType;
 
 /** {@code kafka-acls.sh}. */
 final class AclTool {
@@ -55,7 +55,8 @@ final class AclTool {
                     ? List.of(new ResourcePatternFilter(
                             ResourceType.ANY,
                             null,
-                            line.has("resource-pattern-type") && choice.patternType().isSpecific()
+                            line.has("resource-pattern-type")
+                                            && choice.patternType().isSpecific()
                                     ? choice.patternType()
                                     : PatternType.ANY))
                     : choice.resources();
@@ -169,7 +170,8 @@ final class AclTool {
         try {
             byte[] answer = answers.next();
             if (answer == null) {
-                throw new WrongToolUsageException("there is no answer on standard input; --force removes without asking");
+                throw new WrongToolUsageException(
+                        "there is no answer on standard input; --force removes without asking");
             }
             return new String(answer, StandardCharsets.UTF_8).strip().equalsIgnoreCase("y");
         } catch (IOException e) {

@@ -36,7 +36,8 @@ final class ClusterTools {
                 line.only(action);
                 return Translation.by(
                         line,
-                        (clients, out) -> out.println("Cluster ID: " + clients.cluster().clusterId()));
+                        (clients, out) ->
+                                out.println("Cluster ID: " + clients.cluster().clusterId()));
             }
             case "list-endpoints" -> {
                 line.only(action, "include-fenced-brokers");

@@ -57,7 +57,8 @@ record ConfigEntity(String type, Optional<String> name) {
         }
         List<ConfigEntity> entities = new ArrayList<>();
         for (int i = 0; i < types.size(); i++) {
-            ConfigEntity entity = new ConfigEntity(types.get(i), names.stream().skip(i).findFirst());
+            ConfigEntity entity =
+                    new ConfigEntity(types.get(i), names.stream().skip(i).findFirst());
             if (!TYPES.contains(entity.type)) {
                 throw new WrongToolUsageException("--entity-type " + entity.type + " is none of " + TYPES);
             }

@@ -52,7 +52,8 @@ final class ConsoleFormat {
 
         /** By the name of Kafka's class, with or without its package. */
         private static Reading of(String deserializer) {
-            String name = deserializer.substring(deserializer.lastIndexOf('.') + 1).strip();
+            String name =
+                    deserializer.substring(deserializer.lastIndexOf('.') + 1).strip();
             return switch (name) {
                 case "StringDeserializer" -> STRING;
                 case "ByteArrayDeserializer", "BytesDeserializer", "ByteBufferDeserializer" -> BYTES;
@@ -117,7 +118,10 @@ final class ConsoleFormat {
         JsonObject record = JsonParser.parseString(json).getAsJsonObject();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         if (isAsked("print.timestamp", false)) {
-            add(out, utf8(record.get("timestampType").getAsString() + ":" + record.get("timestampMs").getAsLong()));
+            add(
+                    out,
+                    utf8(record.get("timestampType").getAsString() + ":"
+                            + record.get("timestampMs").getAsLong()));
         }
         if (isAsked("print.partition", false)) {
             add(out, utf8("Partition:" + record.get("partition").getAsInt()));
@@ -150,7 +154,8 @@ final class ConsoleFormat {
     }
 
     private boolean isAsked(String property, boolean fallback) {
-        return Boolean.parseBoolean(properties.getOrDefault(property, Boolean.toString(fallback)).strip());
+        return Boolean.parseBoolean(
+                properties.getOrDefault(property, Boolean.toString(fallback)).strip());
     }
 
     private void add(ByteArrayOutputStream out, byte[] field) {

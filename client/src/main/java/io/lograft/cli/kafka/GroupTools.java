@@ -74,8 +74,8 @@ final class GroupTools {
                 named(line, surroundings),
                 group -> step(
                         line.command("group", "delete", group),
-                        new Shape.Whole(
-                                output -> "Deletion of requested consumer groups ('" + group + "') was successful.\n")));
+                        new Shape.Whole(output ->
+                                "Deletion of requested consumer groups ('" + group + "') was successful.\n")));
     }
 
     private static Translation deleteOffsets(ToolLine line) {
@@ -149,7 +149,8 @@ final class GroupTools {
         return each(
                 line,
                 groups.stream().filter(group -> !offsets.apply(group).isEmpty()).toList(),
-                group -> move(line, line.command("group", "reset-offsets", group, "--to-offsets", offsets.apply(group))));
+                group -> move(
+                        line, line.command("group", "reset-offsets", group, "--to-offsets", offsets.apply(group))));
     }
 
     /** The topic is like {@code orders} or {@code orders:0,3}. */

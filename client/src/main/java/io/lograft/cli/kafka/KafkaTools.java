@@ -1,19 +1,5 @@
 package io.lograft.cli.kafka;
 
-import io.lograft.client.Admin;
-import io.lograft.client.Credentials;
-import io.lograft.client.LograftException;
-import io.lograft.client.TopicListing;
-import io.lograft.model.TextEncoding;
-import java.io.InputStream;
-import java.nio.charset.CharacterCodingException;
-import java.util.Objects;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.errors.UnknownServerException;
-import org.apache.kafka.common.protocol.Errors;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.FileTrouble;
 import io.lograft.cli.Main;
@@ -21,9 +7,16 @@ import io.lograft.cli.ResultStream;
 import io.lograft.cli.TextStream;
 import io.lograft.cli.kafka.Translation.Shape;
 import io.lograft.cli.kafka.Translation.Step;
+import io.lograft.client.Admin;
+import io.lograft.client.Credentials;
+import io.lograft.client.LograftException;
+import io.lograft.client.TopicListing;
+import io.lograft.model.TextEncoding;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -31,10 +24,17 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.UnknownServerException;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Runs a command line of one of Kafka's tools by our own commands. Exit status 0 or 1, as Kafka has it; a failure is
@@ -52,9 +52,9 @@ public final class KafkaTools {
             new TreeMap<>(Map.ofEntries(
                     Map.entry("kafka-topics", TopicTools::topics),
                     Map.entry("kafka-configs", ConfigTool::configs),
- Map.entry("kafka-acls", AclTool::acls),
- Map.entry("kafka-cluster", ClusterTools::cluster),
- Map.entry("kafka-broker-api-versions", ClusterTools::versions),
+                    Map.entry("kafka-acls", AclTool::acls),
+                    Map.entry("kafka-cluster", ClusterTools::cluster),
+                    Map.entry("kafka-broker-api-versions", ClusterTools::versions),
                     Map.entry("kafka-get-offsets", OffsetTool::offsets),
                     Map.entry("kafka-leader-election", PartitionTools::elections),
                     Map.entry("kafka-delete-records", PartitionTools::deletions),
@@ -195,7 +195,8 @@ public final class KafkaTools {
     private int run(Step step, Shape.Whole shape, Credentials credentials) {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         ByteArrayOutputStream captured = new ByteArrayOutputStream();
-        PrintStream notes = step.isHarmless().isPresent() ? new PrintStream(captured, true, StandardCharsets.UTF_8) : err;
+        PrintStream notes =
+                step.isHarmless().isPresent() ? new PrintStream(captured, true, StandardCharsets.UTF_8) : err;
         int status = status(Main.run(words(step), environment, credentials, printed, notes));
         String output = Documents.withEscapedTexts(printed.toString(StandardCharsets.UTF_8));
         boolean isShown = !output.isEmpty() || status == DONE;
@@ -203,7 +204,9 @@ public final class KafkaTools {
             out.print(shape.print().apply(output));
             err.print(shape.aside().apply(output));
         }
-        if (status == DONE || (isShown && step.isHarmless().filter(test -> test.test(output)).isPresent())) {
+        if (status == DONE
+                || (isShown
+                        && step.isHarmless().filter(test -> test.test(output)).isPresent())) {
             return DONE;
         }
         err.print(captured.toString(StandardCharsets.UTF_8));

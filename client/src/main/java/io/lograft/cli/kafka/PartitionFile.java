@@ -84,10 +84,12 @@ final class PartitionFile {
         try {
             document = JsonParser.parseString(text);
         } catch (JsonParseException e) {
-            String place = String.valueOf(e.getMessage()).replaceFirst("(?s).*?( at line [0-9]+ column [0-9]+|$).*", "$1");
+            String place =
+                    String.valueOf(e.getMessage()).replaceFirst("(?s).*?( at line [0-9]+ column [0-9]+|$).*", "$1");
             throw new WrongToolUsageException(file + " is no JSON object with \"partitions\"" + place);
         }
-        JsonElement partitions = document.isJsonObject() ? document.getAsJsonObject().get("partitions") : null;
+        JsonElement partitions =
+                document.isJsonObject() ? document.getAsJsonObject().get("partitions") : null;
         if (partitions == null || !partitions.isJsonArray()) {
             throw new WrongToolUsageException(file + " is no JSON object with \"partitions\"");
         }

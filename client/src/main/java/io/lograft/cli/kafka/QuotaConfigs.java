@@ -26,8 +26,7 @@ import org.apache.kafka.common.quota.ClientQuotaFilterComponent;
 
 /** The part of {@code kafka-configs.sh} for users, clients and addresses: their quotas, and users' passwords. */
 record QuotaConfigs(List<ConfigEntity> entities) {
-    private static final Pattern CREDENTIAL =
-            Pattern.compile("(?s)(?:iterations=(-1|[0-9]{1,9}),)?password=(.+)");
+    private static final Pattern CREDENTIAL = Pattern.compile("(?s)(?:iterations=(-1|[0-9]{1,9}),)?password=(.+)");
     private static final int ITERATIONS = 4096;
 
     void describe(ToolClients clients, PrintStream out) {
@@ -41,7 +40,8 @@ record QuotaConfigs(List<ConfigEntity> entities) {
                 .forEach(out::println);
         if (hasPasswords()) {
             DescribeUserScramCredentialsResult result = clients.admin()
-                    .describeUserScramCredentials(entities.get(0).name().stream().toList());
+                    .describeUserScramCredentials(
+                            entities.get(0).name().stream().toList());
             for (String user : await(result.users()).stream().sorted().toList()) {
                 out.println("SCRAM credential configs for user-principal '" + user + "' are "
                         + await(result.description(user)).credentialInfos().stream()
@@ -100,8 +100,8 @@ record QuotaConfigs(List<ConfigEntity> entities) {
 
     private Work quotas(ConfigTool.Change change) {
         Map<String, String> names = new HashMap<>();
-        entities.forEach(entity ->
-                names.put(type(entity), entity.isDefault() ? null : entity.name().orElseThrow()));
+        entities.forEach(entity -> names.put(
+                type(entity), entity.isDefault() ? null : entity.name().orElseThrow()));
         List<ClientQuotaAlteration.Op> operations = new ArrayList<>();
         change.set().forEach((key, value) -> operations.add(new ClientQuotaAlteration.Op(key, rate(key, value))));
         change.deleted().forEach(key -> operations.add(new ClientQuotaAlteration.Op(key, null)));

@@ -3,15 +3,15 @@ package io.lograft.cli.kafka;
 import static io.lograft.cli.kafka.ClientOptions.BY_ITSELF;
 import static io.lograft.cli.kafka.Translation.step;
 
-import java.util.Locale;
-import java.util.function.BiConsumer;
 import io.lograft.cli.kafka.Translation.Shape;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /** The tools that write and read records: the console producer and consumer, and the two that measure. Pure. */
 final class RecordTools {
@@ -26,7 +26,8 @@ final class RecordTools {
             .ignored(BY_ITSELF, "request-timeout-ms", "retry-backoff-ms", "socket-buffer-size")
             .alias("producer.config", "command-config")
             .refused(
-                    "lines are text here, or records in JSON for \"lograft produce TOPIC --input json\"", "line-reader");
+                    "lines are text here, or records in JSON for \"lograft produce TOPIC --input json\"",
+                    "line-reader");
 
     private static final ToolSyntax CONSUMER = new ToolSyntax("kafka-console-consumer.sh")
             .values("topic", "include", "partition", "offset", "max-messages", "timeout-ms", "group", "property")
@@ -74,7 +75,9 @@ final class RecordTools {
         addReaderOptions(line, command, properties(line, "reader-config", surroundings));
         ClientOptions producer = new ClientOptions(line);
         producer.addProducerOptions(command);
-        command.with("--delivery-timeout", producer.take("delivery.timeout.ms").map(ms -> seconds("delivery.timeout.ms", ms)));
+        command.with(
+                "--delivery-timeout",
+                producer.take("delivery.timeout.ms").map(ms -> seconds("delivery.timeout.ms", ms)));
         producer.noteTheRest();
         return new Translation(line, new MissingTopic(topic), List.of(step(command, Shape.AS_IT_IS)));
     }

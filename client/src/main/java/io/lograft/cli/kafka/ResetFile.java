@@ -10,9 +10,8 @@ import java.util.regex.Pattern;
 /** Reads the CSV that {@code kafka-consumer-groups.sh --export} prints, and {@code --from-file} takes. Pure. */
 final class ResetFile {
     /** The group stands first in a file for several groups; it may be quoted and hold commas. */
-    private static final Pattern LINE = Pattern.compile(
-            "(?:(\"(?:[^\"]|\"\")*+\"|[^,\"]*),)?" + cell("[A-Za-z0-9._-]+") + "," + cell("[0-9]{1,9}") + ","
-                    + cell("[0-9]{1,18}"));
+    private static final Pattern LINE = Pattern.compile("(?:(\"(?:[^\"]|\"\")*+\"|[^,\"]*),)?" + cell("[A-Za-z0-9._-]+")
+            + "," + cell("[0-9]{1,9}") + "," + cell("[0-9]{1,18}"));
 
     record Row(String group, String topic, int partition, long offset) {}
 
@@ -26,14 +25,16 @@ final class ResetFile {
     static List<Row> read(String file, String text, List<String> groups) {
         List<Row> rows = new ArrayList<>();
         Set<Row> places = new HashSet<>();
-        for (String line : text.lines().map(String::strip).filter(each -> !each.isEmpty()).toList()) {
+        for (String line :
+                text.lines().map(String::strip).filter(each -> !each.isEmpty()).toList()) {
             Matcher cells = LINE.matcher(line);
             if (!cells.matches()) {
                 throw new WrongToolUsageException(
                         file + " has a line '" + line + "', which is neither like orders,0,4 nor billing,orders,0,4");
             }
             if (cells.group(1) == null && groups.size() != 1) {
-                throw new WrongToolUsageException(file + " has a line '" + line + "' without a group; name one --group");
+                throw new WrongToolUsageException(
+                        file + " has a line '" + line + "' without a group; name one --group");
             }
             String group = cells.group(1) == null ? groups.get(0) : unquoted(cells.group(1));
             Row row = new Row(group, cells.group(2), Integer.parseInt(cells.group(3)), Long.parseLong(cells.group(4)));

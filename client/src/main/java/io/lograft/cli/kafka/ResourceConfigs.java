@@ -32,7 +32,9 @@ record ResourceConfigs(ConfigEntity entity) {
                 describeByGrpc(clients, out);
                 return;
             }
-            List<ConfigResource> resources = entity.name().map(Stream::of).orElseGet(() -> allNames(clients))
+            List<ConfigResource> resources = entity.name()
+                    .map(Stream::of)
+                    .orElseGet(() -> allNames(clients))
                     .map(name -> resource(clients, name))
                     .toList();
             Map<ConfigResource, Config> configs = await(clients.admin()
@@ -86,7 +88,8 @@ record ResourceConfigs(ConfigEntity entity) {
                 && brokerIds(clients).noneMatch(name::equals)) {
             throw new CliFailure(
                     "UNKNOWN_BROKER",
-                    "'" + name + "' is none of the live brokers " + brokerIds(clients).toList());
+                    "'" + name + "' is none of the live brokers "
+                            + brokerIds(clients).toList());
         }
         return new ConfigResource(type(), name);
     }
@@ -143,7 +146,8 @@ record ResourceConfigs(ConfigEntity entity) {
                 .forEach((key, value) ->
                         operations.add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
         change.deleted()
-                .forEach(key -> operations.add(new AlterConfigOp(new ConfigEntry(key, ""), AlterConfigOp.OpType.DELETE)));
+                .forEach(key ->
+                        operations.add(new AlterConfigOp(new ConfigEntry(key, ""), AlterConfigOp.OpType.DELETE)));
         return (clients, out) -> await(clients.admin()
                 .incrementalAlterConfigs(Map.of(resource(clients, entity.name().orElseThrow()), operations))
                 .all());

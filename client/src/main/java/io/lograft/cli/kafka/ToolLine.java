@@ -1,10 +1,10 @@
 package io.lograft.cli.kafka;
 
-import java.util.Set;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -61,9 +61,11 @@ record ToolLine(
     /** Refuses all options but these, which are those that the action heeds. */
     void only(String action, String... heeded) {
         for (String name : options.keySet()) {
-            if (!name.equals(action) && !OF_EVERY_ACTION.contains(name) && !List.of(heeded).contains(name)) {
-                throw new WrongToolUsageException(tool + " does not take --" + name + " with "
-                        + (has(action) ? "--" : "") + action);
+            if (!name.equals(action)
+                    && !OF_EVERY_ACTION.contains(name)
+                    && !List.of(heeded).contains(name)) {
+                throw new WrongToolUsageException(
+                        tool + " does not take --" + name + " with " + (has(action) ? "--" : "") + action);
             }
         }
     }

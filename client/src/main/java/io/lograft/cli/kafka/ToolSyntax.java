@@ -131,9 +131,7 @@ final class ToolSyntax {
                 value = "";
             }
             if (option.why() != null) {
-                ignored
-                        .computeIfAbsent(option.why(), why -> new ArrayList<>())
-                        .add("--" + name);
+                ignored.computeIfAbsent(option.why(), why -> new ArrayList<>()).add("--" + name);
             } else {
                 List<String> ofName =
                         values.computeIfAbsent(otherNames.getOrDefault(name, name), first -> new ArrayList<>());

@@ -3,13 +3,13 @@ package io.lograft.cli.kafka;
 import static io.lograft.cli.kafka.Documents.list;
 import static io.lograft.cli.kafka.Documents.text;
 
-import java.util.Optional;
-import java.util.function.IntPredicate;
 import com.google.gson.JsonObject;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -17,7 +17,8 @@ import java.util.stream.Collectors;
 final class TopicShapes {
     private static final Map<String, Predicate<JsonObject>> CONDITIONS = Map.of(
             "under-replicated-partitions",
-            partition -> inSync(partition) < partition.getAsJsonArray("replicas").size(),
+            partition ->
+                    inSync(partition) < partition.getAsJsonArray("replicas").size(),
             "unavailable-partitions",
             partition -> partition.get("leader").getAsInt() < 0,
             "under-min-isr-partitions",
@@ -55,7 +56,7 @@ final class TopicShapes {
     static String description(String json, Choice choice) {
         StringBuilder out = new StringBuilder();
         for (JsonObject topic : Documents.objects(json)) {
-            if (choice.isOverridesOnly() && configs(topic).isEmpty()) {
+            if (choice.isOverridesOnly() && !hasOverrides(topic)) {
                 continue;
             }
             List<JsonObject> partitions = Documents.objects(topic, "partitions");
@@ -91,6 +92,15 @@ final class TopicShapes {
                 .map(setting -> setting.getKey() + "=" + setting.getValue().getAsString())
                 .filter(setting -> !setting.equals("flush.mode=commit"))
                 .collect(Collectors.joining(","));
+    }
+
+    /** Every topic has a minimum of in-sync replicas, so the usual one is no override. */
+    private static boolean hasOverrides(JsonObject topic) {
+        int replicas = Documents.objects(topic, "partitions")
+                .get(0)
+                .getAsJsonArray("replicas")
+                .size();
+        return !configs(topic).matches("|min[.]insync[.]replicas=(2|" + Math.min(2, replicas) + ")");
     }
 
     private static String partition(String topic, JsonObject partition) {
@@ -139,7 +149,8 @@ final class TopicShapes {
 
     static boolean areElectionsHeldOrNeedless(String json) {
         return Documents.objects(Documents.objects(json).get(0), "partitions").stream()
-                .allMatch(partition -> text(partition, "error", "ELECTION_NOT_NEEDED").equals("ELECTION_NOT_NEEDED"));
+                .allMatch(partition ->
+                        text(partition, "error", "ELECTION_NOT_NEEDED").equals("ELECTION_NOT_NEEDED"));
     }
 
     private static String partitions(String topic, JsonObject answer, Predicate<JsonObject> which) {

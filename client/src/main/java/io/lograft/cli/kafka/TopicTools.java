@@ -40,7 +40,8 @@ final class TopicTools {
     }
 
     private static Translation create(ToolLine line) {
-        line.only("create", "topic", "partitions", "replication-factor", "replica-assignment", "config", "if-not-exists");
+        line.only(
+                "create", "topic", "partitions", "replication-factor", "replica-assignment", "config", "if-not-exists");
         String name = line.needed("topic");
         String created = "Created topic " + name + ".\n";
         if (!line.has("replica-assignment")) {
@@ -153,7 +154,8 @@ final class TopicTools {
     private static Translation.Work placedPartitions(ToolLine line, List<String> names) {
         List<List<Integer>> replicas = assignment(line);
         if (!line.needed("partitions").equals(Integer.toString(replicas.size()))) {
-            throw new WrongToolUsageException("--replica-assignment has to list as many partitions as --partitions says");
+            throw new WrongToolUsageException(
+                    "--replica-assignment has to list as many partitions as --partitions says");
         }
         return (clients, out) -> {
             Map<String, NewPartitions> added = new TreeMap<>();

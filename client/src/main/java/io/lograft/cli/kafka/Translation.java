@@ -1,9 +1,9 @@
 package io.lograft.cli.kafka;
 
 import java.io.PrintStream;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**

@@ -1,6 +1,5 @@
 package io.lograft.client.transport;
 
-import io.lograft.client.tls.ClientTls;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -10,6 +9,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lograft.client.tls.Certificates;
+import io.lograft.client.tls.ClientTls;
 import io.lograft.client.tls.LiveKeys;
 import io.lograft.client.tls.TlsFiles;
 import io.lograft.wire.CallHeaders;

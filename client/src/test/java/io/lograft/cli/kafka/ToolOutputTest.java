@@ -173,8 +173,10 @@ class ToolOutputTest {
     void offsetsStandInThreeFields() {
         String json = "{\"name\":\"orders\",\"partitions\":[{\"partition\":0,\"logStart\":3,\"highWatermark\":9},"
                 + "{\"partition\":1,\"logStart\":null,\"highWatermark\":null}]}";
-        assertThat(TopicShapes.offsets(json, Map.of("orders", number -> true), "highWatermark")).isEqualTo("orders:0:9\norders:1:\n");
-        assertThat(TopicShapes.offsets(json, Map.of("orders", number -> number == 0), "logStart")).isEqualTo("orders:0:3\n");
+        assertThat(TopicShapes.offsets(json, Map.of("orders", number -> true), "highWatermark"))
+                .isEqualTo("orders:0:9\norders:1:\n");
+        assertThat(TopicShapes.offsets(json, Map.of("orders", number -> number == 0), "logStart"))
+                .isEqualTo("orders:0:3\n");
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.lograft.cli.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.stream.Stream;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +14,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -238,7 +238,8 @@ class TranslationTest {
     private static List<String> notes(String typed) {
         List<String> words = words(typed);
         return KafkaTools.translate(words.get(0), words.subList(1, words.size()), SURROUNDINGS)
-                .line().notes();
+                .line()
+                .notes();
     }
 
     @Test

@@ -137,6 +137,8 @@ class KafkaImportTest {
         List<String> arguments = new ArrayList<>(List.of("-b", brokers.bootstrap(), "-o", "json", "kafka", "import"));
         arguments.addAll(
                 List.of(kafka.resolve("1a").toString(), kafka.resolve("1b").toString()));
+        // One topic of the sample has the times at which Kafka appended its records.
+        arguments.add("--allow-deletion");
         arguments.addAll(List.of(options));
         said.reset();
         PrintStream print = new PrintStream(said, true, StandardCharsets.UTF_8);

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.cli.ResultStream;
 import io.lograft.cli.kafka.KafkaTools;
-import io.lograft.client.tls.TlsFiles;
 import io.lograft.client.ProducerRecord;
+import io.lograft.client.tls.TlsFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -46,7 +46,10 @@ abstract class KafkaCommandCases {
         }
         use("security.protocol=SSL\n" + store("JKS") + "ssl.keystore.password=wrong\n");
         assertThat(run("topics --list")).isOne();
-        assertThat(printed).startsWith("error: INVALID_CONFIG: ").contains("admin.JKS").hasLineCount(1);
+        assertThat(printed)
+                .startsWith("error: INVALID_CONFIG: ")
+                .contains("admin.JKS")
+                .hasLineCount(1);
     }
 
     @Test
@@ -66,8 +69,9 @@ abstract class KafkaCommandCases {
 
             """);
         Path admin = settings;
-        use(trust() + "security.protocol=SASL_SSL\nsasl.mechanism=SCRAM-SHA-512\ngroup.id=tool\nsasl.jaas.config="
-                + "org.apache.kafka.common.security.scram.ScramLoginModule required \\\n  username='tool' password=\"a,b\";");
+        use(
+                trust() + "security.protocol=SASL_SSL\nsasl.mechanism=SCRAM-SHA-512\ngroup.id=tool\nsasl.jaas.config="
+                        + "org.apache.kafka.common.security.scram.ScramLoginModule required \\\n  username='tool' password=\"a,b\";");
         InputStream realInput = System.in;
         try {
             System.setIn(new ByteArrayInputStream("one\n".getBytes(UTF_8)));
@@ -103,9 +107,13 @@ abstract class KafkaCommandCases {
         assertThat(runs("configs --describe --topic placed"))
                 .contains("  message.timestamp.type=LogAppendTime sensitive=false synonyms={DYNAMIC_TOPIC_CONFIG:")
                 .doesNotContain("flush.mode");
-        assertThat(runs("configs --describe --topic placed --all")).startsWith("All configs").contains("segment.ms=");
+        assertThat(runs("configs --describe --topic placed --all"))
+                .startsWith("All configs")
+                .contains("segment.ms=");
         cluster.admin().producer().send(ProducerRecord.of("placed", "x")).join();
-        assertThat(runs("console-consumer --topic placed --from-beginning --max-messages 1 --property print.timestamp=true"))
+        assertThat(
+                        runs(
+                                "console-consumer --topic placed --from-beginning --max-messages 1 --property print.timestamp=true"))
                 .startsWith("LogAppendTime:");
 
         runs("configs --alter --entity-type brokers --entity-default --add-config log.retention.bytes=99000000000");
@@ -114,11 +122,13 @@ abstract class KafkaCommandCases {
                 .containsSubsequence("for broker 2 are:", "in the cluster are:", "  log.retention.bytes=99000000000 ");
         runs("configs --alter --broker-defaults --delete-config log.retention.bytes");
         assertThat(runs("cluster list-endpoints")).hasLineCount(3);
-        assertThat(runs("broker-api-versions")).containsSubsequence("(id: 1 ", "Produce(0): ", "(id: 2 ", "Produce(0): ");
+        assertThat(runs("broker-api-versions"))
+                .containsSubsequence("(id: 1 ", "Produce(0): ", "(id: 2 ", "Produce(0): ");
     }
 
     private String trust() {
-        return "ssl.truststore.type=PEM\nssl.truststore.location=" + cluster.files.root().resolve("ca.crt") + "\n";
+        return "ssl.truststore.type=PEM\nssl.truststore.location="
+                + cluster.files.root().resolve("ca.crt") + "\n";
     }
 
     /** One store with the authority and the administrator's key. */
@@ -128,7 +138,8 @@ abstract class KafkaCommandCases {
         KeyStore store = KeyStore.getInstance(type);
         store.load(null, null);
         store.setCertificateEntry("ca", content.authorities().certificates().getFirst());
-        store.setKeyEntry("admin", own.key(), "changeit".toCharArray(), own.chain().toArray(Certificate[]::new));
+        store.setKeyEntry(
+                "admin", own.key(), "changeit".toCharArray(), own.chain().toArray(Certificate[]::new));
         Path file = cluster.root.resolve("admin." + type);
         try (OutputStream out = Files.newOutputStream(file)) {
             store.store(out, "changeit".toCharArray());

@@ -1,6 +1,5 @@
 package io.lograft.broker.api.metadata;
 
-import io.lograft.model.AddressText;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.insight.UnreachableLeaders;
@@ -11,6 +10,7 @@ import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.AddressText;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.DescribeClusterRequest;
