@@ -20,7 +20,7 @@ import picocli.CommandLine.Model.CommandSpec;
 class DocumentedCommandsTest {
     private static final Path ROOT = Path.of("..");
     /** A block of shell commands. */
-    private static final Pattern BLOCK = Pattern.compile("(?m)^```[a-z]*\n(.*?)^```", Pattern.DOTALL);
+    private static final Pattern BLOCK = Pattern.compile("(?m)^ *```[a-z]*\n(.*?)^ *```", Pattern.DOTALL);
     /** A command up to what the shell does with it, with quoted parts as a whole. */
     private static final Pattern COMMAND =
             Pattern.compile("(?m)(?<![\\w/'\"])(?:bin/)?lograft((?: +(?:'[^']*'|\"[^\"]*\"|[^\\s'\"|;&<>()#]+))+)");
