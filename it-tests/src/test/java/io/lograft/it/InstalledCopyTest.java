@@ -82,6 +82,19 @@ class InstalledCopyTest {
     }
 
     @Test
+    void theArchiveAndThePackageContainTheManualAndTheProtoFiles() throws Exception {
+        Path home = unpack("copy");
+
+        for (Path root : List.of(home, packageRoot.resolve("usr/share/doc/lograft"))) {
+            assertThat(names(root.resolve("docs").toRealPath())).isEqualTo(names(Shell.ROOT.resolve("docs")));
+            assertThat(root.resolve("CHANGELOG.md")).isNotEmptyFile();
+            assertThat(root.resolve("proto/src/main/proto/lograft/v1/log_service.proto"))
+                    .isNotEmptyFile();
+        }
+        assertThat(home.resolve("systemd/lograft.service")).hasSameTextualContentAs(unit);
+    }
+
+    @Test
     void threeBrokersMoveToAnotherCopyOneByOneAndChangeNeither() throws Exception {
         Path former = unpack("former");
         Path next = unpack("next");
