@@ -37,13 +37,15 @@ final class BackupCommands {
                     "Write the metadata to a file: topics, replicas, brokers, settings, users, ACLs; no records. Needs no controller.",
             footer = {"", "Example:", "  lograft metadata save metadata.backup"})
     static final class Save extends ClusterVerb {
-        @Parameters(paramLabel = "FILE", description = "Is replaced once the new content is on the disk.")
+        @Parameters(
+                paramLabel = "FILE",
+                description = "The file to write. It is replaced only when the new content is on disk.")
         private Path file;
 
         @Override
         int run(CliContext context, Lograft cluster) throws IOException {
             if (Files.exists(file) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-                throw new CliFailure("STORAGE_ERROR", file + " is there, and is no regular file");
+                throw new CliFailure("STORAGE_ERROR", file + " exists, and is not a regular file");
             }
             byte[] backup = cluster.admin().operations().saveMetadata();
             if (cluster.admin().describeCluster().controllerId() < 0) {
@@ -82,12 +84,13 @@ final class BackupCommands {
                 description = "Configuration of the broker on this machine.")
         private Path configFile;
 
-        @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A key that the broker is started with.")
+        @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting that the broker is started with.")
         private List<String> sets = new ArrayList<>();
 
         @Option(
                 names = "--execute",
-                description = "Do it: CHANGES THAT THESE METADATA LACK ARE LOST. Default: only show how new they are.")
+                description =
+                        "Apply it: LATER CHANGES OF THE METADATA ARE LOST. Default: only show how recent the metadata is.")
         private boolean isMeant;
 
         @Spec
@@ -136,7 +139,7 @@ final class BackupCommands {
                 nextSteps(founded).forEach(context.out()::println);
             } else {
                 context.out()
-                        .println("nothing was changed; take the metadata with the highest index, and add --execute");
+                        .println("nothing was changed; choose the metadata with the highest index, and add --execute");
             }
             return Main.DONE;
         }
@@ -158,7 +161,7 @@ final class BackupCommands {
 
     static List<String> nextSteps(QuorumFounder.Founded founded) {
         List<String> steps = new ArrayList<>(List.of(
-                "move metadata.dir of every other broker away; where it is a log directory, too, only its folder \"metadata\"",
+                "move metadata.dir of every other broker away; if it is also a log directory, move only its folder \"metadata\"",
                 "start this broker, then all others"));
         if (founded.access().isPresent()) {
             steps.add("repeat every change to users, passwords, roles, ACLs and blocks since "
@@ -178,10 +181,10 @@ final class BackupCommands {
     @Command(
             name = "restore",
             description =
-                    "Begin a new quorum on this machine's broker with saved metadata. All brokers must be stopped.",
+                    "Start a new quorum on this machine's broker with saved metadata. All brokers must be stopped.",
             footer = {"", "Example:", "  lograft metadata restore metadata.backup -c broker.properties --execute"})
     static final class Restore extends Founding {
-        @Parameters(paramLabel = "FILE", description = "What metadata save wrote.")
+        @Parameters(paramLabel = "FILE", description = "A file that 'metadata save' wrote.")
         private Path file;
 
         @Override
@@ -193,7 +196,7 @@ final class BackupCommands {
     /** {@code metadata recover}. */
     @Command(
             name = "recover",
-            description = "Begin a new quorum with the metadata of this machine's voter. All brokers must be stopped.",
+            description = "Start a new quorum with the metadata of this machine's voter. All brokers must be stopped.",
             footer = {"", "Example:", "  lograft metadata recover -c broker.properties --execute"})
     static final class Recover extends Founding {
         @Override
@@ -206,7 +209,7 @@ final class BackupCommands {
     @Command(
             name = "resume",
             description =
-                    "After restore or recover: in each partition without a leader, let the replica with most records lead.",
+                    "After restore or recover: in each partition without a leader, elect the replica with the most records.",
             footer = {"", "Example:", "  lograft metadata resume --without 2,3"})
     static final class Resume extends ClusterVerb {
         @Option(
@@ -229,8 +232,8 @@ final class BackupCommands {
             if (!missing.isEmpty()) {
                 throw new CliFailure(
                         "UNSAFE_CHANGE",
-                        "not back with all log directories, and maybe alone with some records: broker "
-                                + Table.numbers(missing) + "; start them, or accept the loss by --without "
+                        "not back with all log directories, and may hold the only copy of some records: broker "
+                                + Table.numbers(missing) + "; start them, or accept the loss with --without "
                                 + Table.numbers(missing));
             }
             int elected = 0;
@@ -258,7 +261,7 @@ final class BackupCommands {
                 context.out().println(Amount.past(elected, "leader") + " elected");
             }
             if (!left.isEmpty()) {
-                throw new CliFailure("NO_ELIGIBLE_LEADER", "no replica lives of " + Amount.some(left));
+                throw new CliFailure("NO_ELIGIBLE_LEADER", "there is no live replica of " + Amount.some(left));
             }
             return Main.DONE;
         }

@@ -71,7 +71,7 @@ public final class BrokerCommand extends NounCommand {
             if (context.isJson()) {
                 context.printJson(Json.object("forgotten", brokerId));
             } else {
-                context.out().println("broker " + brokerId + " is no part of the cluster any more");
+                context.out().println("broker " + brokerId + " was removed from the cluster");
             }
             return Main.DONE;
         }
@@ -80,7 +80,7 @@ public final class BrokerCommand extends NounCommand {
     /** {@code broker fence-status}. */
     @Command(
             name = "fence-status",
-            description = "Show which brokers take part in the cluster, which do not, since when and why.",
+            description = "Show which brokers are live and which are fenced, since when and why.",
             footer = {"", "Example:", "  lograft broker fence-status"})
     static final class FenceStatus extends ClusterVerb {
         @Override
@@ -146,7 +146,7 @@ public final class BrokerCommand extends NounCommand {
         if (!empty.isEmpty() && empty.size() < live.size()) {
             context.err()
                     .println("note: broker " + Table.numbers(empty) + (empty.size() == 1 ? " has" : " have")
-                            + " no replicas; a plan that gives some: lograft cluster rebalance --dry-run");
+                            + " no replicas; to see how to rebalance, run: lograft cluster rebalance --dry-run");
         }
     }
 

@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
         name = "config",
         description = {
             "Show the settings of a running broker and where each comes from, or change some without a restart.",
-            "Changes are kept in the metadata and win over the brokers' files."
+            "Changes are kept in the metadata and override the brokers' files."
         },
         footer = {
             "",
@@ -28,13 +28,16 @@ public final class BrokerConfigCommand extends ClusterVerb {
     @Parameters(
             paramLabel = "ID",
             arity = "0..1",
-            description = "The broker. Default: changes are for all, and any one is shown.")
+            description = "The broker. Default: change all brokers, or show any one broker.")
     private Integer brokerId;
 
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting and its new value; may be repeated.")
     private Map<String, String> set = new LinkedHashMap<>();
 
-    @Option(names = "--remove", paramLabel = "KEY", description = "Take a change back; may be repeated.")
+    @Option(
+            names = "--remove",
+            paramLabel = "KEY",
+            description = "Remove a setting that was changed at run time; may be repeated.")
     private List<String> removed = new ArrayList<>();
 
     @Override

@@ -16,9 +16,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "drain",
         description = {
-            "Move leadership away from a running broker, and keep it out of in-sync sets.",
-            "It goes on serving and replicating. The drain ends when the broker is started anew; there is no other way"
-                    + " back."
+            "Move leadership away from a running broker, and keep it out of ISRs.",
+            "The broker continues to serve and replicate. Only a restart ends the" + " drain."
         },
         footer = {"", "Example:", "  lograft broker drain 2"})
 final class BrokerDrainCommand extends ClusterVerb {
@@ -69,10 +68,10 @@ final class BrokerDrainCommand extends ClusterVerb {
         } else {
             context.out()
                     .println("broker " + brokerId + " is drained: " + Amount.of(changed, "partition")
-                            + (changed == 1 ? " goes" : " go")
-                            + " on without it, it leads nothing and is in no in-sync set");
+                            + (changed == 1 ? " continues" : " continue")
+                            + " without it, it leads nothing and is in no ISR");
             context.out()
-                    .println("it drains until it is started anew: broker stop, then broker start (or local restart "
+                    .println("it stays drained until you restart it: broker stop, then broker start (or local restart "
                             + brokerId + ")");
         }
         return Main.DONE;
@@ -83,7 +82,7 @@ final class BrokerDrainCommand extends ClusterVerb {
             Thread.sleep(PAUSE_MS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new CliFailure("INTERRUPTED", "the broker goes on draining");
+            throw new CliFailure("INTERRUPTED", "the broker continues to drain");
         }
     }
 

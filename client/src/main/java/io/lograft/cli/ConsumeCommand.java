@@ -32,13 +32,17 @@ final class ConsumeCommand extends ClusterVerb {
     @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "Topics to read.")
     private List<String> topics = new ArrayList<>();
 
-    @Option(names = "--topic", paramLabel = "TOPIC", hidden = true, description = "As without the name of the option.")
+    @Option(
+            names = "--topic",
+            paramLabel = "TOPIC",
+            hidden = true,
+            description = "A topic to read; the same as the argument.")
     private List<String> namedTopics = new ArrayList<>();
 
     @Option(
             names = "--include",
             paramLabel = "REGEX",
-            description = "Also all topics that there are now whose whole name matches.")
+            description = "Also read all existing topics whose whole name matches.")
     private String include;
 
     @ArgGroup
@@ -50,7 +54,7 @@ final class ConsumeCommand extends ClusterVerb {
     @Option(
             names = "--group",
             paramLabel = "G",
-            description = "Read as a member of this group, and commit how far it was printed.")
+            description = "Read as a member of this group, and commit the offsets of printed records.")
     private String group;
 
     @Option(names = "--no-commit", description = "Leave the offsets of the group as they are.")
@@ -63,16 +67,16 @@ final class ConsumeCommand extends ClusterVerb {
             names = "--max-messages",
             paramLabel = "N",
             defaultValue = "-1",
-            description = "Stop after so many records. Default: -1, no limit.")
+            description = "Stop after this many records. Default: -1, no limit.")
     private long maxMessages;
 
-    @Option(names = "--timeout-ms", paramLabel = "N", description = "Stop once no record has come for so long.")
+    @Option(names = "--timeout-ms", paramLabel = "N", description = "Stop if no record arrives for this long.")
     private Long timeoutMs;
 
     @Option(
             names = "--until-end",
-            description = "Stop at the high watermarks found at the start. Begins at the oldest record, unless told"
-                    + " otherwise.")
+            description =
+                    "Stop at the high watermarks found at the start. Begins at the oldest record by" + " default.")
     private boolean isUntilEnd;
 
     @Option(
@@ -86,9 +90,7 @@ final class ConsumeCommand extends ClusterVerb {
 
     /** Where to begin: at one place at most. */
     static final class Start {
-        @Option(
-                names = "--from-beginning",
-                description = "Begin at the oldest record. Default: with what is written next.")
+        @Option(names = "--from-beginning", description = "Begin at the oldest record. Default: read only new records.")
         private boolean isFromBeginning;
 
         @Option(

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "describe",
         description = {
-            "Show the partitions of topics: leader, replicas, in-sync set and log.",
+            "Show the partitions of topics: leader, replicas, ISR and log.",
             "With --output json one named topic is one document, anything else an array."
         },
         footer = {
@@ -42,25 +42,25 @@ public final class DescribeTopicCommand extends ClusterVerb {
 
     @Option(
             names = "--offline",
-            description = "Only partitions without a leader. Several of these four filters add up.")
+            description = "Only partitions without a leader. If you combine these four filters, any of them may match.")
     private boolean showsOffline;
 
     @Option(names = "--below-minimum", description = "Only partitions that refuse records with acks=all.")
     private boolean showsBelowMinimum;
 
-    @Option(names = "--under-replicated", description = "Only partitions of which a replica is not in sync.")
+    @Option(names = "--under-replicated", description = "Only partitions with a replica that is not in sync.")
     private boolean showsUnderReplicated;
 
-    @Option(names = "--moving", description = "Only partitions on their way to other replicas.")
+    @Option(names = "--moving", description = "Only partitions that are being reassigned.")
     private boolean showsMoving;
 
-    @Option(names = "--all-settings", description = "Every setting that holds, with where its value comes from.")
+    @Option(names = "--all-settings", description = "Show every effective setting, and where its value comes from.")
     private boolean showsAllSettings;
 
     @Override
     int run(CliContext context, Lograft cluster) {
         if (number != null && (isAll || names.size() != 1)) {
-            throw new CliFailure(CliFailure.USAGE, "a partition can be named of one topic only");
+            throw new CliFailure(CliFailure.USAGE, "a partition can be given only with a single topic");
         }
         Admin admin = cluster.admin();
         List<TopicDescription> topics = isAll || names.isEmpty()

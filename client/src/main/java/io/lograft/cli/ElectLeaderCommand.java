@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
         name = "elect-leader",
         description = {
             "Give leadership back to the preferred replicas.",
-            "With --unclean: give partitions that have no leader one that may lack committed records."
+            "With --unclean: elect a leader for offline partitions, even if it lacks committed records."
         },
         footer = {"", "Example:", "  lograft topic elect-leader orders:3"})
 final class ElectLeaderCommand extends ClusterVerb {
@@ -27,13 +27,13 @@ final class ElectLeaderCommand extends ClusterVerb {
     @Option(
             names = "--partition",
             paramLabel = "P",
-            description = "This partition only. Default: all; those that need no election are passed over then.")
+            description = "This partition only. Default: all; those that need no election are skipped.")
     private Integer partition;
 
     @Option(
             names = "--unclean",
             description = "Let a live replica lead a partition without leader, though COMMITTED RECORDS MAY BE LOST. "
-                    + "Only for the case that the replicas that have them do not come back.")
+                    + "Use it only if the replicas that have them will not come back.")
     private boolean isUnclean;
 
     @Override

@@ -13,8 +13,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "events",
         description = {
-            "Show what changed: brokers, controller, leaders, in-sync sets, moves, topics, settings.",
-            "A broker remembers the last 2,000 events since its start. With --output json a document a line."
+            "Show what changed: brokers, controller, leaders, ISRs, moves, topics, settings.",
+            "A broker remembers the last 2,000 events since its start. With --output json, each line is one document."
         },
         footer = {"", "Example:", "  lograft cluster events --follow"})
 final class EventsCommand extends ClusterVerb {
@@ -22,7 +22,7 @@ final class EventsCommand extends ClusterVerb {
 
     @Option(
             names = {"-f", "--follow"},
-            description = "Go on, and print events as they happen.")
+            description = "Keep running, and print events as they happen.")
     private boolean isFollowing;
 
     private long index;

@@ -214,7 +214,7 @@ final class GroupReading {
             } else if (!isTroubleTold) {
                 isTroubleTold = true;
                 context.err()
-                        .println("note: group '" + group + "' takes no commits now, trying again: "
+                        .println("note: group '" + group + "' accepts no commits now, retrying: "
                                 + failure.getMessage());
             }
         }
@@ -310,7 +310,7 @@ final class GroupReading {
         @Override
         public void onLost(Set<TopicPartition> partitions) {
             context.err()
-                    .println("note: the group did not hear of this member for too long and took partitions away; what"
+                    .println("note: this member's session timed out, and the group revoked its partitions; what"
                             + " was printed last of " + partitions + " may be printed by another member, too");
         }
     }

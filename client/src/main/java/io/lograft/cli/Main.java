@@ -47,7 +47,7 @@ import picocli.CommandLine.TypeConversionException;
         scope = ScopeType.INHERIT,
         versionProvider = Main.Version.class,
         synopsisSubcommandLabel = "NOUN VERB",
-        footer = {"", "'lograft help NOUN' lists its verbs, 'lograft help NOUN VERB' says all of one."})
+        footer = {"", "'lograft help NOUN' lists its verbs, and 'lograft help NOUN VERB' describes a command."})
 public final class Main implements Callable<Integer> {
     static final int DONE = 0;
     static final int FAILED = 1;
@@ -60,7 +60,7 @@ public final class Main implements Callable<Integer> {
             paramLabel = "HOST:PORT,…",
             scope = ScopeType.INHERIT,
             description =
-                    "Brokers to ask first; one live one is enough. Default: $LOGRAFT_BOOTSTRAP or localhost:7400.")
+                    "Bootstrap brokers; one live broker is enough. Default: $LOGRAFT_BOOTSTRAP or localhost:7400.")
     private String bootstrap;
 
     @Option(
@@ -75,7 +75,7 @@ public final class Main implements Callable<Integer> {
             paramLabel = "table|json",
             defaultValue = "table",
             scope = ScopeType.INHERIT,
-            description = "Form of the output. Default: table.")
+            description = "Output format. Default: table.")
     private OutputFormat format;
 
     @Spec
@@ -214,7 +214,7 @@ public final class Main implements Callable<Integer> {
             case "all", "-1" -> Acks.ALL;
             case "leader", "1" -> Acks.LEADER;
             case "none", "0" -> Acks.NONE;
-            default -> throw new TypeConversionException("'" + text + "' is none of all, leader, none");
+            default -> throw new TypeConversionException("'" + text + "' is not one of all, leader, none");
         };
     }
 

@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 /** {@code metadata …}: the Raft group that holds the cluster's metadata. */
 @Command(
         name = "metadata",
-        description = "Show, change, save and bring back the metadata quorum.",
+        description = "Show, change, back up and restore the metadata quorum.",
         subcommands = {
             MetadataQuorumCommand.Status.class,
             VoterCommands.TransferLeader.class,
@@ -26,7 +26,7 @@ final class MetadataQuorumCommand extends NounCommand {
     /** {@code metadata status}. */
     @Command(
             name = "status",
-            description = "Show leader, term, indexes, and how far each voter is.",
+            description = "Show leader, term, indexes, and each voter's progress.",
             footer = {"", "Example:", "  lograft metadata status"})
     static final class Status extends ClusterVerb {
         @Override
@@ -102,8 +102,8 @@ final class MetadataQuorumCommand extends NounCommand {
     @Command(
             name = "upgrade",
             description = {
-                "Raise the metadata version, once all brokers run the new build; that turns on what it brought.",
-                "No broker can go back to an earlier build afterwards."
+                "Raise the metadata version, once all brokers run the new version. This enables its new features.",
+                "You cannot downgrade brokers afterwards."
             },
             footer = {"", "Example:", "  lograft metadata upgrade"})
     static final class Upgrade extends ClusterVerb {

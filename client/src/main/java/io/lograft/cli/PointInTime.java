@@ -64,7 +64,7 @@ public final class PointInTime {
             digitsBelowSecond += 3;
         }
         if (number.compareTo(SECONDS_END.scaleByPowerOfTen(digitsBelowSecond)) >= 0) {
-            throw new ArithmeticException("later than any clock shows");
+            throw new ArithmeticException("too far in the future");
         }
         BigDecimal seconds = number.scaleByPowerOfTen(-digitsBelowSecond);
         BigDecimal whole = seconds.setScale(0, RoundingMode.DOWN);

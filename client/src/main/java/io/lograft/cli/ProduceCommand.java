@@ -90,7 +90,7 @@ final class ProduceCommand extends ClusterVerb {
             names = "--delivery-timeout",
             paramLabel = "SECONDS",
             defaultValue = "120",
-            description = "Give a record up after this time without acknowledgement. Default: 120.")
+            description = "Fail a record if it is not acknowledged within this time. Default: 120.")
     private int deliveryTimeoutSeconds;
 
     @Spec
@@ -234,12 +234,12 @@ final class ProduceCommand extends ClusterVerb {
         if (lines.count() == 1 && records.returnsInFirst() > 0) {
             context.err()
                     .println("note: the one line has " + Amount.of(records.returnsInFirst(), "carriage return")
-                            + " in it; if lines were to end there, convert them: tr '\\r' '\\n'");
+                            + " in it; if those are line endings, convert them: tr '\\r' '\\n'");
         }
     }
 
     private static String cutOff(LineReader lines) {
-        return " behind line " + lines.count()
+        return " after line " + lines.count()
                 + (lines.restBytes() == 0
                         ? ""
                         : "; of the next line " + Amount.past(lines.restBytes(), "byte") + " read and not written");

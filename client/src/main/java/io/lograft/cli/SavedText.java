@@ -109,7 +109,7 @@ public final class SavedText extends InputStream {
                     count += Math.max(0, converted.read(text, count, 1));
                 }
             } catch (CharacterCodingException e) {
-                throw new IOException("it begins like " + charset + " text, but is none", e);
+                throw new IOException("it begins like " + charset + " text, but is not valid", e);
             }
             if (count < 0) {
                 return -1;

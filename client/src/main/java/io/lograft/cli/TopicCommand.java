@@ -67,7 +67,7 @@ final class TopicCommand extends NounCommand {
                 description = "A setting of the topic, such as retention.ms=7d; may be repeated.")
         private Map<String, String> configs = new LinkedHashMap<>();
 
-        @Option(names = "--if-not-exists", description = "A topic of that name is left as it is, and is no error.")
+        @Option(names = "--if-not-exists", description = "Do nothing if the topic already exists.")
         private boolean isOnlyNew;
 
         @Override
@@ -125,7 +125,7 @@ final class TopicCommand extends NounCommand {
     /** {@code topic alter}. */
     @Command(
             name = "alter",
-            description = "Change settings of a topic, while it is used.",
+            description = "Change the settings of a topic.",
             footer = {"", "Example:", "  lograft topic alter orders -c retention.ms=3d"})
     static final class Alter extends ClusterVerb {
         @Parameters(paramLabel = "NAME", description = "Name of the topic.")
@@ -140,7 +140,7 @@ final class TopicCommand extends NounCommand {
         @Option(
                 names = "--remove",
                 paramLabel = "KEY",
-                description = "A setting to be taken away, so that the brokers' default holds again; may be repeated.")
+                description = "A setting to remove, so that the brokers' default applies again; may be repeated.")
         private List<String> removed = new ArrayList<>();
 
         @Override
@@ -162,7 +162,7 @@ final class TopicCommand extends NounCommand {
     /** {@code topic delete-records}. */
     @Command(
             name = "delete-records",
-            description = "Delete the records of a partition below an offset. They cannot be brought back.",
+            description = "Delete the records of a partition below an offset. This cannot be undone.",
             footer = {"", "Example:", "  lograft topic delete-records orders:3 --before 1000"})
     static final class DeleteRecords extends ClusterVerb {
         @Parameters(paramLabel = "NAME", description = "Name of the topic.")
@@ -175,7 +175,7 @@ final class TopicCommand extends NounCommand {
                 names = "--before",
                 paramLabel = "OFFSET",
                 required = true,
-                description = "The first offset that is kept; -1 for none: all that is committed goes.")
+                description = "The first offset to keep; -1 deletes all committed records.")
         private long before;
 
         @Override
@@ -194,7 +194,7 @@ final class TopicCommand extends NounCommand {
     /** {@code topic add-partitions}. */
     @Command(
             name = "add-partitions",
-            description = "Raise the number of partitions of a topic.",
+            description = "Increase the number of partitions of a topic.",
             footer = {"", "Example:", "  lograft topic add-partitions orders --to 12"})
     static final class AddPartitions extends ClusterVerb {
         @Parameters(paramLabel = "NAME", description = "Name of the topic.")
@@ -204,7 +204,7 @@ final class TopicCommand extends NounCommand {
                 names = {"--to", "--partitions"},
                 paramLabel = "N",
                 required = true,
-                description = "Partitions that it has afterwards.")
+                description = "The new total number of partitions.")
         private int count;
 
         @Override
@@ -216,8 +216,8 @@ final class TopicCommand extends NounCommand {
                 context.out()
                         .println("topic " + topic.name() + " has " + Amount.of(topic.partitionCount(), "partition"));
                 context.err()
-                        .println("note: records with a key may go to another partition from now on than earlier ones"
-                                + " with it");
+                        .println("note: records with a key may now go to a different partition than earlier records"
+                                + " with that key");
             }
             return Main.DONE;
         }
@@ -232,7 +232,7 @@ final class TopicCommand extends NounCommand {
         @Parameters(paramLabel = "NAME", description = "Name of the topic.")
         private String name;
 
-        @Option(names = "--if-exists", description = "A topic that does not exist is no error.")
+        @Option(names = "--if-exists", description = "Do nothing if the topic does not exist.")
         private boolean isOnlyExisting;
 
         @Override

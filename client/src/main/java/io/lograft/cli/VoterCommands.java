@@ -171,7 +171,7 @@ final class VoterCommands {
     /** {@code metadata remove-voter}. */
     @Command(
             name = "remove-voter",
-            description = "Take a broker's vote away, dead or alive. A live one goes on as a broker.",
+            description = "Remove a voter, whether it is running or not. It remains a broker.",
             footer = {"", "Example:", "  lograft metadata remove-voter 1"})
     static final class RemoveVoter extends Change {
         @Parameters(index = "0", paramLabel = "ID", description = "The broker.")
@@ -182,7 +182,7 @@ final class VoterCommands {
             Admin admin = cluster.admin();
             QuorumDescription.Change change =
                     carryOut(context, admin, "removing voter " + id, left -> admin.removeVoterAsync(id, left));
-            print(context, change, "broker " + id + " is no voter any more" + configurationHint(change));
+            print(context, change, "broker " + id + " is no longer a voter" + configurationHint(change));
             return Main.DONE;
         }
     }

@@ -44,8 +44,8 @@ final class WrongUsage {
     /** Options of Kafka's commands that work differently here; some belong to one command. */
     private static final Map<String, String> OTHERWISE = Map.of(
             "--zookeeper", "there is no ZooKeeper: name a broker with --bootstrap HOST:PORT",
-            "--add-config", "a setting is given by -c KEY=VALUE",
-            "--delete-config", "a setting is taken away by --remove KEY",
+            "--add-config", "pass a setting with -c KEY=VALUE",
+            "--delete-config", "remove a setting with --remove KEY",
             "topic alter --partitions", "did you mean 'topic add-partitions NAME --to N'?",
             "produce --property", "keys are read by --key-separator S, null by --null-marker TEXT",
             "consume --property", "keys, headers and times are printed by --format F or by -o json");
@@ -71,7 +71,7 @@ final class WrongUsage {
         Matcher choice = CHOICE.matcher(text);
         if (choice.find()) {
             text = choice.replaceFirst(
-                    Matcher.quoteReplacement(choice.group(2) + " is none of " + words(choice.group(1))));
+                    Matcher.quoteReplacement(choice.group(2) + " is not one of " + words(choice.group(1))));
         }
         Matcher number = NUMBER.matcher(text);
         if (number.find()) {
@@ -88,7 +88,7 @@ final class WrongUsage {
         if (number.group(2).equals("double")) {
             return "is not a number";
         }
-        return number.group(1).matches("[+-]?[0-9]+") ? "is beyond any that is allowed" : "is not a whole number";
+        return number.group(1).matches("[+-]?[0-9]+") ? "is out of range" : "is not a whole number";
     }
 
     private static List<ArgSpec> arguments(ParameterException e) {

@@ -212,7 +212,7 @@ final class AdminReplies {
     /** The failure of the first topic, null where it has none. */
     static io.lograft.client.core.Failure refusal(List<TopicResult> results) {
         if (results.isEmpty()) {
-            return new io.lograft.client.core.Failure(ErrorCode.INTERNAL, "the broker answered nothing");
+            return new io.lograft.client.core.Failure(ErrorCode.INTERNAL, "the broker sent an empty response");
         }
         return results.get(0).hasFailure() ? WireFailures.read(results.get(0).getFailure()) : null;
     }
@@ -266,8 +266,7 @@ final class AdminReplies {
         } catch (LograftException e) {
             done.completeExceptionally(e);
         } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
-            done.completeExceptionally(
-                    new LograftException(ErrorCode.INTERNAL, "the broker's answer makes no sense", e));
+            done.completeExceptionally(new LograftException(ErrorCode.INTERNAL, "the broker's response is invalid", e));
         }
     }
 }

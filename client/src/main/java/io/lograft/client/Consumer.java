@@ -449,7 +449,7 @@ public final class Consumer implements AutoCloseable {
 
     private GroupParticipant group() {
         if (group == null) {
-            throw new IllegalStateException("the consumer was made without a group");
+            throw new IllegalStateException("the consumer was created without a group");
         }
         return group;
     }

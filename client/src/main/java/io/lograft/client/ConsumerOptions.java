@@ -70,7 +70,7 @@ public record ConsumerOptions(
         Objects.requireNonNull(groupProtocol, "groupProtocol");
         assignors = List.copyOf(assignors);
         if (assignors.isEmpty()) {
-            throw new IllegalArgumentException("assignors must name one at least");
+            throw new IllegalArgumentException("assignors must not be empty");
         }
         Objects.requireNonNull(assignor, "assignor");
         Objects.requireNonNull(clientId, "clientId");

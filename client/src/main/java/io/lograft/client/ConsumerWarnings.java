@@ -42,14 +42,14 @@ final class ConsumerWarnings {
         ClusterView view = session.metadata().view();
         if (group != null && group.isSubscribed() && !view.isEmpty()) {
             group.trouble()
-                    .ifPresent(failure -> wrong.put(
-                            "group", "the group's coordinator does not answer well, trying again: " + failure));
+                    .ifPresent(failure ->
+                            wrong.put("group", "the group's coordinator is unavailable, retrying: " + failure));
             for (String topic : group.subscription().topics()) {
                 if (view.topic(topic).isEmpty()) {
                     wrong.put(
                             topic,
                             "there is no topic '" + topic
-                                    + "', which is subscribed to; waiting for it, or for the right to see it");
+                                    + "' for this subscription; waiting until it is created, or until an ACL allows access to it");
                 }
             }
         }

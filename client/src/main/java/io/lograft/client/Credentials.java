@@ -61,8 +61,8 @@ public final class Credentials {
     public static Credentials of(Path directory) {
         try {
             if (!Files.isDirectory(directory)) {
-                throw new IOException(
-                        directory + " is no directory with a client's files, such as \"lograft security init\" makes");
+                throw new IOException(directory
+                        + " is not a directory with a client's files, such as \"lograft security init\" creates");
             }
             Credentials trusting =
                     new Credentials(Optional.of(ClientTls.of(new TlsFiles(directory, content -> {}))), Map.of());

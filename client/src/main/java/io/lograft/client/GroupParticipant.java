@@ -301,7 +301,7 @@ final class GroupParticipant {
         Failure refusal = autoCommit.join();
         autoCommit = CompletableFuture.completedFuture(null);
         if (refusal != null) {
-            LOG.warn("group '{}': offsets were not committed, and are to be again: {}", groupId, refusal);
+            LOG.warn("group '{}': offsets were not committed, retrying: {}", groupId, refusal);
             autoCommitted.clear();
         }
     }

@@ -153,7 +153,7 @@ final class RecordFeed {
         } else if (chunk.records() == null) {
             if (partition.position() != ConsumerPartition.UNKNOWN && partition.position() != chunk.position()) {
                 LOG.warn(
-                        "partition {}: offset {} does not exist any more; reading goes on at {}",
+                        "partition {}: offset {} does not exist any more; reading continues at {}",
                         chunk.partition(),
                         partition.position(),
                         chunk.position());

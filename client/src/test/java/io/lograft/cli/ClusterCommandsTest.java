@@ -269,8 +269,8 @@ class ClusterCommandsTest {
     void aBrokerIsDrainedUntilNothingIsLeft() {
         assertThat(run("broker", "drain", "2")).isZero();
         assertThat(out)
-                .contains("broker 2 is drained: 6 partitions go on without it")
-                .contains("started anew");
+                .contains("broker 2 is drained: 6 partitions continue without it")
+                .contains("until you restart it");
         assertThat(run("broker", "drain", "3")).isEqualTo(1);
         assertThat(err).isEqualTo("error: UNSAFE_CHANGE: orders-0 has no other copy\n");
         assertThat(run("broker", "drain", "2", "--output", "json")).isZero();

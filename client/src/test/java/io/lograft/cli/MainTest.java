@@ -62,7 +62,7 @@ class MainTest {
                         + " with --bootstrap HOST:PORT",
                 "topic alter --partitions 3 --topic t | unknown option '--partitions'; did you mean 'topic"
                         + " add-partitions NAME --to N'?",
-                "topic alter t --add-config a=b   | unknown option '--add-config'; a setting is given by -c KEY=VALUE",
+                "topic alter t --add-config a=b   | unknown option '--add-config'; pass a setting with -c KEY=VALUE",
                 "produce t --property parse.key=true | unknown option '--property'; keys are read by --key-separator S,"
                         + " null by --null-marker TEXT",
                 "topic create t --partitons 3     | unknown option '--partitons'; did you mean '--partitions'?",
@@ -73,10 +73,10 @@ class MainTest {
                 "topic alter t                    | nothing to change: give -c KEY=VALUE or --remove KEY",
                 "topic create t -p three          | Invalid value for option '--partitions': 'three' is not a whole"
                         + " number",
-                "topic create t -p 3000000000     | Invalid value for option '--partitions': '3000000000' is beyond any"
-                        + " that is allowed",
+                "topic create t -p 3000000000     | Invalid value for option '--partitions': '3000000000' is out of"
+                        + " range",
                 "topic list -o xml                | Invalid value for option '--output': 'xml' is none of table, json",
-                "produce t --acks 2               | Invalid value for option '--acks': '2' is none of all, leader,"
+                "produce t --acks 2               | Invalid value for option '--acks': '2' is not one of all, leader,"
                         + " none",
                 "produce t --delivery-timeout 0   | --delivery-timeout must be at least 1 second, not 0",
                 "broker drain 1 --timeout -1      | --timeout must not be negative, as -1 is",

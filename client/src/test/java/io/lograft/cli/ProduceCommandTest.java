@@ -49,7 +49,7 @@ class ProduceCommandTest {
     void textThatIsNotWhatItsMarkSaysIsRefused() {
         assertThat(produce(new byte[] {(byte) 0xff, (byte) 0xfe, 0, (byte) 0xdc, 'a', 0}))
                 .isEqualTo(1);
-        assertThat(err).endsWith("standard input cannot be read: it begins like UTF-16LE text, but is none\n");
+        assertThat(err).endsWith("standard input cannot be read: it begins like UTF-16LE text, but is not valid\n");
     }
 
     @Test
@@ -125,7 +125,7 @@ class ProduceCommandTest {
         assertThat(run("produce", "copy", "--input", "json")).isEqualTo(1);
         assertThat(err).isEqualTo("""
             1 record written to copy
-            error: INPUT: line 2: it is no record as 'consume --output json' prints it
+            error: INPUT: line 2: it is not a record in the format of 'consume --output json'
             """);
     }
 
@@ -175,7 +175,7 @@ class ProduceCommandTest {
             assertThat(process.waitFor()).isEqualTo(143);
             assertThat(printed)
                     .contains("3 records written to orders\n")
-                    .contains("note: ended by a signal behind line 3; of the next line 3 bytes were read and not"
+                    .contains("note: ended by a signal after line 3; of the next line 3 bytes were read and not"
                             + " written\n");
             assertThat(records()).containsExactly("|1", "|2", "|3");
         } finally {

@@ -79,7 +79,7 @@ class SavedFilesTest {
                         "42:a\r43:b\r",
                         StandardCharsets.UTF_8,
                         List.of("42|a\r43:b"),
-                        "note: the one line has 1 carriage return in it; if lines were to end there, convert them: tr"),
+                        "note: the one line has 1 carriage return in it; if those are line endings, convert them: tr"),
                 // A log of bytes keeps them; consume prints them as they came.
                 new Saved("Latin-1", "42:größe\n", LATIN_1, List.of("42|gr\u00f6\u00dfe"), ""),
                 new Saved("GBK", "42:客户\n", gbk, List.of("42|" + new String("客户".getBytes(gbk), LATIN_1)), ""));
@@ -110,7 +110,7 @@ class SavedFilesTest {
                         text.replace("\"topics\"", "“topics”"),
                         StandardCharsets.UTF_8,
                         List.of(),
-                        ": it is no JSON, "));
+                        ": it is not JSON, "));
     }
 
     @TempDir

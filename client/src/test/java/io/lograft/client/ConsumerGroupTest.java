@@ -510,7 +510,7 @@ class ConsumerGroupTest {
         Consumer consumer = cluster.consumer("billing").subscribe("orders");
 
         assertThatThrownBy(() -> consumer.commit(Map.of(FIRST, OffsetAndMetadata.of(1))))
-                .hasMessageContaining("no member of group 'billing'");
+                .hasMessageContaining("not a member of group 'billing'");
     }
 
     @Test

@@ -346,7 +346,7 @@ public final class ClusterProcesses implements AfterEachCallback {
 
     private boolean isReadyOrFail(int id) throws IOException {
         if (!isAlive(id)) {
-            throw new AssertionError("broker " + id + " ended while it started; it said\n" + tail(id));
+            throw new AssertionError("broker " + id + " exited during startup; it said\n" + tail(id));
         }
         HttpURLConnection connection = (HttpURLConnection)
                 URI.create("http://" + httpAddress(id) + "/readyz").toURL().openConnection();

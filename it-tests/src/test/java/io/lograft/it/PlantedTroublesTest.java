@@ -124,7 +124,7 @@ class PlantedTroublesTest {
                     Operator.WAIT,
                     "the member has records",
                     () -> !member.poll(Duration.ofMillis(200)).isEmpty());
-            operator.sees("group explain billing --seconds 1", "stands still in orders-0");
+            operator.sees("group explain billing --seconds 1", "is stuck in orders-0");
         }
         operator.sees("group reset-offsets billing --to-latest", "orders +0 ");
         allEnds();
@@ -159,7 +159,7 @@ class PlantedTroublesTest {
                 .reassignPartitions(
                         Map.of(new TopicPartition("big", 0), List.of(2)),
                         ReassignmentOptions.unlimited().withThrottle(1_000));
-        operator.sees("partition explain big:0", "on its way to replicas at brokers 2: .* allowed at most");
+        operator.sees("partition explain big:0", "being reassigned to brokers 2: .* allowed at most");
         operator.runs("topic delete big");
     }
 
@@ -217,7 +217,7 @@ class PlantedTroublesTest {
         topic("loose", 2, 3);
         operator.runs("topic alter loose -c min.insync.replicas=1");
         brokers.kill(List.of(3));
-        operator.sees("partition explain pair:0", "(?s)refuses records with acks=all.*broker 3, which takes no part");
+        operator.sees("partition explain pair:0", "(?s)refuses records with acks=all.*broker 3, which has been fenced");
         operator.sees("cluster health", "refuse records \\(pair-0\\) for \\d+ s");
         assertThat(operator.runs("topic describe --below-minimum"))
                 .contains("topic pair", "below-minimum")

@@ -101,7 +101,7 @@ class ReassignmentTest {
         assertThat(run("partition", "reassign", "status", "--file", plan.toString(), "--wait"))
                 .as(err)
                 .isZero();
-        assertThat(out).startsWith("nothing is under way").doesNotContain("in progress");
+        assertThat(out).startsWith("no reassignment is in progress").doesNotContain("in progress");
         assertThat(replicas(admin).stream().flatMap(List::stream).filter(id -> id == NEW_BROKER))
                 .as("the fourth part of 12 replicas")
                 .hasSize(3);
@@ -123,7 +123,7 @@ class ReassignmentTest {
         assertThat(out.lines()).hasSize(1 + 3).allMatch(line -> line.contains("cancelled") || line.contains("RESULT"));
         assertThat(replicas(admin)).isEqualTo(before);
         assertThat(run("partition", "reassign", "status")).isZero();
-        assertThat(out).isEqualTo("nothing is under way\n");
+        assertThat(out).isEqualTo("no reassignment is in progress\n");
         goOn(load);
     }
 

@@ -68,7 +68,7 @@ class SmallDiskTest {
             produce(cluster, 100);
             Path foreign = disk.fill();
             Path more = disk.fill();
-            Eventually.holds(SOON, "broker 2 leads nothing and is in no in-sync set", () -> isOut(cluster));
+            Eventually.holds(SOON, "broker 2 leads nothing and is in no ISR", () -> isOut(cluster));
             assertThat(victim(cluster).fullDirectories()).isEqualTo(1);
             assertThat(victim(cluster).isFenced()).isFalse();
             produce(cluster, 100);

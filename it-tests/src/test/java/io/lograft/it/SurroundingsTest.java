@@ -137,7 +137,7 @@ class SurroundingsTest {
         run("echo y" + reset).orFail();
         assertThat(run("L consume t --group g --until-end").orFail()).isEqualTo("1\n");
         assertThat(run("L topic add-partitions t --to 2").err())
-                .contains("records with a key may go to another partition");
+                .contains("records with a key may now go to a different partition");
     }
 
     @Test

@@ -16,10 +16,10 @@ public record AccessRule(
         Names.check("a host", host);
         Names.check("a resource's name", resource.name());
         if (principal.indexOf(':') < 1) {
-            throw new IllegalArgumentException("'" + principal + "' is no principal, such as User:alice");
+            throw new IllegalArgumentException("'" + principal + "' is not a principal such as User:alice");
         }
         if (operation == Operation.ALTER_ACCESS) {
-            throw new IllegalArgumentException("alter-access is a part of alter on the cluster; name that");
+            throw new IllegalArgumentException("alter-access is part of alter on the cluster; use alter");
         }
     }
 
@@ -35,7 +35,7 @@ public record AccessRule(
         boolean isPrefix = name.length() > 1 && name.endsWith(Names.ANY);
         String fixed = isPrefix ? name.substring(0, name.length() - 1) : name;
         if (!name.equals(Names.ANY) && fixed.contains(Names.ANY)) {
-            throw new IllegalArgumentException("'" + name + "': a * can stand at the end of a name only");
+            throw new IllegalArgumentException("'" + name + "': a * is allowed only at the end of a name");
         }
         return new AccessRule(
                 Names.principal(who), Names.ANY, operation, new Resource(resource.type(), fixed), isPrefix, false);

@@ -64,7 +64,7 @@ public final class Names {
         return Stream.of(values)
                 .filter(value -> value.name().replace("_", "").equalsIgnoreCase(letters))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("'" + word + "' is no " + what + "; there are "
+                .orElseThrow(() -> new IllegalArgumentException("'" + word + "' is not a valid " + what + "; allowed: "
                         + Stream.of(values).map(Names::word).collect(Collectors.joining(", "))));
     }
 }

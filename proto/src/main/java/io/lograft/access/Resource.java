@@ -32,7 +32,8 @@ public record Resource(Type type, String name) {
         int colon = text.indexOf(':');
         if (colon < 0) {
             if (text.matches("(?i)topic|group|transactional-?id")) {
-                throw new IllegalArgumentException("which one? Write " + text + ":NAME, or '" + text + ":*' for all");
+                throw new IllegalArgumentException(
+                        "the name is missing: write " + text + ":NAME, or '" + text + ":*' for all");
             }
             return text.equalsIgnoreCase("cluster") ? CLUSTER : topic(text);
         }

@@ -97,12 +97,12 @@ public enum SettingUnit {
                 new BigDecimal(digits + (fraction == null ? "" : fraction)).multiply(BigDecimal.valueOf(given));
         BigDecimal[] parts = whole.divideAndRemainder(BigDecimal.valueOf(factor));
         if (parts[1].signum() != 0) {
-            throw new IllegalArgumentException("that is no whole number of " + name().toLowerCase(Locale.ROOT));
+            throw new IllegalArgumentException("that is not a whole number of " + name().toLowerCase(Locale.ROOT));
         }
         try {
             return parts[0].longValueExact();
         } catch (ArithmeticException e) {
-            throw new IllegalArgumentException("that is too much", e);
+            throw new IllegalArgumentException("that is too large", e);
         }
     }
 

@@ -100,7 +100,7 @@ public final class BatchBuilder {
             at = writeBytes(at, headers.get(i).value());
         }
         if (at != position + total) {
-            throw new IllegalStateException("record of " + (at - position) + " bytes was reckoned as " + total);
+            throw new IllegalStateException("record of " + (at - position) + " bytes was estimated as " + total);
         }
         position = at;
         recordCount++;

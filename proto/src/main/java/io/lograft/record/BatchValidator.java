@@ -195,9 +195,7 @@ public final class BatchValidator {
             // Without a coordinator the transaction would never end, and readers would see aborted records.
             return Optional.of(new BatchFault(ErrorCode.UNSUPPORTED_VERSION, "transactions are not supported"));
         }
-        return header.isLogAppendTime()
-                ? refused("a client may not claim the log append time, only the broker knows it")
-                : Optional.empty();
+        return header.isLogAppendTime() ? refused("only the broker may set the log append time") : Optional.empty();
     }
 
     private Optional<BatchFault> checkCounts(BatchHeader header) {
@@ -222,7 +220,7 @@ public final class BatchValidator {
 
     private Optional<BatchFault> checkProducer(BatchHeader header) {
         if (origin == Origin.OTHER_LOG && !isWithoutProducer(header)) {
-            return refused("producer id " + header.producerId() + " is one of another cluster");
+            return refused("producer id " + header.producerId() + " belongs to another cluster");
         }
         boolean none = isWithoutProducer(header) || (origin == Origin.CLIENT && header.producerId() == NO_PRODUCER);
         // Markers that end a transaction have a producer and no sequence.

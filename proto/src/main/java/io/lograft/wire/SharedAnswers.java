@@ -52,7 +52,7 @@ public final class SharedAnswers<A> implements MethodDescriptor.Marshaller<A> {
             return parse(parser, bytes, 0, message.readNBytes(bytes, 0, bytes.length));
         } catch (IOException invalid) {
             throw Status.INTERNAL
-                    .withDescription("the answer is no valid protobuf message")
+                    .withDescription("the response is not valid protobuf")
                     .withCause(invalid)
                     .asRuntimeException();
         }

@@ -52,7 +52,7 @@ class BatchValidatorTest {
     @Test
     void batchesOfOtherLogs() {
         BatchValidator others = BatchValidator.forOtherLogs(1000);
-        refuses(others, appended(bytes -> {}), ErrorCode.INVALID_REQUEST, "producer id 5 is one of another cluster");
+        refuses(others, appended(bytes -> {}), ErrorCode.INVALID_REQUEST, "producer id 5 belongs to another cluster");
         refuses(
                 others,
                 appended(b -> b.putShort(BatchHeader.ATTRIBUTES_POSITION, (short) BatchHeader.TRANSACTIONAL_ATTRIBUTE)),

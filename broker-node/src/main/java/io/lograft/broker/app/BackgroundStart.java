@@ -73,7 +73,7 @@ final class BackgroundStart {
                 List.of(config.network().grpc(), config.network().http())) {
             if (ReadyProbe.isTaken(local(listener))) {
                 throw new CliFailure(
-                        "PORT_TAKEN", "listener " + listener + " is taken by another program; set listeners");
+                        "PORT_TAKEN", "listener " + listener + " is in use by another program; set listeners");
             }
         }
     }
@@ -87,7 +87,7 @@ final class BackgroundStart {
         while (!ReadyProbe.isReady(local(config.network().http()))) {
             if (process.waitFor(POLL_MS, TimeUnit.MILLISECONDS)) {
                 err.println(firstError(position)
-                        .orElse("error: UNAVAILABLE: the broker ended while it started; its output is in " + output));
+                        .orElse("error: UNAVAILABLE: the broker exited during startup; its output is in " + output));
                 return 1;
             }
             if (when == Return.ONCE_OTHERS_ARE_NEEDED

@@ -67,7 +67,7 @@ record BrokerArguments(Verb verb, Optional<Path> configFile, List<String> sets, 
             }
         }
         if (isDaemon && verb == Verb.STOP) {
-            throw new IllegalArgumentException("--daemon goes with start only");
+            throw new IllegalArgumentException("--daemon is only for start");
         }
         return new BrokerArguments(verb, configFile, sets, isDaemon, isJson);
     }
@@ -88,13 +88,13 @@ record BrokerArguments(Verb verb, Optional<Path> configFile, List<String> sets, 
             return "; did you mean --daemon?";
         }
         if (argument.startsWith("--override")) {
-            return "; a setting is given by --set KEY=VALUE";
+            return "; pass a setting with --set KEY=VALUE";
         }
         if (verb == Verb.STOP && argument.matches("[0-9]+")) {
             return "; this stops the broker of this machine that was started with the same -c FILE, and"
-                    + " \"lograft broker drain " + argument + "\" takes the leadership from any broker";
+                    + " \"lograft broker drain " + argument + "\" moves leadership away from any broker";
         }
-        return argument.startsWith("-") ? "" : "; a configuration file is named by -c " + argument;
+        return argument.startsWith("-") ? "" : "; pass a configuration file with -c " + argument;
     }
 
     private static boolean isJson(String form) {

@@ -88,8 +88,8 @@ public final class BrokerMain {
             err.println("error: STORAGE_ERROR: " + oneLine(failed.getMessage()));
             return 1;
         }
-        log().error("this broker ends", broken);
-        err.println("error: " + StartFailure.code(broken) + ": this broker ends: "
+        log().error("this broker is exiting", broken);
+        err.println("error: " + StartFailure.code(broken) + ": this broker is exiting: "
                 + oneLine(StartFailure.describe(broken)));
         return 3;
     }
@@ -244,7 +244,7 @@ public final class BrokerMain {
             node.close();
             directories.unmark();
         } catch (Exception e) { // The top frame of the hook: nobody else is left to hear of it.
-            err.println("error: UNAVAILABLE: stopping was not orderly: " + StartFailure.describe(e));
+            err.println("error: UNAVAILABLE: the shutdown was not clean: " + StartFailure.describe(e));
         }
         stopped.countDown();
     }
@@ -266,7 +266,7 @@ public final class BrokerMain {
                 return fail(
                         "REQUEST_TIMED_OUT",
                         "process " + process.pid() + " still runs after " + STOP_MAX.toSeconds()
-                                + " s; it goes on stopping");
+                                + " s; it is still shutting down");
             }
             Thread.sleep(POLL_MS);
         }

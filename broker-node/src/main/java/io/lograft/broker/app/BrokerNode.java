@@ -251,7 +251,7 @@ public final class BrokerNode implements AutoCloseable {
                 lackingBytes += reserve.look();
             } catch (IOException unknown) {
                 // Whether the disk is still good is found out by what has to be written to it.
-                LOG.debug("no look at the reserve of a disk: {}", unknown.toString());
+                LOG.debug("cannot check the reserve of a disk: {}", unknown.toString());
             }
         }
         // Which of them share a disk is not asked: at worst records are refused a little early.
@@ -284,7 +284,7 @@ public final class BrokerNode implements AutoCloseable {
     /** The orderly stop: leaderships move away first, then the logs are flushed and marked as cleanly stopped. */
     @Override
     public void close() {
-        LOG.info("broker {} stops", config.brokerId());
+        LOG.info("broker {} is stopping", config.brokerId());
         endpoints.stopping();
         await("drain", DRAIN_MS_MAX, session.drain());
         // No later step needs the controller, and the next controller finds this broker drained already.
@@ -300,7 +300,7 @@ public final class BrokerNode implements AutoCloseable {
         try {
             done.get(msMax, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            LOG.warn("{} is not done after {} ms; going on", what, msMax);
+            LOG.warn("{} is not done after {} ms; continuing", what, msMax);
         } catch (ExecutionException e) {
             LOG.warn("{} failed: {}", what, String.valueOf(e.getCause()));
         } catch (InterruptedException e) {

@@ -135,7 +135,7 @@ final class BrokerStartup implements ImageListener {
         hosts.onEach(storage -> storage.record(session.clusterId(), epoch))
                 .thenCompose(recorded -> reporter.reportFailures(epoch))
                 .thenRun(() -> {
-                    LOG.info("asking to be let in again under epoch {}, {} replicas are lost", epoch, lost.size());
+                    LOG.info("asking to be unfenced again under epoch {}, {} replicas are lost", epoch, lost.size());
                     session.unfence(epoch, lost);
                 });
     }
@@ -161,11 +161,11 @@ final class BrokerStartup implements ImageListener {
                     List<LostReplica> lost = hosts.losses(image, self, result);
                     for (LostReplica replica : lost) {
                         LOG.warn(
-                                "{}: this broker cannot vouch for its replica: {}",
+                                "{}: this broker's replica may be incomplete: {}",
                                 image.nameOf(replica.partition()),
                                 reason(replica));
                     }
-                    LOG.info("asking to be let in under epoch {}, {} replicas are lost", epoch, lost.size());
+                    LOG.info("asking to be unfenced under epoch {}, {} replicas are lost", epoch, lost.size());
                     session.unfence(epoch, lost);
                 });
     }
@@ -174,7 +174,7 @@ final class BrokerStartup implements ImageListener {
         return switch (replica.cause()) {
             case DISK -> "it is missing, damaged or an old copy";
             case UNFLUSHED_TAIL ->
-                "what was not forced to the disk by the last stop may be gone; it ends at " + replica.logEndOffset();
+                "records that were not fsynced before the last stop may be lost; it ends at " + replica.logEndOffset();
         };
     }
 
@@ -209,8 +209,8 @@ final class BrokerStartup implements ImageListener {
         List<VoterAddress> voters = session.voters().addresses();
         if (image.brokers().size() == 1 && voters.size() == 1) {
             LOG.info(
-                    "this is a single-node cluster, {}; to make it one of three, start the others, with empty"
-                            + " directories, with metadata.voters={}, and let them vote by \"lograft metadata add-voter"
+                    "this is a single-node cluster, {}; to grow it to three, start the other brokers with empty"
+                            + " directories and metadata.voters={}, then run \"lograft metadata add-voter"
                             + " ID\"",
                     session.clusterId(),
                     voters.get(0));

@@ -59,7 +59,7 @@ final class CoreLoad {
         try (BufferedReader lines = Files.newBufferedReader(counts)) {
             ticks = TICKS.matcher(String.valueOf(lines.readLine()));
         } catch (IOException unknown) {
-            LOG.debug("the load of the cores is not known: {}", unknown.toString());
+            LOG.debug("the CPU load is unknown: {}", unknown.toString());
             return false;
         }
         if (!ticks.lookingAt()) {

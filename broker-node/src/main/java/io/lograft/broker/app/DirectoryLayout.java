@@ -120,7 +120,7 @@ final class DirectoryLayout {
                 && text.lines().noneMatch(line -> line.startsWith("broker.epoch="));
         if (isKafkas) {
             throw new ConfigException(key + "=" + directory
-                    + " is the directory of a Kafka broker, which Lograft does not take over; name another one");
+                    + " is the directory of a Kafka broker, which Lograft cannot use; choose another directory");
         }
     }
 
@@ -179,7 +179,7 @@ final class DirectoryLayout {
             reason = StartFailure.describe(e);
         }
         throw new ConfigException(key + "=" + directory + " cannot be used (" + reason
-                + "); allowed: a directory that exists or can be made, in which this user may write");
+                + "); allowed: a directory that this user can create or write to");
     }
 
     private Path pidFile() {

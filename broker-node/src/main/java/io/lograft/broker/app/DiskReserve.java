@@ -57,7 +57,7 @@ public final class DiskReserve {
         if (isThere && usable < size / 2) {
             Files.delete(file);
             LOG.warn(
-                    "{}: others have filled the disk, {} bytes are left; the {} bytes that were kept in reserve are freed"
+                    "{}: other programs have filled the disk, {} bytes are left; the {} reserved bytes are freed"
                             + " for metadata and checkpoints",
                     directory,
                     usable,

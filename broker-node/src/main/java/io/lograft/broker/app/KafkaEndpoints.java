@@ -111,7 +111,7 @@ final class KafkaEndpoints implements AutoCloseable {
                     throw new PortTakenException("kafka", listener.address(), taken);
                 }
                 LOG.info(
-                        "no Kafka client can connect, as another program has port {}; name another one by listeners",
+                        "no Kafka client can connect, because another program uses port {}; choose another port in listeners",
                         listener.address().port());
             }
         }

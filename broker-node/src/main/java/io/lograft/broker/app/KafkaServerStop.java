@@ -57,7 +57,7 @@ final class KafkaServerStop {
             while (ProcessState.of(broker) != ProcessState.ENDED) {
                 if (System.nanoTime() - deadlineNs > 0) {
                     err.println("error: REQUEST_TIMED_OUT: process " + broker.pid() + " still runs after "
-                            + STOP_MAX.toSeconds() + " s; it goes on stopping");
+                            + STOP_MAX.toSeconds() + " s; it is still shutting down");
                     return 1;
                 }
                 Thread.sleep(POLL_MS);

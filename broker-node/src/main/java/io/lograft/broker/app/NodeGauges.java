@@ -20,7 +20,7 @@ record NodeGauges(BrokerMetrics metrics, BrokerConfig config, BrokerSession sess
     void ofPartitions(PartitionRegistry registry) {
         metrics.gauge(
                 MetricNames.UNDER_REPLICATED,
-                "Partitions of the cluster whose in-sync set lacks a replica",
+                "Partitions of the cluster whose ISR lacks a replica",
                 () -> session.image().underReplicatedCount());
         metrics.gauge(
                 MetricNames.OFFLINE,
@@ -28,11 +28,11 @@ record NodeGauges(BrokerMetrics metrics, BrokerConfig config, BrokerSession sess
                 () -> session.image().offlineCount());
         metrics.gauge(
                 MetricNames.BELOW_MINIMUM,
-                "Partitions of the cluster that refuse records with acks=all, as too few replicas are in sync",
+                "Partitions of the cluster that refuse records with acks=all because too few replicas are in sync",
                 () -> session.image().belowMinimumCount());
         metrics.gauge(
                 MetricNames.UNCLEAN,
-                "Partitions of the cluster whose present leader was elected uncleanly",
+                "Partitions of the cluster whose current leader was elected uncleanly",
                 () -> session.image().uncleanCount());
         metrics.gauge(
                 MetricNames.REPLICAS,
@@ -77,14 +77,14 @@ record NodeGauges(BrokerMetrics metrics, BrokerConfig config, BrokerSession sess
                         .sum());
         metrics.gauge(
                 MetricNames.IS_CLOCK_SOUND,
-                "1 while this broker's clock may be trusted, else nothing is deleted for its age",
+                "1 if this broker's clock can be trusted; at 0, time-based retention pauses",
                 () -> clocks.isSound() ? 1 : 0);
     }
 
     void ofMetadata(ControllerNode controller) {
         metrics.gauge(
                 MetricNames.VERSION,
-                "1, with the broker's version",
+                "Always 1; the label has the broker's version",
                 new BrokerMetrics.Label("version", BrokerMain.version()),
                 () -> 1);
         metrics.gauge(
@@ -93,7 +93,7 @@ record NodeGauges(BrokerMetrics metrics, BrokerConfig config, BrokerSession sess
                 () -> session.image().metadataVersion());
         metrics.gauge(
                 MetricNames.BROKERS_NOT_LIVE,
-                "Brokers that the cluster misses",
+                "Brokers that are down",
                 () -> session.image().missedBrokerCount());
         metrics.gauge(
                 MetricNames.METADATA_INDEX,
@@ -101,23 +101,23 @@ record NodeGauges(BrokerMetrics metrics, BrokerConfig config, BrokerSession sess
                 () -> session.image().index());
         metrics.gauge(
                 MetricNames.IS_CONTROLLER,
-                "1 while this broker has its session with itself",
+                "1 if this broker is the controller",
                 () -> session.controller().filter(config.brokerId()::equals).isPresent() ? 1 : 0);
         metrics.gauge(
                 MetricNames.STALLED_VOTERS,
-                "Voters of the metadata quorum that answer, but whose log stands still",
+                "Voters of the metadata quorum that answer, but whose log does not advance",
                 () -> controller.stalledVoters().size());
         metrics.gauge(
                 MetricNames.SILENT_VOTERS,
-                "Voters that the controller does not hear, though their brokers are live",
+                "Voters that do not answer the controller, though their brokers are live",
                 () -> silentVoters(controller));
         metrics.gauge(
                 MetricNames.IS_WITHOUT_ITS_VOTE,
-                "1 while this broker has something to tell about its vote in the metadata quorum (see /healthz)",
+                "1 if this broker has a warning about its vote in the metadata quorum (see /healthz)",
                 () -> controller.note().isEmpty() ? 0 : 1);
         metrics.gauge(
                 MetricNames.IS_FENCED,
-                "1 while the controller has not let this broker in",
+                "1 if this broker is fenced",
                 () -> session.image()
                                 .broker(config.brokerId())
                                 .filter(broker -> broker.isLive())

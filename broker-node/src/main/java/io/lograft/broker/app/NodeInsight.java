@@ -60,7 +60,7 @@ final class NodeInsight implements AutoCloseable {
                 worker);
         metrics.gauge(
                 MetricNames.OLDEST_PROBLEM,
-                "How long the oldest trouble of the cluster has lasted",
+                "Age of the cluster's oldest unresolved problem",
                 () -> journal.oldestProblemMs(clock.wallMs()) / 1_000.0);
         metrics.gauge(
                 MetricNames.MISSING_VOTERS,

@@ -131,11 +131,11 @@ final class NodeSecurity implements AutoCloseable {
                 MetricNames.FAILED_LOGINS, "Sign-ins that were refused", () -> audit.count(Audit.Event.LOGIN_FAILED));
         metrics.counter(
                 MetricNames.DENIALS,
-                "Operations that were refused for a lacking right",
+                "Operations that were denied by authorization",
                 () -> audit.count(Audit.Event.DENIED));
         metrics.counter(
                 MetricNames.THROTTLED_TIME,
-                "Time that clients were held, or told to wait, for their quotas",
+                "Time for which clients were throttled by quotas",
                 gatekeeper::throttledSeconds);
         metrics.counter(
                 MetricNames.RELOAD_FAILURES,

@@ -50,7 +50,7 @@ final class OpenFileLimit {
     static int filesMax(Optional<Integer> configured, OptionalLong limit) throws ConfigException {
         long forLogs = limit.orElse(Long.MAX_VALUE) - OTHERS;
         if (configured.isPresent() && configured.get() > forLogs) {
-            throw new ConfigException(StorageConfig.OPEN_FILES_KEY + "=" + configured.get() + " takes a limit of "
+            throw new ConfigException(StorageConfig.OPEN_FILES_KEY + "=" + configured.get() + " needs a limit of "
                     + ((long) configured.get() + OTHERS) + " open files, but this process may have "
                     + limit.getAsLong() + " (ulimit -n); raise that limit, or lower the value to "
                     + Math.max(0, forLogs) + " at most");

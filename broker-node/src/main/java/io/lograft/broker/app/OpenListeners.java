@@ -22,14 +22,14 @@ import org.slf4j.LoggerFactory;
  */
 record OpenListeners(BrokerConfig config) {
     private static final Logger LOG = LoggerFactory.getLogger(OpenListeners.class);
-    private static final String OPEN = "there is no access control: all who reach {} may read, write and delete";
+    private static final String OPEN = "there is no access control: anyone who can reach {} may read, write and delete";
     private static final String MARK = ".security";
     /** The last start required security. */
     private static final String SECURED = ".secured";
 
     private static final String WAYS =
-            "secure it by \"lograft security init\" and security.dir=DIR, or say security.mode=open"
-                    + " (LOGRAFT_SECURITY_MODE=open) if all who reach it are trusted";
+            "secure it with \"lograft security init\" and security.dir=DIR, or set security.mode=open"
+                    + " (LOGRAFT_SECURITY_MODE=open) if you trust the whole network";
 
     /** Throws where the broker may not start. */
     void check() throws ConfigException {
@@ -38,10 +38,11 @@ record OpenListeners(BrokerConfig config) {
         }
         if (anyDirectoryHas(SECURED)) {
             throw new ConfigException(
-                    "this broker was secure when it last ran; set security.dir again, or say security.mode=open");
+                    "this broker was secure when it last ran; set security.dir again, or set security.mode=open");
         }
         if (!config.security().isPlaintextMeant() && !beyondLoopback().isEmpty() && !isFromBefore()) {
-            throw new ConfigException("all who reach " + beyondLoopback() + " could read, write and delete; " + WAYS);
+            throw new ConfigException(
+                    "anyone who can reach " + beyondLoopback() + " could read, write and delete; " + WAYS);
         }
     }
 
@@ -52,7 +53,7 @@ record OpenListeners(BrokerConfig config) {
             config.storage().directories().forEach(this::mark);
         }
         if (security.mode() == SecurityMode.REQUIRED) {
-            LOG.info("clients need TLS, an identity and rights");
+            LOG.info("clients need TLS, an identity and ACLs");
         } else if (beyondLoopback().isEmpty()) {
             LOG.info(OPEN, config.network().grpc());
         } else {
@@ -61,7 +62,7 @@ record OpenListeners(BrokerConfig config) {
                     beyondLoopback(),
                     security.isChosen() || security.isPlaintextMeant()
                             ? ""
-                            : ". THIS BROKER STAYS OPEN only because it ran so before its update; " + WAYS);
+                            : ". THIS BROKER STAYS OPEN only because it was open before its upgrade; " + WAYS);
         }
     }
 

@@ -22,6 +22,6 @@ final class PortTakenException extends IOException {
             root = root.getCause();
         }
         String text = String.valueOf(root.getMessage());
-        return text.contains("in use") ? "its port is taken by another program" : text;
+        return text.contains("in use") ? "its port is in use by another program" : text;
     }
 }

@@ -51,7 +51,7 @@ final class RackAnnouncer {
                     false));
         } else if (!hasWarned && image.topicCount() > 0) {
             hasWarned = true;
-            LOG.warn("broker.rack has no effect until: lograft metadata upgrade");
+            LOG.warn("broker.rack has no effect until you run: lograft metadata upgrade");
         }
     }
 }

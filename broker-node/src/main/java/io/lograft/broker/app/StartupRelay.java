@@ -55,7 +55,7 @@ final class StartupRelay implements SessionListener {
         if (wasSound && !isClockSound) {
             LOG.warn(
                     "this broker's clock says {}, {}: it jumped, or clocks of brokers differ by more than a minute."
-                            + " Nothing is deleted for its age",
+                            + " Time-based retention is paused",
                     Instant.ofEpochMilli(Clock.SYSTEM.wallMs()),
                     agreedWallMs > 0
                             ? "those of most brokers " + Instant.ofEpochMilli(agreedWallMs)
@@ -75,7 +75,7 @@ final class StartupRelay implements SessionListener {
 
     @Override
     public void proposalRefused(PartitionId partition, ErrorCode error, String message) {
-        LOG.info("{}: the proposed in-sync set was refused: {}: {}", startup.nameOf(partition), error, message);
+        LOG.info("{}: the proposed ISR was refused: {}: {}", startup.nameOf(partition), error, message);
     }
 
     @Override

@@ -394,7 +394,7 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
             voters = VoterSet.parse(message.getIndex(), message.getVotersList());
             stalled = message.getStalledList().stream().map(BrokerId::new).collect(Collectors.toSet());
         } catch (IllegalArgumentException malformed) {
-            drop("it names voters that make no sense: " + malformed.getMessage());
+            drop("it names invalid voters: " + malformed.getMessage());
             return;
         }
         finder.learn(voters);
@@ -422,9 +422,9 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
             case APPLIED -> driver.on(new SessionEvent.ImageChanged(keeper.image()));
             case UNCHANGED -> {}
             case OUT_OF_STEP ->
-                drop("its metadata do not follow ours at index "
+                drop("its metadata does not follow this broker's at index "
                         + keeper.image().index());
-            case MALFORMED -> drop("its metadata make no sense to this build: " + keeper.fault());
+            case MALFORMED -> drop("this build cannot read its metadata: " + keeper.fault());
         }
     }
 
@@ -449,7 +449,7 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
         try {
             partition = new PartitionId(TopicId.fromBytes(refusal.getTopicId().toByteArray()), refusal.getPartition());
         } catch (IllegalArgumentException malformed) {
-            drop("it refuses a proposal for what is no partition: " + malformed.getMessage());
+            drop("it refuses a proposal for an invalid partition: " + malformed.getMessage());
             return;
         }
         ErrorCode error = ErrorCodes.fromProto(refusal.getFailure().getCode());

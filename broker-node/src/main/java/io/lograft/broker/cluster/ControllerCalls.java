@@ -83,7 +83,7 @@ final class ControllerCalls {
         }
 
         private void expired() {
-            String message = "no answer of a controller within " + allowedMs + " ms";
+            String message = "no controller answered within " + allowedMs + " ms";
             finish(isSent ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.CONTROLLER_UNAVAILABLE, message);
         }
 
@@ -183,7 +183,7 @@ final class ControllerCalls {
             try {
                 reply = ReplyCodec.fromBytes(answer.getReply().toByteArray());
             } catch (IllegalArgumentException | UnknownMetadataException malformed) {
-                String why = "the controller's answer makes no sense: " + malformed.getMessage();
+                String why = "the controller's response is invalid: " + malformed.getMessage();
                 finish(ErrorCode.OUTCOME_UNKNOWN, why);
                 return;
             }
@@ -340,8 +340,7 @@ final class ControllerCalls {
     CompletableFuture<ChangeVotersResponse> changeVoters(ChangeVotersRequest request) {
         CompletableFuture<ChangeVotersResponse> outcome = new CompletableFuture<>();
         if (!loop.tryExecute(() -> new VoterChange(request, outcome).begin())) {
-            outcome.completeExceptionally(
-                    GrpcErrors.exception(ErrorCode.BUSY, "the metadata loop takes no more work now"));
+            outcome.completeExceptionally(GrpcErrors.exception(ErrorCode.BUSY, "the metadata loop is overloaded"));
         }
         return outcome;
     }

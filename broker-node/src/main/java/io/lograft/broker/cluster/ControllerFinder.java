@@ -162,7 +162,7 @@ final class ControllerFinder {
             try {
                 judge(asked, answer);
             } catch (IllegalArgumentException malformed) {
-                LOG.warn("{} gives an answer that makes no sense: {}", asked, malformed.getMessage());
+                LOG.warn("{} sent an invalid response: {}", asked, malformed.getMessage());
             }
             failed();
         }
@@ -177,7 +177,11 @@ final class ControllerFinder {
                     && !answer.getClusterId().isEmpty()
                     && !answer.getClusterId().equals(clusterId);
             if (isOther) {
-                LOG.warn("{} is of cluster {}, this broker of {}", place, answer.getClusterId(), clusterId);
+                LOG.warn(
+                        "{} belongs to cluster {}, but this broker belongs to {}",
+                        place,
+                        answer.getClusterId(),
+                        clusterId);
                 stranger = isController ? Optional.of(place) : stranger;
                 return;
             }

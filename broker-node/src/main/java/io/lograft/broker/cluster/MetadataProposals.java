@@ -33,7 +33,7 @@ public final class MetadataProposals implements ClusterProposals {
                 .map(member -> new BrokerRef(member.id(), member.brokerEpoch()))
                 .toList();
         LOG.info(
-                "{}: proposing the in-sync set {} (leader epoch {}, partition epoch {})",
+                "{}: proposing the ISR {} (leader epoch {}, partition epoch {})",
                 name(partition),
                 members,
                 proposal.leaderEpoch(),
@@ -59,13 +59,13 @@ public final class MetadataProposals implements ClusterProposals {
         boolean isSent = session.requestHandOver(List.of(
                 new HandOverRequest(partition, new BrokerRef(self, session.brokerEpoch()), request.leaderEpoch())));
         if (!isSent) {
-            LOG.info("{}: no controller hears of it now", name(partition));
+            LOG.info("{}: no controller can be notified now", name(partition));
         }
     }
 
     @Override
     public void replicaFailed(PartitionId partition, String reason) {
-        LOG.error("{}: this replica has failed and serves nothing more: {}", name(partition), reason);
+        LOG.error("{}: this replica has failed and is offline: {}", name(partition), reason);
     }
 
     private String name(PartitionId partition) {

@@ -35,13 +35,13 @@ public final class TimeLimit {
             done.get(limit.toMillis(), TimeUnit.MILLISECONDS);
             return Optional.empty();
         } catch (TimeoutException late) {
-            return Optional.of("not done after " + limit.toMillis() + " ms, and left to itself; it is at "
+            return Optional.of("not done after " + limit.toMillis() + " ms, and abandoned; it is at "
                     + Arrays.toString(worker.getStackTrace()));
         } catch (ExecutionException failed) {
             return Optional.of("failed: " + failed.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Optional.of("left to itself, as whoever waits was interrupted");
+            return Optional.of("abandoned, because the waiting thread was interrupted");
         }
     }
 }

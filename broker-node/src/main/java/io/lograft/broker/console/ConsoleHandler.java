@@ -33,7 +33,7 @@ public final class ConsoleHandler implements HttpHandler, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleHandler.class);
     private static final Set<String> CHANGES = Set.of("/api/reset", "/api/sign-in", "/api/sign-out");
     private static final String WHO_CHANGES =
-            "only the console in a browser on the broker's machine may change something, or that of a user who has signed in";
+            "changes are allowed only from a browser on the broker's machine, or after signing in";
     private static final long TURN_SECONDS_MAX = 10;
     /** An answer takes memory until it is sent, which the broker needs for its clients. */
     private static final int REQUESTS_MAX = 4;
@@ -165,8 +165,8 @@ public final class ConsoleHandler implements HttpHandler, AutoCloseable {
             return Optional.of(Answer.refusal(403, "the console needs TLS: https://" + visit.host() + "/"));
         }
         if (!access.mayRead(visit)) {
-            return Optional.of(Answer.refusal(
-                    403, "this listener is for this machine alone; call it localhost, or by its address"));
+            return Optional.of(
+                    Answer.refusal(403, "this listener serves only this machine; use localhost or its IP address"));
         }
         return CHANGES.contains(path) && !access.isFromConsole(visit)
                 ? Optional.of(Answer.refusal(403, WHO_CHANGES))

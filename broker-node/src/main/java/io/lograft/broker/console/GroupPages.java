@@ -112,7 +112,7 @@ record GroupPages(Groups groups, Caller caller, Query query) {
             case "time" -> OffsetTarget.timestamp(Instant.ofEpochMilli(query.number("time")));
             case "offset" -> OffsetTarget.offset(query.number("number"));
             case "shift" -> OffsetTarget.shift(query.number("number"));
-            default -> throw new IllegalArgumentException("to is none of earliest, latest, time, offset, shift");
+            default -> throw new IllegalArgumentException("to must be one of earliest, latest, time, offset, shift");
         };
         String topic = query.text("topic");
         List<TopicPartition> partitions = groups.committed(query.text("group")).keySet().stream()

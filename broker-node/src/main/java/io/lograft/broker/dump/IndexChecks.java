@@ -59,12 +59,12 @@ final class IndexChecks implements Closeable {
         Optional<IndexCursor> cursor = IndexCursor.open(path, entryBytes);
         if (cursor.isEmpty()) {
             if (ReadOnlyFiles.exists(FileNames.parent(path) + "/" + FileNames.offsetName(base, FileNames.LOG))) {
-                out.notice(path, -1, base, "the index is missing; the broker makes it anew when it opens the log");
+                out.notice(path, -1, base, "the index is missing; the broker rebuilds it when it opens the log");
             }
             return cursor;
         }
         if (cursor.get().surplusBytes() != 0) {
-            String text = "the file has " + cursor.get().sizeBytes() + " bytes, no multiple of " + entryBytes;
+            String text = "the file has " + cursor.get().sizeBytes() + " bytes, not a multiple of " + entryBytes;
             out.problem(path, cursor.get().sizeBytes() - cursor.get().surplusBytes(), -1, text);
         }
         return cursor;
@@ -80,7 +80,7 @@ final class IndexChecks implements Closeable {
             problem(
                     offsets.get(),
                     base + relative,
-                    "offset " + (base + relative) + " does not lie above the entry before");
+                    "offset " + (base + relative) + " is not greater than in the previous entry");
         }
         lastRelativeOffset = relative;
     }
@@ -121,7 +121,7 @@ final class IndexChecks implements Closeable {
         IndexCursor entry = times.get();
         long offset = base + entry.value();
         if (entry.key() <= lastTimestampMs) {
-            problem(entry, offset, "timestamp " + entry.key() + " does not lie above the entry before");
+            problem(entry, offset, "timestamp " + entry.key() + " is not greater than in the previous entry");
         }
         lastTimestampMs = Math.max(lastTimestampMs, entry.key());
         if (offset < frame.baseOffset() || entry.key() != frame.maxTimestampMs()) {

@@ -23,7 +23,7 @@ final class IndexDump {
                         path,
                         entries.sizeBytes() - entries.surplusBytes(),
                         -1,
-                        "the file has " + entries.sizeBytes() + " bytes, no multiple of " + entryBytes);
+                        "the file has " + entries.sizeBytes() + " bytes, not a multiple of " + entryBytes);
             }
             while (entries.next()) {
                 long offset = base + (isTimes ? entries.value() : entries.key());

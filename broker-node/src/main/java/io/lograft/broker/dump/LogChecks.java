@@ -89,7 +89,7 @@ final class LogChecks {
                     position,
                     offset,
                     text + ", but offset " + nextOffset
-                            + " is next; gaps are legal only where a log was compacted, and nothing says that this was");
+                            + " is next; gaps are legal only in a compacted log, and this log is not marked as compacted");
         }
         nextOffset = offset;
     }

@@ -107,7 +107,7 @@ public final class LogDump {
             if (FileNames.isPartition(name)) {
                 PartitionDump.dump(out, child);
             } else if (name.matches(".*-(new|delete|future|copying|stray)")) {
-                out.notice(child, -1, -1, "a partition that is being made, moved or deleted");
+                out.notice(child, -1, -1, "a partition that is being created, moved or deleted");
             } else if (MetadataDump.isMetadata(child)) {
                 new MetadataDump(out).dump(child);
             } else {
@@ -136,7 +136,7 @@ public final class LogDump {
         } else if (base.isPresent()) {
             new PartitionDump(out, FileNames.parent(path)).dumpSegment(base.getAsLong(), name);
         } else {
-            throw new IOException(path + " has the name of no file that can be shown");
+            throw new IOException(path + " is not a known type of file");
         }
     }
 

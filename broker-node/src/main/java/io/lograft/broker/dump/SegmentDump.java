@@ -164,7 +164,7 @@ final class SegmentDump {
                     path,
                     frame.position(),
                     frame.baseOffset(),
-                    "the batch has " + frame.sizeBytes() + " bytes; only its checksum was looked at");
+                    "the batch has " + frame.sizeBytes() + " bytes; only its checksum was verified");
         }
         if (options.isVerifying()) {
             checks.frame(path, frame);
@@ -183,7 +183,7 @@ final class SegmentDump {
                     path,
                     frame.position(),
                     frame.baseOffset(),
-                    "torn tail: " + text + "; no sound batch follows, and it was not known to be on the disk");
+                    "torn tail: " + text + "; no valid batch follows, and it was not known to be on the disk");
         } else {
             out.problem(path, frame.position(), frame.baseOffset(), text);
         }

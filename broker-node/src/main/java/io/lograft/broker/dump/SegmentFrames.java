@@ -60,7 +60,7 @@ final class SegmentFrames {
         int at = (int) (nextPosition - windowPosition);
         byte magic = window.get(at + BatchHeader.MAGIC_POSITION);
         if (magic < 0 || magic > BatchHeader.MAGIC) {
-            return stop("magic " + magic + " is none of 0, 1 and 2");
+            return stop("magic " + magic + " is not 0, 1 or 2");
         }
         long size = (long) window.getInt(at + BatchHeader.LENGTH_POSITION) + BatchHeader.LOG_OVERHEAD_BYTES;
         long smallest = magic == BatchHeader.MAGIC

@@ -83,7 +83,11 @@ final class SideFiles {
     private static void snapshot(DumpOutput out, String path, byte[] content, long nameOffset) {
         out.file(path, "producer-snapshot", content.length);
         if (content.length == 0) {
-            out.notice(path, 0, -1, "the snapshot is empty, as the disk was full when it was made: it is made anew");
+            out.notice(
+                    path,
+                    0,
+                    -1,
+                    "the snapshot is empty, because the disk was full when it was written: the broker recreates it");
             return;
         }
         if (ProducerSnapshot.decode(content).isEmpty()) {
@@ -133,7 +137,8 @@ final class SideFiles {
         out.file(path, "leader-epochs", content.length);
         Optional<EpochHistory> history = TextFile.checkpoint(content).flatMap(EpochHistory::parse);
         if (history.isEmpty()) {
-            out.problem(path, 0, -1, "no checkpoint of version 0 with as many entries as it says, both numbers rising");
+            out.problem(
+                    path, 0, -1, "not a version 0 checkpoint with the stated number of entries, both numbers rising");
             return;
         }
         history.get()
@@ -148,7 +153,7 @@ final class SideFiles {
         List<String> lines = TextFile.checkpoint(content).orElse(List.of());
         OptionalLong offset = lines.size() == 1 ? TextFile.number(lines.getFirst()) : OptionalLong.empty();
         if (offset.isEmpty()) {
-            out.problem(path, 0, -1, "no checkpoint of version 0 with one offset");
+            out.problem(path, 0, -1, "not a version 0 checkpoint with one offset");
             return;
         }
         out.content(Document.of("truncation-point").with("offset", offset.getAsLong()));
@@ -157,12 +162,12 @@ final class SideFiles {
     private static void offsets(DumpOutput out, String path, byte[] content) {
         out.file(path, "checkpoint", content.length);
         if (content.length == 0) {
-            out.notice(path, 0, -1, "the checkpoint is empty: Kafka makes it so, here it counts as missing");
+            out.notice(path, 0, -1, "the checkpoint is empty, as Kafka creates it; Lograft treats it as missing");
             return;
         }
         Optional<List<String>> lines = TextFile.checkpoint(content);
         if (lines.isEmpty()) {
-            out.problem(path, 0, -1, "no checkpoint of version 0 with as many entries as it says");
+            out.problem(path, 0, -1, "not a version 0 checkpoint with the stated number of entries");
             return;
         }
         for (int i = 0; i < lines.get().size(); i++) {

@@ -81,8 +81,8 @@ public final class DirectoryMoves implements AutoCloseable {
         if (topic.get().partition(name.partition()).isEmpty()) {
             return CommandReply.refused(
                     ErrorCode.UNKNOWN_PARTITION,
-                    name.topic() + " has " + Amount.of(topic.get().partitions().size(), "partition") + ", none is "
-                            + name.partition());
+                    name.topic() + " has " + Amount.of(topic.get().partitions().size(), "partition")
+                            + ", so there is no partition " + name.partition());
         }
         Optional<DirectoryHosts.Host> from =
                 means.replicas().life(name).flatMap(ReplicaLife::place).flatMap(place -> hosts.find(place.directory()));
@@ -97,7 +97,7 @@ public final class DirectoryMoves implements AutoCloseable {
         if (to.isEmpty()) {
             return CommandReply.refused(
                     ErrorCode.INVALID_REQUEST,
-                    "'" + directory + "' is none of the log directories of broker " + self + " that can be used: "
+                    "'" + directory + "' is not a usable log directory of broker " + self + ". It has: "
                             + hosts.usable().stream()
                                     .map(DirectoryHosts.Host::storage)
                                     .toList());
@@ -127,7 +127,7 @@ public final class DirectoryMoves implements AutoCloseable {
             return CommandReply.refused(ErrorCode.BUSY, move.name() + " is being moved already");
         }
         if (current.size() >= WAITING_MAX) {
-            return CommandReply.refused(ErrorCode.BUSY, current.size() + " moves wait already");
+            return CommandReply.refused(ErrorCode.BUSY, current.size() + " moves are already waiting");
         }
         current.put(move.id(), move);
         publish();

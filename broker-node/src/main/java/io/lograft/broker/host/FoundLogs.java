@@ -38,7 +38,7 @@ public record FoundLogs(Map<PartitionId, PartitionLog> logs, Map<TopicPartition,
         FoundLogs found = new FoundLogs(new ConcurrentSkipListMap<>(), new ConcurrentSkipListMap<>());
         LogDirectory.Inventory inventory = directory.inventory();
         for (TopicPartition name : inventory.damaged()) {
-            LOG.error("{}: this replica is lost: partition.metadata does not say whose it is", name);
+            LOG.error("{}: this replica is lost: partition.metadata does not identify its topic", name);
             found.files.put(name, new IdleFiles(Optional.empty(), Condition.DAMAGED));
         }
         inventory

@@ -302,7 +302,7 @@ public final class HostedReplicas implements ReplicaKeeper {
                                 "disk full, records are refused: ",
                                 hosts.full().stream().map(host -> host.storage().toString())),
                         listed(
-                                "replicas that do not run, as the log says: ",
+                                "offline replicas (see the broker's log): ",
                                 Stream.concat(failed, troubled.stream().map(TopicPartition::toString))
                                         .sorted()))
                 .flatMap(Optional::stream)

@@ -46,7 +46,7 @@ public final class LogStorage implements AutoCloseable {
             }
             if (identity.isEmpty() && directory.hasPartitions()) {
                 throw new WrongDirectoryException(
-                        disk + " holds partitions, but no meta.properties that says whose they are;"
+                        disk + " holds partitions, but no meta.properties that identifies their broker;"
                                 + " restore that file, or empty the directory to have it refilled from the other replicas");
             }
             LogDirectory.LastStop stop = directory.lastStop();

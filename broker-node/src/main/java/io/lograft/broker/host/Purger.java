@@ -49,8 +49,7 @@ final class Purger {
         } catch (IOException failed) {
             // No replica depends on them. A disk that is broken fails its next flush, too.
             LOG.error(
-                    "{}: files of deleted replicas take room still; they are tried again with the next replica that is"
-                            + " deleted here, or at the next start: {}",
+                    "{}: cannot remove the files of deleted replicas; retrying at the next deletion or" + " start: {}",
                     store,
                     failed.toString());
         }

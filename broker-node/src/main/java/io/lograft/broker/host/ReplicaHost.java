@@ -247,7 +247,7 @@ public final class ReplicaHost {
         if (directory.store().exists(name.toString())) {
             directory.deletePartition(name, topic);
             purger.begin();
-            LOG.info("{} is deleted here, its files go in the background", name);
+            LOG.info("{} is deleted here, and its files are being removed in the background", name);
         }
     }
 

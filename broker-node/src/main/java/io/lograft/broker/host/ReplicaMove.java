@@ -82,7 +82,7 @@ final class ReplicaMove {
 
     void begin() {
         LOG.info(
-                "{} is to move from {} to {}",
+                "{} is moving from {} to {}",
                 move.name(),
                 move.from().storage(),
                 move.to().storage());

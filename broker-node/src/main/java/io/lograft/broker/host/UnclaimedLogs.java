@@ -57,10 +57,6 @@ public final class UnclaimedLogs {
         for (String directory : List.of(kept, place, "unclaimed", "")) {
             store.syncDirectory(directory);
         }
-        LOG.warn(
-                "{}: the metadata are of another time than this log, and do not know it; it is kept in {}/{}",
-                name,
-                storage.disk(),
-                kept);
+        LOG.warn("{}: this log is not in the restored metadata; it is kept in {}/{}", name, storage.disk(), kept);
     }
 }

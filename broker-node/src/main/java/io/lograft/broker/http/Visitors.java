@@ -99,7 +99,7 @@ public final class Visitors {
     /** Gives a cookie for the password or token that the request has shown. A certificate is shown each time. */
     public void beginSession(HttpExchange exchange, Identity who) {
         if (who.isAnonymous() || !exchange.getRequestHeaders().containsKey("Authorization")) {
-            throw RefusedException.unauthenticated("signing in takes a password or a token, over https");
+            throw RefusedException.unauthenticated("signing in needs a password or a token, over https");
         }
         sessions.values().removeIf(session -> !lasts(session));
         sessions.entrySet().stream()

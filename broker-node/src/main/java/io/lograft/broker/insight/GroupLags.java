@@ -47,9 +47,12 @@ public final class GroupLags {
 
         MetricFamily members = MetricFamily.gauge(MetricNames.GROUP_MEMBERS, "Members of a group", "group");
         MetricFamily records = MetricFamily.gauge(
-                MetricNames.GROUP_LAG_RECORDS, "Records behind the committed offsets", "group", "topic");
-        MetricFamily time =
-                MetricFamily.gauge(MetricNames.GROUP_LAG_TIME, "Age of the oldest record that waits", "group", "topic");
+                MetricNames.GROUP_LAG_RECORDS, "Records that the group has not committed yet", "group", "topic");
+        MetricFamily time = MetricFamily.gauge(
+                MetricNames.GROUP_LAG_TIME,
+                "Age of the oldest record that the group has not committed",
+                "group",
+                "topic");
         for (GroupStanding group : groups) {
             members.add(group.memberCount(), group.groupId());
             Map<TopicId, Lag> lags = new HashMap<>();

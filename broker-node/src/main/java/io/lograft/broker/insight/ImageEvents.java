@@ -89,7 +89,7 @@ final class ImageEvents {
             return "has started at " + broker.address();
         }
         if (broker.fenced()) {
-            return broker.draining() ? "has stopped" : "is fenced, as the controller does not hear it";
+            return broker.draining() ? "has stopped" : "is fenced, because its heartbeats stopped";
         }
         int full = broker.directories().full().size();
         int offline = broker.directories().offlineIds().size();
@@ -169,7 +169,7 @@ final class ImageEvents {
             changes.add(
                     isRefusing
                             ? "below min.insync.replicas, records with acks=all are refused"
-                            : "records are taken again");
+                            : "records are accepted again");
         }
         if (!partition.reassignment().equals(former.reassignment())
                 || !partition.replicaIds().equals(former.replicaIds())) {

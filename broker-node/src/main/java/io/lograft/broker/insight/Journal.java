@@ -45,7 +45,7 @@ public final class Journal {
     public synchronized void look(ClusterImage image, Optional<BrokerId> presentController, long wallMs) {
         if (!presentController.equals(controller)) {
             controller = presentController;
-            String text = controller.map(id -> "the controller is broker " + id).orElse("no controller is reached");
+            String text = controller.map(id -> "the controller is broker " + id).orElse("no controller is reachable");
             add(new Entry(image.index(), wallMs, "controller", text, Optional.empty()));
         }
         note(Problem.NO_CONTROLLER, controller.isEmpty(), wallMs);

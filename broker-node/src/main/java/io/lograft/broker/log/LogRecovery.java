@@ -97,7 +97,7 @@ final class LogRecovery {
 
     static Opened open(PartitionFiles files, LogConfig config, Known known, long nowMs) throws IOException {
         PartitionFiles.Metadata metadata = files.readMetadata()
-                .orElseThrow(() -> new CorruptLogException(files.directory(), 0, 0, "partition.metadata is no good"));
+                .orElseThrow(() -> new CorruptLogException(files.directory(), 0, 0, "partition.metadata is invalid"));
         files.deleteLeftovers();
         LogRecovery recovery = new LogRecovery(files, config, known, nowMs);
         try {

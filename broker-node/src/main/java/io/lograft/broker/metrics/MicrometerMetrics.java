@@ -35,11 +35,11 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
     private final Map<ErrorCode, Counter> refusedByReason = new ConcurrentHashMap<>();
     private final Counter replicatedBytes = counter(MetricNames.REPLICATED_BYTES, "Bytes appended as a follower");
     private final Counter fetchedBytes = counter(MetricNames.FETCHED_BYTES, "Bytes pushed to readers");
-    private final Counter deletedSegments =
-            counter(MetricNames.DELETED_SEGMENTS, "Segments that left a log by retention or deletion of records");
-    private final Counter deletedBytes = counter(MetricNames.DELETED_BYTES, "Bytes of such segments");
+    private final Counter deletedSegments = counter(
+            MetricNames.DELETED_SEGMENTS, "Segments that were deleted by retention or by a request to delete records");
+    private final Counter deletedBytes = counter(MetricNames.DELETED_BYTES, "Bytes of deleted segments");
     private final Counter uncleanElections =
-            counter(MetricNames.UNCLEAN_ELECTIONS, "Times that this broker was made a leader uncleanly");
+            counter(MetricNames.UNCLEAN_ELECTIONS, "Unclean elections that made this broker a leader");
     private final Timer appendTime = timer(MetricNames.APPEND_TIME, "Append of a batch to the page cache");
     private final Timer flushTime = timer(MetricNames.FLUSH_TIME, "A round of fsyncs of one partition");
     private final Timer commitTime = timer(MetricNames.COMMIT_TIME, "From a batch's arrival to its acknowledgement");

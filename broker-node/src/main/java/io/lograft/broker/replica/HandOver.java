@@ -120,8 +120,8 @@ final class HandOver {
             return "the disk is full, nothing can be appended at " + diskFullAt;
         }
         return isrSmall
-                ? "the in-sync set stays below the minimum"
-                : "the flushed offset stands still at " + flushed + " below the log end " + log.logEndOffset();
+                ? "the ISR stays below the minimum"
+                : "the flushed offset is stuck at " + flushed + " below the log end " + log.logEndOffset();
     }
 
     private static boolean hasSuccessor(PartitionConfiguration configuration) {

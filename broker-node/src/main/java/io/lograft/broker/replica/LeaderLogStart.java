@@ -77,7 +77,7 @@ final class LeaderLogStart {
             refuse(
                     event.requestId(),
                     ErrorCode.BUSY,
-                    pendingMax + " deletions wait for the in-sync set already",
+                    pendingMax + " deletions are already waiting for the ISR",
                     effects);
         } else {
             waiting.add(new Pending(event.requestId(), target, event.deadlineMs()));
@@ -111,7 +111,7 @@ final class LeaderLogStart {
                         pending.requestId,
                         ErrorCode.REQUEST_TIMED_OUT,
                         "the log starts at " + log.logStartOffset()
-                                + " here, but not every replica of the in-sync set has recorded that in time",
+                                + " here, but not every replica of the ISR has recorded that in time",
                         effects);
             }
         }

@@ -166,12 +166,12 @@ final class LeaderWrites {
     }
 
     private String smallIsr() {
-        return "the in-sync set has " + Amount.of(configuration.isrSize(), "member") + ", the minimum is "
+        return "the ISR has " + Amount.of(configuration.isrSize(), "member") + ", the minimum is "
                 + configuration.minimum();
     }
 
     private String busy() {
-        return settings.pendingRequestsMax() + " requests wait for their commit already";
+        return settings.pendingRequestsMax() + " requests are already waiting for their commit";
     }
 
     private void acknowledge(

@@ -298,7 +298,7 @@ public final class PartitionReplica {
             return failure;
         }
         if (configuration == null) {
-            return "the metadata of the partition are not known yet";
+            return "the metadata of the partition is not known yet";
         }
         return "leader is " + leaderId().map(BrokerId::toString).orElse("nobody") + " with epoch "
                 + configuration.leaderEpoch() + ", asked of broker " + configuration.self() + " for epoch "

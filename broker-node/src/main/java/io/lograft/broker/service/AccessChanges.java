@@ -26,7 +26,7 @@ public record AccessChanges(CommandSubmitter controller) {
     /** Where rules would be stored and have no effect. */
     public static final Refusal DISABLED = new Refusal(
             ErrorCode.SECURITY_DISABLED,
-            "this broker is open to all, so users and rights would have no effect; \"lograft security init\" and security.dir come first");
+            "this broker is open to all, so users and ACLs would have no effect; run \"lograft security init\" and set security.dir first");
 
     public CompletableFuture<CommandReply> alter(
             Caller caller, List<? extends AccessEntry> put, List<? extends AccessEntry> remove) {
@@ -88,15 +88,15 @@ public record AccessChanges(CommandSubmitter controller) {
             return Optional.of(DISABLED);
         }
         if (caller.identity().isAnonymous()) {
-            return Optional.of(
-                    Refusal.unauthenticated("users and rights are changed over TLS, by somebody who has signed in"));
+            return Optional.of(Refusal.unauthenticated(
+                    "users and ACLs can be changed only over TLS, by a user who has signed in"));
         }
         boolean isOwnBlock = put.stream()
                 .anyMatch(entry -> entry instanceof BlockedUser block
                         && block.user().equals(caller.identity().name()));
         return isOwnBlock
-                ? Optional.of(new Refusal(
-                        ErrorCode.UNSAFE_CHANGE, "nobody can block themselves; another administrator has to"))
+                ? Optional.of(
+                        new Refusal(ErrorCode.UNSAFE_CHANGE, "you cannot block yourself; ask another administrator"))
                 : Optional.empty();
     }
 }

@@ -48,12 +48,13 @@ public final class GroupCoordination {
                     new Coordinator.Missing(ErrorCode.INVALID_GROUP_ID, "the request names no group"));
         }
         return topic.ensure()
-                .thenApply(reply -> reply.isOk() ? leader(groupId) : missing("no group can be kept yet: " + why(reply)))
-                .exceptionally(failure -> missing("no group can be kept yet: " + failure.getMessage()));
+                .thenApply(
+                        reply -> reply.isOk() ? leader(groupId) : missing("groups cannot be stored yet: " + why(reply)))
+                .exceptionally(failure -> missing("groups cannot be stored yet: " + failure.getMessage()));
     }
 
     private static String why(CommandReply reply) {
-        return CoordinatorRuntime.OFFSETS_TOPIC + " cannot be made (" + reply.error() + "): " + reply.message();
+        return CoordinatorRuntime.OFFSETS_TOPIC + " cannot be created (" + reply.error() + "): " + reply.message();
     }
 
     private Coordinator leader(String groupId) {
@@ -95,7 +96,7 @@ public final class GroupCoordination {
                         ? coordinators.handleAsOfNow(request, gone)
                         : CompletableFuture.completedFuture(new GroupReply.Refused(
                                 ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                                "whether the group is still coordinated here cannot be asked of the controller now: "
+                                "the controller cannot confirm now that this broker still coordinates the group: "
                                         + failure.getMessage())));
     }
 }

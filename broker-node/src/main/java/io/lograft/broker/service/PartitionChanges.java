@@ -164,7 +164,7 @@ public final class PartitionChanges {
         for (Target target : targets) {
             String name = TopicRules.abbreviate(target.topic()) + "-" + target.partition();
             if (target.partition() < 0) {
-                return Optional.of(name + ": a partition is not negative");
+                return Optional.of(name + ": a partition must not be negative");
             }
             if (!seen.add(new TopicPartition(target.topic(), target.partition()))) {
                 return Optional.of("partition " + name + " is named twice");
@@ -174,7 +174,7 @@ public final class PartitionChanges {
                         + TopicRules.REPLICAS_MAX + " are allowed");
             }
             if (target.replicas().stream().anyMatch(id -> id < 0)) {
-                return Optional.of(name + ": a broker id is not negative, among " + target.replicas());
+                return Optional.of(name + ": a broker id must not be negative, in " + target.replicas());
             }
         }
         return Optional.empty();

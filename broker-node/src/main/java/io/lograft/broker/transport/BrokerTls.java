@@ -193,7 +193,7 @@ public final class BrokerTls {
                         protocol,
                         host,
                         Refusal.unauthenticated(Certificates.complaint(failed)
-                                .orElse("the handshake of TLS failed: " + failed.getMessage())));
+                                .orElse("the TLS handshake failed: " + failed.getMessage())));
             }
         });
     }

@@ -81,7 +81,7 @@ public final class RelayRegistry extends HandlerRegistry {
         Optional<? extends Channel> channel = channels.apply(broker);
         if (channel.isEmpty()) {
             StatusRuntimeException unknown = GrpcErrors.exception(
-                    ErrorCode.UNKNOWN_BROKER, "no address is known of broker " + broker + ", to relay to it");
+                    ErrorCode.UNKNOWN_BROKER, "cannot relay to broker " + broker + ": its address is unknown");
             call.close(unknown.getStatus(), unknown.getTrailers());
             return new ServerCall.Listener<>() {};
         }

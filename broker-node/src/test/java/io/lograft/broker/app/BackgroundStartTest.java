@@ -99,7 +99,7 @@ class BackgroundStartTest {
         long position = Files.size(Files.writeString(output, "error: OLD: last time\n"));
         assertThat(start(Return.ONCE_READY).await(process, position, TIMEOUT, false))
                 .isEqualTo(1);
-        assertThat(text(err)).startsWith("error: UNAVAILABLE: the broker ended while it started");
+        assertThat(text(err)).startsWith("error: UNAVAILABLE: the broker exited during startup");
 
         err.reset();
         Files.writeString(output, "a log line\nerror: NEW: this time\n", StandardOpenOption.APPEND);

@@ -68,7 +68,7 @@ class BrokerMainTest {
         "start --fast, unknown argument --fast",
         "start extra, unknown argument extra",
         "start -o xml, --output xml is neither table nor json",
-        "stop --daemon, --daemon goes with start only",
+        "stop --daemon, --daemon is only for start",
         "start -daemon, did you mean --daemon?",
         "start server.properties, named by -c server.properties",
         "start --override a=b, --set KEY=VALUE",
@@ -241,7 +241,7 @@ class BrokerMainTest {
         err.reset();
         assertThat(BrokerMain.lastWords(new IllegalStateException("x", new AccessDeniedException("/no/file")), print))
                 .isEqualTo(3);
-        assertThat(errors()).isEqualTo("error: STORAGE_ERROR: this broker ends: permission denied: /no/file\n");
+        assertThat(errors()).isEqualTo("error: STORAGE_ERROR: this broker is exiting: permission denied: /no/file\n");
     }
 
     @Test

@@ -115,7 +115,7 @@ class EndpointsTest {
             HostPort port = new HostPort("127.0.0.1", taken.getLocalPort());
             assertThat(refusal(new NetworkConfig(port, anyPort, anyPort, anyPort)))
                     .isEqualTo("listener grpc://" + port
-                            + " cannot be opened: its port is taken by another program; set listeners");
+                            + " cannot be opened: its port is in use by another program; set listeners");
             assertThat(refusal(new NetworkConfig(anyPort, anyPort, port, anyPort)))
                     .startsWith("listener http://" + port + " cannot be opened: its port is taken");
         }

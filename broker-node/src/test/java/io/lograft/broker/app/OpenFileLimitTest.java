@@ -31,7 +31,7 @@ final class OpenFileLimitTest {
                 .hasMessage("this process may have 639 files open (ulimit -n), a broker needs 640 at least");
         assertThatThrownBy(() -> OpenFileLimit.filesMax(Optional.of(10_000), OptionalLong.of(4_096)))
                 .isInstanceOf(ConfigException.class)
-                .hasMessage("log.open.files.max=10000 takes a limit of 10512 open files, but this process may have"
+                .hasMessage("log.open.files.max=10000 needs a limit of 10512 open files, but this process may have"
                         + " 4096 (ulimit -n); raise that limit, or lower the value to 3584 at most");
     }
 

@@ -227,7 +227,7 @@ final class QuorumChangeTest {
             deleteTree(cluster.dir(victim));
 
             TestBroker empty = cluster.startVoter(victim);
-            TestCluster.await("it says so", () -> empty.node.note().contains("votes are lost"));
+            TestCluster.await("it says so", () -> empty.node.note().contains("votes in the old directory are lost"));
             assertThat(empty.node.note()).contains("metadata replace-voter " + victim);
             cluster.awaitLive(1, 2, 3);
             assertThat(empty.node.quorum())

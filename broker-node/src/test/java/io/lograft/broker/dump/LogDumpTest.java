@@ -245,7 +245,7 @@ final class LogDumpTest {
         Files.write(files(".snapshot").getFirst().toPath(), new byte[0]);
         Dumps.Command full = Dumps.command(root.getPath(), "--verify");
         assertThat(full.status()).as(full.out()).isZero();
-        assertThat(full.out()).contains("the snapshot is empty, as the disk was full");
+        assertThat(full.out()).contains("the snapshot is empty, because the disk was full");
         Files.write(files(".snapshot").getFirst().toPath(), new byte[3]);
         Dumps.Command damaged = Dumps.command(root.getPath(), "--verify", "--json");
         assertThat(damaged.status()).isEqualTo(1);

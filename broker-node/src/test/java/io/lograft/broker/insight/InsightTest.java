@@ -102,7 +102,7 @@ class InsightTest {
         submit(new MetadataCommand.FenceBrokers(List.of(ref(1))));
 
         List<String> expected = List.of(
-                "broker 1 is fenced, as the controller does not hear it",
+                "broker 1 is fenced, because its heartbeats stopped",
                 "orders-0: led by broker 2",
                 "orders-0: broker 1 is out of sync",
                 "orders-0: below min.insync.replicas, records with acks=all are refused");

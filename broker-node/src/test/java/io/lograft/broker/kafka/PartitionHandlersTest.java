@@ -59,7 +59,8 @@ final class PartitionHandlersTest {
                         Errors.INVALID_REPLICATION_FACTOR,
                         Errors.NONE,
                         Errors.UNKNOWN_TOPIC_OR_PARTITION);
-        assertThat(reassign(true, to(-1, SELF)).errorMessage()).isEqualTo("orders--1: a partition is not negative");
+        assertThat(reassign(true, to(-1, SELF)).errorMessage())
+                .isEqualTo("orders--1: a partition must not be negative");
     }
 
     @Test

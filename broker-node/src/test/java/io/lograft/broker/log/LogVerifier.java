@@ -148,7 +148,7 @@ public final class LogVerifier {
     private IndexFile.View open(LogFile file, int entryBytes) throws IOException {
         long size = file.sizeBytes();
         if (size % entryBytes != 0) {
-            problem(file.path() + " has " + size + " bytes, no multiple of " + entryBytes);
+            problem(file.path() + " has " + size + " bytes, not a multiple of " + entryBytes);
         }
         return new IndexFile(file, entryBytes, (int) (size / entryBytes)).view();
     }

@@ -339,7 +339,7 @@ class LeaderRoleTest {
         f.tickAt(f.nowMs + 4_999);
         assertThat(f.seen(ReplicaEffect.RequestHandOver.class)).isEmpty();
         f.tickAt(f.nowMs + 1);
-        assertThat(f.only(ReplicaEffect.RequestHandOver.class).reason()).contains("flushed offset stands still");
+        assertThat(f.only(ReplicaEffect.RequestHandOver.class).reason()).contains("flushed offset is stuck");
     }
 
     @Test

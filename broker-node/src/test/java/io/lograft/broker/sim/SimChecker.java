@@ -460,7 +460,7 @@ final class SimChecker {
                 return partition + " is not there";
             }
             if (!image.hasLeader() || image.isr().size() < image.replicas().size()) {
-                return partition + " has leader " + image.leader() + " and in-sync set " + image.isr();
+                return partition + " has leader " + image.leader() + " and ISR " + image.isr();
             }
             if (image.reassignment().isPresent()) {
                 return partition + " is on its way from " + image.replicaIds() + ": " + image.reassignment();

@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 /** {@code group explain}. */
 @Command(
         name = "explain",
-        description = "Say why a group does not get on, and what to do. Looks at it twice.",
+        description = "Explain why a group makes no progress, and what to do. Samples the group twice.",
         footer = {"", "Example:", "  lograft group explain billing"})
 public final class ExplainGroupCommand implements Callable<Integer> {
     @Spec
@@ -34,7 +34,7 @@ public final class ExplainGroupCommand implements Callable<Integer> {
             names = "--seconds",
             paramLabel = "N",
             defaultValue = "5",
-            description = "Time between the two looks; longer than its members need for what they commit at once."
+            description = "Time between the two samples; choose more than the members' commit interval."
                     + " Default: ${DEFAULT-VALUE}.")
     private int seconds;
 
@@ -63,8 +63,7 @@ public final class ExplainGroupCommand implements Callable<Integer> {
                 throw failed;
             }
             String causes = failed.reason().endsWith("'" + group + "'")
-                    ? ": it never committed, was deleted, or outlasted offsets.retention.minutes without members"
-                            + " earlier than its coordinator remembers"
+                    ? ": it never committed, was deleted, or its offsets expired" + " (offsets.retention.minutes)"
                     : "";
             throw new LograftException(
                     failed.code(),

@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
 /** {@code partition explain}. */
 @Command(
         name = "explain",
-        description = "Say why a partition refuses records, has no leader or lacks replicas, and what to do.",
+        description = "Explain why a partition refuses records, has no leader or lacks replicas, and what to do.",
         footer = {"", "Example:", "  lograft partition explain orders:3"})
 public final class ExplainPartitionCommand implements Callable<Integer> {
     @Spec

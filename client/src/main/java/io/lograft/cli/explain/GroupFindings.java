@@ -48,7 +48,7 @@ final class GroupFindings {
                     waiting.isEmpty()
                             ? "has no members"
                             : "has no members, and records wait in " + Amount.some(waiting),
-                    "start its consumers; offsets of a group without members are forgotten after"
+                    "start its consumers; the offsets of a group without members expire after"
                             + " offsets.retention.minutes"));
             return;
         }
@@ -69,7 +69,7 @@ final class GroupFindings {
             findings.add(new Finding(
                     "is " + now.state() + (isSettled(before) ? "" : " for " + passed.toSeconds() + " s and more")
                             + ": its members give up partitions and take others over",
-                    "if it stays so, a member does not answer: lograft group describe " + now.groupId()));
+                    "if this lasts, a member is not responding: lograft group describe " + now.groupId()));
         }
     }
 
@@ -108,13 +108,13 @@ final class GroupFindings {
         Map<String, GroupDescription.Member> members = now.members().stream()
                 .collect(Collectors.toMap(GroupDescription.Member::memberId, Function.identity()));
         stuck.forEach((id, partitions) -> findings.add(new Finding(
-                "stands still in "
+                "is stuck in "
                         + Amount.some(partitions.stream()
                                 .map(GroupFindings::standstill)
                                 .toList()) + ": member " + id
                         + (members.containsKey(id) ? " at " + members.get(id).host() : "")
                         + " committed nothing there in the " + passed.toSeconds() + " s of this check",
-                "look at that consumer: it is busy with a record, or does not commit")));
+                "check that consumer: it is busy with a record, or does not commit")));
     }
 
     /** The partition with its committed offset, and the age of the record that waits there. */
@@ -134,7 +134,7 @@ final class GroupFindings {
         if (!silent.isEmpty()) {
             TopicPartition first = silent.get(0);
             findings.add(new Finding(
-                    "cannot be judged in " + Amount.some(silent) + ", whose leaders do not answer",
+                    "cannot be checked in " + Amount.some(silent) + ", whose leaders do not answer",
                     "lograft partition explain " + first.topic() + " " + first.partition()));
         }
     }

@@ -54,7 +54,7 @@ final class PartitionFindings {
         partition.reassignment().ifPresent(findings::addMove);
         if (partition.lastUncleanEpoch() >= 0 && partition.lastUncleanEpoch() == partition.leaderEpoch()) {
             findings.findings.add(Finding.passing(
-                    "has a leader that may lack acknowledged records, as an operator let it lead all the same"));
+                    "has a leader that may lack acknowledged records, because an operator elected it uncleanly"));
         }
         return findings.findings;
     }
@@ -68,7 +68,7 @@ final class PartitionFindings {
                         + " is back, which " + (candidates.size() == 1 ? "has" : "have")
                         + " all acknowledged records",
                 "start " + (candidates.size() == 1 ? "it" : "one of them")
-                        + "; where that can never be, accept the loss: lograft topic elect-leader " + topic.name()
+                        + "; if that is impossible, accept the loss: lograft topic elect-leader " + topic.name()
                         + " --partition " + partition.number() + " --unclean"));
     }
 
@@ -101,8 +101,8 @@ final class PartitionFindings {
                     .since()
                     .map(time -> " since " + time.truncatedTo(ChronoUnit.SECONDS))
                     .orElse("");
-            findings.add(
-                    new Finding(replica + ", which takes no part" + since + reason(state.get()), "start that broker"));
+            findings.add(new Finding(
+                    replica + ", which has been fenced" + since + reason(state.get()), "start that broker"));
         } else if (state.get().isDraining()) {
             findings.add(Finding.passing(replica + ", which is being stopped"));
         } else {
@@ -123,7 +123,7 @@ final class PartitionFindings {
         if (broker.filter(own -> own.offlineDirectories() > 0).isPresent()) {
             return new Finding(
                     replica + ", which cannot use one of its log directories",
-                    "see lograft broker log-dirs " + id + "; mend the disk, and start the broker again");
+                    "see lograft broker log-dirs " + id + "; fix the disk, and restart the broker");
         }
         return missingRecords(id)
                 .map(records -> Finding.passing(
@@ -151,15 +151,15 @@ final class PartitionFindings {
                         missing(id, TopicDescription.Log::sizeBytes, TopicDescription.Replica::sizeBytes).stream())
                 .mapToLong(Long::longValue)
                 .sum();
-        String what = "is on its way to replicas at brokers " + Amount.some(move.targetReplicas()) + ": "
-                + megabytes(bytes) + " MB are missing";
+        String what = "is being reassigned to brokers " + Amount.some(move.targetReplicas()) + ": " + megabytes(bytes)
+                + " MB are missing";
         findings.add(
                 move.throttleBytesPerSecond() == 0
                         ? Finding.passing(what)
                         : new Finding(
                                 what + ", and " + megabytes(move.throttleBytesPerSecond())
                                         + " MB a second are allowed at most",
-                                "allow more: execute the same plan again with another --throttle"));
+                                "to speed it up, execute the same plan again with a higher --throttle"));
     }
 
     private static String megabytes(long bytes) {

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "safe-to-stop",
         description = {
-            "Exit with status 0 if clients would notice nothing of the broker's stop, else 1, and say what they would.",
+            "Exit with status 0 if the broker can stop without affecting clients. Otherwise exit with status 1, and say why.",
             "For scripts that restart one broker after the other."
         },
         footer = {"", "Example:", "  until lograft broker safe-to-stop 2; do sleep 5; done"})
@@ -45,7 +45,7 @@ public final class SafeToStopCommand implements Callable<Integer> {
             if (context.security().isPresent() && isPartial(topics, admin)) {
                 throw new LograftException(
                         ErrorCode.TOPIC_AUTHORIZATION_FAILED,
-                        "not all topics and their settings were shown; the answer takes the role viewer");
+                        "not all topics and their settings were shown; this command needs the role viewer");
             }
             List<String> troubles = StopSafety.troubles(broker, topics, admin.describeQuorum());
             if (context.isJson()) {

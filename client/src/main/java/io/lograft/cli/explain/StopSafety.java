@@ -35,7 +35,7 @@ final class StopSafety {
                 .filter(voter -> voter.brokerId() != broker && !voter.isSilent() && !voter.isStalled())
                 .count();
         if (isVoter && others <= quorum.voters().size() / 2) {
-            troubles.add("the metadata could be changed no more: " + others + " of "
+            troubles.add("the metadata could no longer be changed: " + others + " of "
                     + quorum.voters().size() + " voters would be left");
         }
         return troubles;

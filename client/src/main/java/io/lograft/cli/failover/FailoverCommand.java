@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Kill, pause, stop and restart brokers of a local cluster under a steady load, and measure it.",
             "The load is acks=all, on a topic of its own. Latency counts from the moment at which a record was due.",
-            "With --event command it is any cluster at --bootstrap, and --run says what to do to it."
+            "With --event command it tests any cluster at --bootstrap, and --run causes the fault."
         },
         footer = {"", "Example:", "  lograft perf failover --dir data/local"})
 public final class FailoverCommand implements Callable<Integer> {
@@ -59,7 +59,7 @@ public final class FailoverCommand implements Callable<Integer> {
             names = "--calm",
             paramLabel = "SECONDS",
             defaultValue = "1.5",
-            description = "How long the load goes on before each event, once the cluster is whole. Default: 1.5.")
+            description = "How long the load runs before each event, once the cluster is healthy. Default: 1.5.")
     private double calmSeconds;
 
     @Option(
@@ -69,10 +69,10 @@ public final class FailoverCommand implements Callable<Integer> {
             description = "Directory of the local cluster. Default: ./data/local.")
     private Path directory;
 
-    @Option(names = "--run", paramLabel = "COMMAND", description = "What the event \"command\" does.")
+    @Option(names = "--run", paramLabel = "COMMAND", description = "The shell command of the event \"command\".")
     private String strikeCommand;
 
-    @Option(names = "--heal", paramLabel = "COMMAND", description = "What undoes it.")
+    @Option(names = "--heal", paramLabel = "COMMAND", description = "The shell command that undoes it.")
     private String healCommand;
 
     @Mixin
@@ -116,7 +116,7 @@ public final class FailoverCommand implements Callable<Integer> {
                     spec.commandLine(), "--event is one of " + List.of(FailoverEvent.values()), unknown);
         }
         if (parsed.contains(FailoverEvent.COMMAND) != (strikeCommand != null)) {
-            throw new ParameterException(spec.commandLine(), "--event command needs --run, and only it does");
+            throw new ParameterException(spec.commandLine(), "--event command and --run must be used together");
         }
         return parsed;
     }
@@ -147,7 +147,7 @@ public final class FailoverCommand implements Callable<Integer> {
         if (unsuccessful > 0) {
             throw new CliFailure(
                     "NOT_CLEAN",
-                    "records failed, or the run did, in " + unsuccessful + " of " + (long) runs * all.size()
+                    "records or the run itself failed in " + unsuccessful + " of " + (long) runs * all.size()
                             + " events");
         }
         return 0;

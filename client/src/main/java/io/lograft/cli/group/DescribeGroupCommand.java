@@ -21,7 +21,7 @@ import picocli.CommandLine.Mixin;
 /** {@code group describe}. */
 @Command(
         name = "describe",
-        description = "Show a group's members, and how far it is behind in each partition, in records and seconds.",
+        description = "Show a group's members, and its lag in each partition, in records and seconds.",
         footer = {"", "Example:", "  lograft group describe billing"})
 final class DescribeGroupCommand extends GroupCommand.Verb {
     @Mixin

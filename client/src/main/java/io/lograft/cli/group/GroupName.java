@@ -14,7 +14,7 @@ final class GroupName {
     @Parameters(paramLabel = "GROUP", arity = "0..1", description = "Id of the group.")
     private String parameter;
 
-    @Option(names = "--group", paramLabel = "G", description = "The same, as Kafka's commands name it.")
+    @Option(names = "--group", paramLabel = "G", description = "The group; the same as the argument.")
     private String option;
 
     /** The id; ends the command with wrong usage unless exactly one is given. */
@@ -24,7 +24,7 @@ final class GroupName {
                     spec.commandLine(),
                     parameter == null
                             ? "Missing required parameter: 'GROUP'"
-                            : "GROUP and --group name the same: give one");
+                            : "give either GROUP or --group, not both");
         }
         return parameter == null ? option : parameter;
     }

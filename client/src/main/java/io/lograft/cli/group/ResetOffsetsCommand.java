@@ -42,7 +42,7 @@ import picocli.CommandLine.Option;
         name = "reset-offsets",
         description = {
             "Move a group's committed offsets. The group must have no members.",
-            "A target outside a partition's log is brought to its start or end.",
+            "A target outside a partition's log is moved to its start or end.",
             "On a terminal it asks before it changes anything, in a script it does not."
         },
         footer = {"", "Example:", "  lograft group reset-offsets billing --topic orders:3 --to-earliest --dry-run"})
@@ -57,16 +57,16 @@ final class ResetOffsetsCommand extends GroupCommand.Verb {
             names = "--topic",
             paramLabel = "T[:P,…]",
             description =
-                    "A topic, or some of its partitions; may be repeated. Default: where the group has committed.")
+                    "A topic, or some of its partitions; may be repeated. Default: all partitions with committed offsets.")
     private List<String> topics = new ArrayList<>();
 
-    @Option(names = "--all-topics", description = "Wherever the group has committed, which is the default.")
+    @Option(names = "--all-topics", description = "All partitions with committed offsets. This is the default.")
     private boolean isAllTopics;
 
     @ArgGroup(multiplicity = "1")
     private Target target;
 
-    @Option(names = "--execute", description = "Do not ask, on a terminal either.")
+    @Option(names = "--execute", description = "Do not ask for confirmation.")
     private boolean isExecute;
 
     @Option(names = "--dry-run", description = "Show what would change, and change nothing.")
@@ -77,7 +77,7 @@ final class ResetOffsetsCommand extends GroupCommand.Verb {
         @Option(names = "--to-earliest", required = true, description = "To the oldest record.")
         private boolean isEarliest;
 
-        @Option(names = "--to-latest", required = true, description = "Behind the newest record.")
+        @Option(names = "--to-latest", required = true, description = "To the log end.")
         private boolean isLatest;
 
         @Option(names = "--to-offset", required = true, paramLabel = "N", description = "To this offset.")
@@ -95,28 +95,28 @@ final class ResetOffsetsCommand extends GroupCommand.Verb {
                 required = true,
                 paramLabel = "T",
                 description = "To the first record at or after this time: " + PointInTime.FORMS
-                        + ". Behind the newest record where there is none.")
+                        + ". To the log end if there is no such record.")
         private String timestamp;
 
         @Option(
                 names = "--to-datetime",
                 required = true,
                 paramLabel = "T",
-                description = "The same; a time without a zone is one in UTC.")
+                description = "The same, but a time without a zone means UTC.")
         private String datetime;
 
         @Option(
                 names = "--by-duration",
                 required = true,
                 paramLabel = "D",
-                description = "To the first record of the last so long: PT1H30M, P7D, or 90m, 7d.")
+                description = "Back by this duration from now: PT1H30M, P7D, or 90m, 7d.")
         private String duration;
 
         @Option(
                 names = "--shift-by",
                 required = true,
                 paramLabel = "N",
-                description = "So many records forward, or back for a negative number.")
+                description = "This many records forward, or back for a negative number.")
         private Long shift;
     }
 
@@ -228,7 +228,7 @@ final class ResetOffsetsCommand extends GroupCommand.Verb {
             String unit = simple.group(2).toUpperCase(Locale.ROOT);
             return Duration.parse(unit.equals("D") ? "P" + number + "D" : "PT" + number + unit);
         } catch (DateTimeParseException e) {
-            throw new IllegalArgumentException("'" + text + "' is no duration like PT1H30M, P7D, 90m or 7d", e);
+            throw new IllegalArgumentException("'" + text + "' is not a duration like PT1H30M, P7D, 90m or 7d", e);
         }
     }
 
@@ -311,7 +311,7 @@ final class ResetOffsetsCommand extends GroupCommand.Verb {
                         }));
         plan.leftAlone()
                 .forEach(partition -> table.row(
-                        partition.topic(), partition.partition(), "-", "-", "nothing is committed: left alone"));
+                        partition.topic(), partition.partition(), "-", "-", "nothing is committed: unchanged"));
         return table;
     }
 

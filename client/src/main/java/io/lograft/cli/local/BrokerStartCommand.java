@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
         description = "Start one broker; with no file it is a working single-node cluster with its data in ./data.",
         footer = {
             "",
-            "Each key may also be set in the environment: LOGRAFT_BROKER_ID=1 for broker.id=1.",
+            "Each setting may also be set in the environment: LOGRAFT_BROKER_ID=1 for broker.id=1.",
             "",
             "The machine or container decides the rest, and the broker logs it at its start:",
             "  heap       1/8 of the memory, at most 512 MiB a core; 512 MiB to 8 GiB",
@@ -36,7 +36,7 @@ public final class BrokerStartCommand implements Callable<Integer> {
             description = "Configuration; config/broker.properties shows every key.")
     private Path configFile;
 
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A key of the configuration; wins over the file.")
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting; overrides the file.")
     private List<String> sets = new ArrayList<>();
 
     @Option(names = "--daemon", description = "Start in the background, and return once the broker is ready.")

@@ -22,7 +22,7 @@ public final class BrokerStopCommand implements Callable<Integer> {
             description = "Configuration that the broker was started with.")
     private Path configFile;
 
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A key that the broker was started with.")
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting that the broker was started with.")
     private List<String> sets = new ArrayList<>();
 
     @Spec

@@ -96,7 +96,7 @@ public final class LocalCluster {
                 .orElseThrow(() -> new CliFailure(
                         "UNKNOWN_CLUSTER",
                         directory + " holds no local cluster; \"lograft local start --dir " + directory
-                                + "\" makes one"));
+                                + "\" creates one"));
         cluster.checkIs(0, port);
         return cluster;
     }
@@ -258,7 +258,8 @@ public final class LocalCluster {
         if (status().stream().anyMatch(broker -> broker.state() != BrokerState.STOPPED)) {
             throw new CliFailure(
                     "INVALID_CONFIG",
-                    "the cluster in " + layout.directory() + " runs open; \"lograft local stop\" comes first");
+                    "the cluster in " + layout.directory()
+                            + " is running without security; run \"lograft local stop\" first");
         }
         layout.security()
                 .create(
@@ -302,7 +303,7 @@ public final class LocalCluster {
                 throw new CliFailure(
                         "PORT_TAKEN",
                         "port " + port + " of broker " + brokerId
-                                + " is taken by another program; choose other ports with --port (and another --dir)");
+                                + " is in use by another program; choose other ports with --port (and another --dir)");
             }
         }
     }
@@ -338,7 +339,7 @@ public final class LocalCluster {
             }
             for (int id : waiting) {
                 if (process(id).isEmpty()) {
-                    throw new CliFailure("UNAVAILABLE", "broker " + id + " ended while it started: " + lastOutput(id));
+                    throw new CliFailure("UNAVAILABLE", "broker " + id + " exited during startup: " + lastOutput(id));
                 }
             }
             if (nextLook.isOver()) {

@@ -58,7 +58,7 @@ public final class LocalCommand implements Callable<Integer> {
     }
 
     @Command(
-            description = "Start the brokers that do not run, and return once all are ready.",
+            description = "Start the brokers that are not running, and return once all are ready.",
             footer = {"", "Example:", "  lograft local start --brokers 3"})
     int start(
             @Mixin Place place,
@@ -71,13 +71,13 @@ public final class LocalCommand implements Callable<Integer> {
                             names = "--kafka-port",
                             paramLabel = "K",
                             description =
-                                    "Port of broker 1 for clients that speak Kafka's protocol, the others take those"
-                                            + " after it; 0 for none. Default: 9092, with --port the gRPC port + 3 of each broker.")
+                                    "Port of broker 1 for Kafka clients; the other brokers use the next ports. 0 turns"
+                                            + " it off. Default: 9092, with --port the gRPC port + 3 of each broker.")
                     Integer kafkaPort,
             @Option(
                             names = "--secure",
                             description =
-                                    "With TLS, users and rights; the cluster stays so. Its certificates are made in DIR/security.")
+                                    "Turn on TLS, users and ACLs permanently. The certificates are created in DIR/security.")
                     boolean isSecure)
             throws IOException, InterruptedException {
         long start = System.nanoTime();
@@ -138,7 +138,7 @@ public final class LocalCommand implements Callable<Integer> {
     }
 
     @Command(
-            description = "Stop the brokers in an orderly way; their data stay.",
+            description = "Shut the brokers down cleanly. Their data is kept.",
             footer = {"", "Example:", "  lograft local stop"})
     int stop(@Mixin Place place) throws IOException, InterruptedException {
         List<Integer> stopped = LocalCluster.open(place.directory, place.port()).stop(TIMEOUT);
@@ -156,7 +156,7 @@ public final class LocalCommand implements Callable<Integer> {
     }
 
     @Command(
-            description = "Show what each broker does.",
+            description = "Show the state of each broker.",
             footer = {"", "Example:", "  lograft local status"})
     int status(@Mixin Place place) throws IOException {
         List<BrokerStatus> brokers =
@@ -207,7 +207,7 @@ public final class LocalCommand implements Callable<Integer> {
     }
 
     @Command(
-            description = "Stop a broker in an orderly way, if it runs, and start it.",
+            description = "Shut a broker down cleanly if it is running, and start it.",
             footer = {"", "Example:", "  lograft local restart 2"})
     int restart(@Mixin Place place, @Parameters(paramLabel = "ID", description = "The broker.") int brokerId)
             throws IOException, InterruptedException {

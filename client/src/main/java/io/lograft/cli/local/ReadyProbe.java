@@ -112,7 +112,7 @@ public final class ReadyProbe {
             socket.connect(address, TIMEOUT_MS);
             if (isSelfConnected(socket)) {
                 socket.setSoLinger(true, 0); // Ends it without a trace.
-                throw new ConnectException("nobody listens at " + address);
+                throw new ConnectException("nothing is listening at " + address);
             }
             return socket;
         } catch (IOException failed) {

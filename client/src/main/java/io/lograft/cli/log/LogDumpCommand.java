@@ -28,7 +28,7 @@ final class LogDumpCommand implements Callable<Integer> {
     @Option(
             names = "--verify",
             description =
-                    "Check everything, and show what is wrong instead of what is there. Exit status 1 if anything is.")
+                    "Check everything, and show problems instead of contents. The exit status is 1 if there is a problem.")
     private boolean isVerifying;
 
     @Option(names = "--from", paramLabel = "OFFSET", description = "Begin here. In Raft logs: at this index.")
@@ -45,7 +45,7 @@ final class LogDumpCommand implements Callable<Integer> {
 
     @Option(
             names = "--compacted",
-            description = "Gaps between batches are legal, though no file beside the log says that it was compacted.")
+            description = "Allow gaps between batches, even if the log is not marked as compacted.")
     private boolean isCompacted;
 
     @Spec

@@ -123,7 +123,7 @@ final class LatencyLedger {
     /** The next record is sent; returns its sequence number. There must be room. */
     synchronized long send() {
         if (next - oldestUnsettled >= states.length) {
-            throw new IllegalStateException(next - oldestUnsettled + " records are unsettled, the most that may be");
+            throw new IllegalStateException(next - oldestUnsettled + " records are outstanding, which is the limit");
         }
         states[slot(next)] = 0;
         of(next).sent++;

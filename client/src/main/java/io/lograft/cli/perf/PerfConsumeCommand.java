@@ -44,14 +44,14 @@ final class PerfConsumeCommand implements Callable<Integer> {
             description = "Check every byte of the records that perf produce wrote, and that each is there once.")
     private boolean isVerifying;
 
-    @Option(names = "--prefetch-bytes", paramLabel = "B", description = "What may wait to be read. Default: the SDK's.")
+    @Option(names = "--prefetch-bytes", paramLabel = "B", description = "Bytes to prefetch. Default: the SDK's.")
     private Long prefetchBytes;
 
     @Option(
             names = "--idle-seconds",
             paramLabel = "S",
             defaultValue = "30",
-            description = "Give up after so long without a record. Default: 30.")
+            description = "Give up after this long without a record. Default: 30.")
     private int idleSeconds;
 
     @Mixin

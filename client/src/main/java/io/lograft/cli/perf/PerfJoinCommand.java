@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
         name = "join",
         description = {
             "Join new groups on a topic of its own, and measure the time from connecting to the first record.",
-            "Each run is a new connection and a new group; the first one may have to make __consumer_offsets."
+            "Each run is a new connection and a new group; the first one may have to create __consumer_offsets."
         },
         footer = {"", "Example:", "  lograft perf join --runs 10"})
 final class PerfJoinCommand implements Callable<Integer> {

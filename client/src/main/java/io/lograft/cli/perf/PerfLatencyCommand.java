@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
         name = "latency",
         description = {
             "Write records at a fixed rate, read them at the topic's end, and measure how long both take.",
-            "Latency counts from the moment at which a record was due, whenever it could be sent."
+            "Latency counts from the moment at which a record was due, even if it was sent later."
         },
         footer = {"", "Example:", "  lograft perf latency load --records 20000 --rate 2000"})
 final class PerfLatencyCommand implements Callable<Integer> {
@@ -66,14 +66,14 @@ final class PerfLatencyCommand implements Callable<Integer> {
             names = "--warm-up",
             paramLabel = "SECONDS",
             defaultValue = "5",
-            description = "Write for so long first; these records do not count. Default: 5.")
+            description = "Write for this long first; these records do not count. Default: 5.")
     private double warmUpSeconds;
 
     @Option(
             names = "--arrival-seconds",
             paramLabel = "SECONDS",
             defaultValue = "30",
-            description = "An acknowledged record that was not read after so long is missing. Default: 30.")
+            description = "An acknowledged record that is not read within this time counts as missing. Default: 30.")
     private double arrivalSeconds;
 
     @Option(
@@ -126,7 +126,7 @@ final class PerfLatencyCommand implements Callable<Integer> {
         require(
                 sizeBytes >= PerfPayload.SIZE_BYTES_MIN && sizeBytes <= SIZE_BYTES_MAX,
                 "--size must be at least " + PerfPayload.SIZE_BYTES_MIN
-                        + ", to hold what tells the records apart, and at most " + SIZE_BYTES_MAX + ", not "
+                        + ", to hold each record's id, and at most " + SIZE_BYTES_MAX + ", not "
                         + sizeBytes);
     }
 

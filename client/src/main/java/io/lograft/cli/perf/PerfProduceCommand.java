@@ -28,8 +28,8 @@ import picocli.CommandLine.Spec;
         name = "produce",
         description = {
             "Write records of one size, or the lines of a file, and measure it.",
-            "At a rate, latency counts from the moment at which a record was due. Flat out, from the call that sends"
-                    + " it."
+            "At a rate, latency counts from the moment at which a record was due. Without a rate, it counts from the"
+                    + " call that sends it."
         },
         footer = {"", "Example:", "  lograft perf produce load --create --records 1000000 --size 200"})
 final class PerfProduceCommand implements Callable<Integer> {
@@ -51,16 +51,19 @@ final class PerfProduceCommand implements Callable<Integer> {
             description = "Size of a value. Default: 200.")
     private int sizeBytes;
 
-    @Option(names = "--file", paramLabel = "FILE", description = "Write its lines; over and over for --records.")
+    @Option(
+            names = "--file",
+            paramLabel = "FILE",
+            description = "Write the lines of this file, repeatedly if --records needs more.")
     private Path file;
 
-    @Option(names = "--rate", paramLabel = "R", description = "Records per second. Default: flat out.")
+    @Option(names = "--rate", paramLabel = "R", description = "Records per second. Default: as fast as possible.")
     private double rate;
 
     @Option(
             names = "--warm-up-records",
             paramLabel = "N",
-            description = "Write so many more first, which do not count. Default: 0.")
+            description = "Write this many extra records first; they are not measured. Default: 0.")
     private long warmUpRecords;
 
     @Option(names = "--keyed", description = "Give the records 65,536 keys in turn. Default: no keys.")

@@ -32,7 +32,7 @@ final class WriteOptions {
     @Option(
             names = "--linger-min-ms",
             paramLabel = "MS",
-            description = "How long a batch that is not full waits in any case. Default: 0.")
+            description = "The minimum time that a batch waits unless it is full. Default: 0.")
     private int lingerMinMs;
 
     @Option(names = "--create", description = "Create the topic first.")

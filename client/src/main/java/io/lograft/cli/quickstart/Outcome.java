@@ -72,7 +72,7 @@ record Outcome(
                 broker.id() + "; longest time without a leader " + broker.leaderlessMs() + " ms");
         table.row(
                 "member killed on the way",
-                "its partitions went on after " + reading.takeOverMs() + " ms; " + Amount.of(lines.againCount(), "line")
+                "its partitions resumed after " + reading.takeOverMs() + " ms; " + Amount.of(lines.againCount(), "line")
                         + " read again, which it had not committed");
         table.row(
                 "lines read by the group of two",

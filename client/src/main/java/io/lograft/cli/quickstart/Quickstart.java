@@ -87,7 +87,7 @@ final class Quickstart {
             List<Future<Long>> killed = new ArrayList<>();
             LineWriter writer = new LineWriter(keys, written);
             writer.write(client, topic, lines, () -> {
-                notes.println("  kill -9 of broker " + victim + ", which leads partitions; writing goes on");
+                notes.println("  kill -9 of broker " + victim + ", which leads partitions; writing continues");
                 killed.add(threads.submit(kill));
             });
             return new Written(writer, killed.get(0).get());

@@ -72,7 +72,7 @@ public final class QuickstartCommand implements Callable<Integer> {
         } finally {
             if (isOnce) {
                 cluster.stop(TIMEOUT);
-                notes.println("The cluster has stopped; its data are in " + directory + ".");
+                notes.println("The cluster has stopped; its data is in " + directory + ".");
             }
         }
     }
@@ -87,7 +87,7 @@ public final class QuickstartCommand implements Callable<Integer> {
         if (!isOnce) {
             String address = cluster.address(1).endsWith(":7400") ? "" : "--bootstrap " + cluster.address(1) + " ";
             context.out().println();
-            context.out().println("The cluster goes on at " + cluster.bootstrap() + ". Try next:");
+            context.out().println("The cluster keeps running at " + cluster.bootstrap() + ". Try next:");
             context.out().println("  bin/lograft " + address + "topic describe " + outcome.topic());
             context.out()
                     .println("  bin/lograft " + address + "consume " + outcome.topic()

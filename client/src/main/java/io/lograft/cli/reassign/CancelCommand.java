@@ -22,8 +22,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "cancel",
         description = {
-            "End what is under way: partitions go back to the replicas from before.",
-            "Partitions of a file or topic that are not on their way are passed over."
+            "Cancel reassignments: partitions return to their previous replicas.",
+            "Partitions of a file or topic that are not being reassigned are ignored."
         },
         footer = {"", "Example:", "  lograft partition reassign cancel --topic orders:3"})
 final class CancelCommand extends ReassignVerb {
@@ -48,7 +48,7 @@ final class CancelCommand extends ReassignVerb {
         @Option(names = "--topic", required = true, paramLabel = "NAME", description = "The partitions of this topic.")
         private String topic;
 
-        @Option(names = "--all", required = true, description = "All of the cluster.")
+        @Option(names = "--all", required = true, description = "All reassignments in the cluster.")
         private boolean isAll;
     }
 
@@ -68,7 +68,7 @@ final class CancelCommand extends ReassignVerb {
                             .map(outcome -> ExecuteCommand.result(outcome, former.get(outcome.topicPartition())))
                             .toList()));
         } else if (outcomes.isEmpty()) {
-            context.out().println("nothing is under way");
+            context.out().println("no reassignment is in progress");
         } else {
             Table table = new Table("TOPIC", "PARTITION", "RESULT");
             outcomes.forEach(outcome -> table.row(

@@ -34,8 +34,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Move all replicas of a broker, live or stopped, to the others; at the end it is drained, so that it gets"
                     + " no new ones.",
-            "Refused before anything changes where a partition would have fewer replicas, or has no leader.",
-            "If this command ends early, the moves go on; the same command waits for them and does the rest."
+            "The command changes nothing if a partition would have fewer replicas, or has no leader.",
+            "If this command ends early, the moves continue. Run it again to wait for them and finish."
         },
         footer = {"", "Example:", "  lograft broker decommission 4 --throttle 50000000"})
 public final class DecommissionCommand extends ReassignVerb {
@@ -48,7 +48,7 @@ public final class DecommissionCommand extends ReassignVerb {
     @Option(
             names = "--throttle",
             paramLabel = "BYTES_PER_SECOND",
-            description = "What each leader sends in all to new replicas. Default: no limit.")
+            description = "The total rate at which each leader sends to new replicas. Default: no limit.")
     private Long throttle;
 
     @Option(
@@ -59,7 +59,7 @@ public final class DecommissionCommand extends ReassignVerb {
 
     private int rounds;
     private final Set<TopicPartition> moved = new HashSet<>();
-    private String lastRefusal = "topics are made on it all the time";
+    private String lastRefusal = "new topics keep being created on it";
 
     @Override
     int run(CliContext context, Lograft cluster) throws InterruptedException {
@@ -128,7 +128,7 @@ public final class DecommissionCommand extends ReassignVerb {
             throw unsafe(
                     Amount.present(leaderless.size(), "partition") + " without a leader that others could copy from: "
                             + StatusCommand.names(leaderless)
-                            + "; start the brokers of their in-sync sets first, as topic describe shows them");
+                            + "; start the brokers of their ISRs first, as topic describe shows them");
         }
         return plan;
     }
@@ -207,7 +207,7 @@ public final class DecommissionCommand extends ReassignVerb {
                     "REQUEST_TIMED_OUT",
                     "after " + timeoutSeconds + " s " + Amount.present(left, "partition")
                             + " still on the way from broker " + brokerId
-                            + "; that goes on, partition reassign status shows how far it is");
+                            + "; the moves continue, and partition reassign status shows the progress");
         }
     }
 

@@ -25,9 +25,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "execute",
         description = {
-            "Begin to move replicas as a file says. All of it is checked before anything begins.",
-            "The brokers go on by themselves, whatever becomes of this command. Given again with another --throttle, it"
-                    + " changes the limit."
+            "Start the reassignments in a file. The whole file is checked first.",
+            "The brokers continue even if this command ends. To change the throttle, run it again with another"
+                    + " --throttle."
         },
         footer = {"", "Example:", "  lograft partition reassign execute --file plan.json --wait"})
 final class ExecuteCommand extends ReassignVerb {
@@ -36,16 +36,16 @@ final class ExecuteCommand extends ReassignVerb {
             required = true,
             paramLabel = "FILE",
             description = "JSON like {\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0,"
-                    + "\"replicas\":[1,2,4]}]}; - for the input.")
+                    + "\"replicas\":[1,2,4]}]}; - reads standard input.")
     private String file;
 
     @Option(
             names = "--throttle",
             paramLabel = "BYTES_PER_SECOND",
-            description = "What each leader sends in all to replicas that join. Default: no limit.")
+            description = "The total rate at which each leader sends to new replicas. Default: no limit.")
     private Long throttle;
 
-    @Option(names = "--wait", description = "Show how far it is, and return when all of it is done.")
+    @Option(names = "--wait", description = "Show the progress, and return when all moves are done.")
     private boolean isWaiting;
 
     @Option(names = "--dry-run", description = "Check, and change nothing.")
@@ -155,7 +155,7 @@ final class ExecuteCommand extends ReassignVerb {
         if (isDryRun) {
             context.out().println("nothing was changed");
         } else if (isBegun && !isWaiting) {
-            context.out().println("partition reassign status shows how far it is");
+            context.out().println("partition reassign status shows the progress");
         }
     }
 

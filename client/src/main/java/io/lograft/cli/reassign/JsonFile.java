@@ -25,8 +25,8 @@ final class JsonFile {
     static final int BYTES_MAX = 16 << 20;
 
     /** For the outputs that people save, too: the table of a plan, or all that Kafka's --generate prints. */
-    private static final String NO_JSON = "it is no JSON; save what \"partition reassign plan --output json\" prints,"
-            + " or of Kafka's --generate the last line alone";
+    private static final String NO_JSON = "it is not JSON; save what \"partition reassign plan --output json\" prints,"
+            + " or only the last line of Kafka's --generate";
 
     private static final Pattern LINE = Pattern.compile("at line [0-9]+ column [0-9]+");
 
@@ -63,7 +63,7 @@ final class JsonFile {
                 throw json.wrong("something follows the document");
             }
         } catch (IOException | IllegalStateException | NumberFormatException e) {
-            throw json.wrong("it is no JSON, " + where(e));
+            throw json.wrong("it is not JSON, " + where(e));
         }
     }
 

@@ -87,7 +87,7 @@ public record Move(TopicPartition partition, TopicDescription.Partition state, L
                 .filter(broker -> !state.isr().contains(broker.id()))
                 .filter(broker -> broker.isFenced() || broker.isDraining())
                 .map(broker -> "waits for broker " + broker.id()
-                        + (broker.isFenced() ? ", which is fenced" : ", which drains until it is started anew"))
+                        + (broker.isFenced() ? ", which is fenced" : ", which is drained until it restarts"))
                 .findFirst();
     }
 

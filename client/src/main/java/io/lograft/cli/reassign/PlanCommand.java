@@ -59,13 +59,13 @@ final class PlanCommand extends ReassignVerb {
                 names = {"--topics-file", "--topics-to-move-json-file"},
                 required = true,
                 paramLabel = "FILE",
-                description = "JSON like {\"version\":1,\"topics\":[{\"topic\":\"orders\"}]}; - for the input.")
+                description = "JSON like {\"version\":1,\"topics\":[{\"topic\":\"orders\"}]}; - reads standard input.")
         private String file;
 
         @Option(names = "--topic", required = true, paramLabel = "NAME", description = "A topic; may be repeated.")
         private List<String> names;
 
-        @Option(names = "--all-topics", required = true, description = "Every topic, also those of the cluster itself.")
+        @Option(names = "--all-topics", required = true, description = "Every topic, including internal topics.")
         private boolean isAll;
 
         private Collection<String> names(Lograft cluster) {
@@ -125,7 +125,7 @@ final class PlanCommand extends ReassignVerb {
             if (broker.isFenced() || broker.isDraining()) {
                 context.err()
                         .println("warning: broker " + id + (broker.isFenced() ? " is fenced" : " is draining")
-                                + ": new replicas there are refused while it is");
+                                + ": it accepts no new replicas in that state");
             }
         }
     }

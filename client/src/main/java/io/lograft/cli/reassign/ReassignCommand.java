@@ -10,8 +10,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "reassign",
         description = {
-            "Give partitions other replicas, or more, or fewer, while they are used.",
-            "Files are those of Kafka's kafka-reassign-partitions."
+            "Move replicas, or change the replication factor, while partitions are in use.",
+            "The files have the format of kafka-reassign-partitions."
         },
         subcommands = {PlanCommand.class, ExecuteCommand.class, StatusCommand.class, CancelCommand.class})
 public final class ReassignCommand implements Callable<Integer> {

@@ -67,7 +67,7 @@ final class ReassignmentFile {
         json.object("the entry", field -> {
             boolean isTopic = field.equals("topic");
             if (isTopic && !topics.add(json.string("topic"))) {
-                throw json.wrong("its topic is named before");
+                throw json.wrong("its topic is listed twice");
             }
             return isTopic;
         });
@@ -125,7 +125,7 @@ final class ReassignmentFile {
                 throw json.wrong(name + " has no replicas");
             }
             if (assignment.put(name, List.copyOf(replicas)) != null) {
-                throw json.wrong(name + " is named before");
+                throw json.wrong(name + " is listed twice");
             }
         }
 

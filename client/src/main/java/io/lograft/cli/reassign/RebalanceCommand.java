@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
         name = "rebalance",
         description = {
             "Even out bytes, traffic, replicas and leaders over the live brokers, and spread replicas over racks.",
-            "If this command ends early, the moves go on: partition reassign status shows them."
+            "If this command ends early, the moves continue: partition reassign status shows them."
         },
         footer = {"", "Example:", "  lograft cluster rebalance --dry-run"})
 public final class RebalanceCommand extends ReassignVerb {
@@ -42,7 +42,7 @@ public final class RebalanceCommand extends ReassignVerb {
             names = "--throttle",
             paramLabel = "BYTES_PER_SECOND",
             description =
-                    "What each leader sends in all to new replicas. Default: 50 MB more than clients write to them.")
+                    "The total rate at which each leader sends to new replicas. Default: 50 MB more than clients write to them.")
     private Long throttle;
 
     /** The replicas, leaderships and load of a broker. */
@@ -147,7 +147,7 @@ public final class RebalanceCommand extends ReassignVerb {
         if (!load.silentBrokers().isEmpty()) {
             throw new CliFailure(
                     "UNAVAILABLE",
-                    "broker " + Table.numbers(load.silentBrokers()) + " did not tell its load; try again");
+                    "broker " + Table.numbers(load.silentBrokers()) + " did not report its load; try again");
         }
         List<BalancePlan.Part> parts = new ArrayList<>();
         for (TopicDescription topic : Moves.topics(admin)) {

@@ -23,8 +23,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         description = {
-            "Show which partitions are on their way to other replicas, and how far they are.",
-            "With --file: exit status 1 if a partition is neither as in the file nor on its way."
+            "Show the reassignments in progress.",
+            "With --file: exit status 1 if a partition neither matches the file nor is being reassigned."
         },
         footer = {"", "Example:", "  lograft partition reassign status --wait"})
 final class StatusCommand extends ReassignVerb {
@@ -33,13 +33,13 @@ final class StatusCommand extends ReassignVerb {
     @Option(
             names = {"--file", "--reassignment-json-file"},
             paramLabel = "FILE",
-            description = "The partitions of this file, and whether they have the replicas that it says.")
+            description = "The partitions of this file, and whether they have the replicas that it lists.")
     private String file;
 
     @Option(names = "--topic", paramLabel = "NAME", description = "Partitions of this topic; may be repeated.")
     private List<String> topics = new ArrayList<>();
 
-    @Option(names = "--wait", description = "Show how far it is, and return when nothing is under way.")
+    @Option(names = "--wait", description = "Show the progress, and return when no reassignment is in progress.")
     private boolean isWaiting;
 
     @Override
@@ -74,7 +74,7 @@ final class StatusCommand extends ReassignVerb {
             context.printJson(json(moves, wanted, settled));
         } else {
             if (moves.isEmpty()) {
-                context.out().println("nothing is under way");
+                context.out().println("no reassignment is in progress");
             } else {
                 context.printTable(table(moves, cluster.admin().describeCluster()));
             }

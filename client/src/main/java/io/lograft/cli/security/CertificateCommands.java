@@ -43,7 +43,7 @@ final class CertificateCommands {
 
     @Command(
             name = "init",
-            description = "Make an authority, and the certificates and settings of brokers and of the user admin.",
+            description = "Create a CA, and the certificates and settings of brokers and of the user admin.",
             footer = {"", "Example:", "  lograft security init --brokers 1@host1,2@host2,3@host3"})
     static final class Init extends SecurityVerb {
         @Mixin
@@ -70,7 +70,7 @@ final class CertificateCommands {
                                     Stream.of(directory.root()),
                                     hosts.keySet().stream().map(directory::broker))
                             .toList(),
-                    "Give each broker its own directory, and name it by security.dir. Keep ca.key from them.",
+                    "Give each broker its own directory, and set security.dir to it. Do not copy ca.key to the brokers.",
                     "For Kafka clients: " + root.resolve(HolderFiles.KAFKA_SETTINGS),
                     "For the next commands: export " + Credentials.VARIABLE + "=" + root);
         }
@@ -102,14 +102,14 @@ final class CertificateCommands {
             tell(
                     "written",
                     hosts.keySet().stream().map(directory::broker).toList(),
-                    "Give the broker its directory, and name it by security.dir.");
+                    "Give the broker its directory, and set security.dir to it.");
         }
     }
 
     @Command(
             name = "renew",
             description =
-                    "Issue all certificates of the directory anew. Brokers and the SDK take copied files without a restart.",
+                    "Reissue all certificates in the directory. Brokers and the SDK reload the copied files without a restart.",
             footer = {"", "Examples:", "  lograft security renew", "  lograft security renew --ca begin"})
     static final class Renew extends SecurityVerb {
         private static final String COPY = "Copy the directories to their brokers and users";
@@ -123,13 +123,13 @@ final class CertificateCommands {
         @Mixin
         private IssueOptions issue;
 
-        @Option(names = "--keep-keys", description = "Sign the present keys again.")
+        @Option(names = "--keep-keys", description = "Sign the existing keys again.")
         private boolean keepsKeys;
 
         @Option(
                 names = "--ca",
                 paramLabel = "begin|switch|finish",
-                description = "Replace the authority in three steps: all trust a new one, it signs, the old one goes.")
+                description = "Rotate the CA in three steps: trust the new CA, sign with it, remove the old CA.")
         private Step step;
 
         @Override

@@ -73,7 +73,7 @@ public record Issuer(TlsFiles.Own authority) {
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             return generator.generateKeyPair();
         } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("this JDK makes no P-256 keys", missing);
+            throw new IllegalStateException("this JDK cannot generate P-256 keys", missing);
         }
     }
 

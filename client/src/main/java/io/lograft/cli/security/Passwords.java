@@ -31,7 +31,7 @@ final class Passwords {
         if (console == null) {
             if (Terminal.isTyped()) {
                 throw new IllegalArgumentException(
-                        "a password cannot be typed unseen while the output is redirected; use --password-file");
+                        "cannot prompt for a password while the output is redirected; use --password-file");
             }
             String line = new BufferedReader(new InputStreamReader(new SavedText(System.in), StandardCharsets.UTF_8))
                     .readLine();

@@ -32,7 +32,7 @@ final class QuotaCommands extends NounCommand {
 
         Quota.Owner owner() {
             if (user.isEmpty() && clientId.isEmpty()) {
-                throw new IllegalArgumentException("whose quota? Name --user, --client-id or both");
+                throw new IllegalArgumentException("give --user, --client-id or both");
             }
             return new Quota.Owner(part(Names.user(user)), part(clientId));
         }
@@ -44,7 +44,7 @@ final class QuotaCommands extends NounCommand {
 
     @Command(
             name = "set",
-            description = "Set quotas; they count per second and broker.",
+            description = "Set quotas. They apply per second, on each broker.",
             footer = {"", "Example:", "  lograft security quota set --user alice producer_byte_rate=1000000"})
     static final class Put extends SecurityVerb {
         @Mixin

@@ -40,17 +40,17 @@ final class RightCommands {
         @Option(
                 names = "--group",
                 paramLabel = "NAME",
-                description = "Also read for this group, which its consumers need.")
+                description = "Also allow read on this group, which consumers need.")
         private List<String> groups = new ArrayList<>();
 
         @Option(
                 names = "--host",
                 paramLabel = "ADDRESS",
                 defaultValue = Names.ANY,
-                description = "For clients at this IP address alone.")
+                description = "Only for clients at this IP address.")
         private String host;
 
-        @Option(names = "--deny", description = "A rule that denies; it wins over all that allow.")
+        @Option(names = "--deny", description = "Deny instead of allow. A deny ACL overrides all allow ACLs.")
         private boolean isDeny;
 
         List<AccessRule> named() {
@@ -65,7 +65,7 @@ final class RightCommands {
 
     @Command(
             name = "grant",
-            description = "Add a rule.",
+            description = "Add an ACL.",
             footer = {
                 "",
                 "Examples:",
@@ -84,7 +84,7 @@ final class RightCommands {
 
     @Command(
             name = "revoke",
-            description = "Remove a rule, named as it was granted. Open streams lose it within a second.",
+            description = "Remove an ACL, with the arguments that granted it. Open streams lose it within a second.",
             footer = {"", "Example:", "  lograft security revoke alice read topic:orders"})
     static final class Revoke extends SecurityVerb {
         @Mixin
@@ -98,13 +98,13 @@ final class RightCommands {
 
     @Command(
             name = "rules",
-            description = "List the rules.",
+            description = "List the ACLs.",
             footer = {"", "Example:", "  lograft security rules alice"})
     static final class Listing extends SecurityVerb {
         @Parameters(
                 paramLabel = "USER",
                 arity = "0..1",
-                description = "Only the rules that name this user or Role:NAME.")
+                description = "Only the ACLs that name this user or Role:NAME.")
         private String who;
 
         @Override
@@ -134,7 +134,8 @@ final class RightCommands {
 
     @Command(
             name = "explain",
-            description = "Say whether a user may do something, by which rule, and which rules nearly apply.",
+            description =
+                    "Explain whether a user may do something, which ACL decides that, and which ACLs nearly apply.",
             footer = {"", "Example:", "  lograft security explain alice write topic:orders"})
     static final class Explain extends SecurityVerb {
         @Parameters(index = "0", paramLabel = "USER", description = "The user's name.")
@@ -173,7 +174,7 @@ final class RightCommands {
             found.nearMisses().forEach(miss -> context.out().println("nearly: " + miss));
             if (!found.isEnforced()) {
                 context.out()
-                        .println("note: rules take effect with security.mode=required; this broker lets everybody in");
+                        .println("note: ACLs take effect with security.mode=required; this broker allows all clients");
             }
         }
     }

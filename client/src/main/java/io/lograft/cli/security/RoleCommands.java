@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 /** The verbs of {@code security} about the members of roles. */
 @Command(
         name = "role",
-        description = "Give users a role: admin, operator, viewer, or one with rules for Role:NAME.",
+        description = "Give users a role: admin, operator, viewer, or your own role with ACLs for Role:NAME.",
         subcommands = {RoleCommands.Add.class, RoleCommands.Remove.class})
 final class RoleCommands extends NounCommand {
     static final class Members {
@@ -45,7 +45,7 @@ final class RoleCommands extends NounCommand {
 
     @Command(
             name = "remove",
-            description = "Take a role from users.",
+            description = "Remove users from a role.",
             footer = {"", "Example:", "  lograft security role remove operator alice bob"})
     static final class Remove extends SecurityVerb {
         @Mixin

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 /** {@code lograft security}. */
 @Command(
         name = "security",
-        description = "Certificates, users, rights and quotas.",
+        description = "Certificates, users, ACLs and quotas.",
         subcommands = {
             CertificateCommands.Init.class,
             CertificateCommands.AddBroker.class,

@@ -39,7 +39,7 @@ public record SecurityDirectory(Path root) {
     public void create(Map<Integer, List<String>> brokers, Duration life) throws IOException {
         if (exists()) {
             throw new CliFailure(
-                    "INVALID_CONFIG", root + " has an authority already; use add-broker or renew, or another --dir");
+                    "INVALID_CONFIG", root + " has a CA already; use add-broker or renew, or another --dir");
         }
         if (!Files.exists(root)) {
             Files.writeString(Files.createDirectories(root).resolve(".gitignore"), "*\n");
@@ -59,7 +59,7 @@ public record SecurityDirectory(Path root) {
 
     public Path user(String name) {
         if (name.startsWith(".") || name.contains("/") || name.contains("\\")) {
-            throw new IllegalArgumentException("'" + name + "' cannot name a directory; choose one by --out");
+            throw new IllegalArgumentException("'" + name + "' cannot name a directory; choose one with --out");
         }
         return root.resolve("users").resolve(name);
     }
@@ -69,7 +69,7 @@ public record SecurityDirectory(Path root) {
             throw new CliFailure(
                     "INVALID_CONFIG",
                     "there is no " + authority().key()
-                            + "; name the directory that \"lograft security init\" made by --dir");
+                            + "; pass the directory that \"lograft security init\" created with --dir");
         }
         return new Issuer(TlsFiles.read(authority().certificate(), authority().key()));
     }
@@ -120,7 +120,7 @@ public record SecurityDirectory(Path root) {
         X509Certificate present = issuer().authority().certificate();
         demand(
                 trusted().size() == 1,
-                "a change of the authority is under way; go on with --ca " + (isNextWaiting() ? "switch" : "finish"));
+                "a CA rotation is in progress; continue with --ca " + (isNextWaiting() ? "switch" : "finish"));
         TlsFiles.Own coming = Issuer.create().authority();
         next().hold(new TlsFiles.Own(List.of(coming.certificate(), present), coming.key()));
         return spread(List.of(present, coming.certificate()));
@@ -128,7 +128,7 @@ public record SecurityDirectory(Path root) {
 
     /** Second step: it signs all certificates. Can be repeated where it was cut short. */
     List<Path> switchAuthority(Optional<Duration> life, boolean keepsKeys) throws IOException {
-        demand(isNextWaiting(), "there is no new authority; --ca begin makes one");
+        demand(isNextWaiting(), "there is no new CA; --ca begin creates one");
         authority().hold(TlsFiles.read(next().certificate(), next().key()));
         List<Path> renewed = renew(life, keepsKeys);
         Files.delete(next().key());
@@ -138,7 +138,7 @@ public record SecurityDirectory(Path root) {
 
     /** Last step: ends the trust in the former authority. */
     List<Path> dropAuthority() throws IOException {
-        demand(!isNextWaiting(), "the new authority has signed nothing yet; --ca switch comes first");
+        demand(!isNextWaiting(), "the new CA has signed nothing yet; run --ca switch first");
         return spread(List.of(issuer().authority().certificate()));
     }
 

@@ -53,7 +53,7 @@ final class UserCommands extends NounCommand {
     @Command(
             name = "add",
             description = {
-                "Give a user a password, a new one if they have one, or a certificate.",
+                "Set or change a user's password, or issue a certificate.",
                 "The password is asked for, or read from standard input."
             },
             footer = {
@@ -73,7 +73,7 @@ final class UserCommands extends NounCommand {
         @Option(names = "--password-file", paramLabel = "FILE", description = "Its first line is the password.")
         private Path passwordFile;
 
-        @Option(names = "--generate", description = "Make up a password, and write the user's files with it.")
+        @Option(names = "--generate", description = "Generate a password, and write the user's files with it.")
         private boolean generates;
 
         @Option(
@@ -85,7 +85,7 @@ final class UserCommands extends NounCommand {
                 names = "--out",
                 paramLabel = "DIR",
                 description =
-                        "Where the user's files go. Default: users/USER in --dir; none for a password of your own. renew reaches no other place.")
+                        "Where the user's files go. Default: users/USER in --dir; none for a password of your own. renew does not update files elsewhere.")
         private Path out;
 
         @Override
@@ -98,9 +98,9 @@ final class UserCommands extends NounCommand {
                 throw new IllegalArgumentException("choose one of --password-file, --generate and --certificate");
             }
             if (user.contains(":") && !certifies) {
-                throw new IllegalArgumentException("the name of a user with a password has no colon");
+                throw new IllegalArgumentException("the name of a user with a password must not contain a colon");
             }
-            String next = "Give rights by: lograft security grant " + user + " read topic:NAME --group NAME";
+            String next = "To add ACLs: lograft security grant " + user + " read topic:NAME --group NAME";
             if (generates || certifies || out != null) {
                 tell(
                         "added",
@@ -118,7 +118,7 @@ final class UserCommands extends NounCommand {
             HolderFiles files = new HolderFiles(out != null ? out : directory.user(user));
             if (Files.exists(files.directory().resolve("ca.key"))) {
                 throw new IllegalArgumentException(
-                        files.directory() + " has the authority's key; a user needs a directory of their own");
+                        files.directory() + " has the CA's key; a user needs a directory of their own");
             }
             if (certifies) {
                 files.hold(directory
@@ -154,7 +154,7 @@ final class UserCommands extends NounCommand {
     @Command(
             name = "remove",
             description =
-                    "Remove a user's password, rules, roles and quotas. A certificate or token signs in until the user is blocked.",
+                    "Remove a user's password, ACLs, roles and quotas. A certificate or token stays valid until the user is blocked.",
             footer = {"", "Example:", "  lograft security user remove alice"})
     static final class Remove extends SecurityVerb {
         @Parameters(index = "0", paramLabel = "USER", description = "The user's name.")
@@ -182,7 +182,7 @@ final class UserCommands extends NounCommand {
 
     @Command(
             name = "list",
-            description = "List the users who have a password, a role, a rule, a quota or a block.",
+            description = "List the users who have a password, a role, an ACL, a quota or a block.",
             footer = {"", "Example:", "  lograft security user list"})
     static final class Listing extends SecurityVerb {
         @Override
@@ -217,7 +217,7 @@ final class UserCommands extends NounCommand {
 
     @Command(
             name = "block",
-            description = "Shut a user out at once, whatever certificate, password or token they have.",
+            description = "Block a user at once, whatever certificate, password or token they have.",
             footer = {"", "Example:", "  lograft security block alice"})
     static final class Block extends SecurityVerb {
         @Parameters(index = "0", paramLabel = "USER", description = "The user's name.")
@@ -231,7 +231,7 @@ final class UserCommands extends NounCommand {
 
     @Command(
             name = "unblock",
-            description = "Let a blocked user in again.",
+            description = "Unblock a user.",
             footer = {"", "Example:", "  lograft security unblock alice"})
     static final class Unblock extends SecurityVerb {
         @Parameters(index = "0", paramLabel = "USER", description = "The user's name.")

@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
 /** {@code broker log-dirs}. */
 @Command(
         name = "log-dirs",
-        description = "Show the log directories of brokers, and replicas on their way between them.",
+        description = "Show the log directories of brokers, and the replicas that are moving between them.",
         footer = {"", "Example:", "  lograft broker log-dirs"})
 public final class LogDirectoriesCommand implements Callable<Integer> {
     @Option(names = "--broker", paramLabel = "ID", description = "Only this broker. Default: all that are live.")

@@ -40,7 +40,7 @@ final class MoveDirectoryCommand implements Callable<Integer> {
             description = "Path or id of the log directory, as broker log-dirs shows it.")
     private String directory;
 
-    @Option(names = "--no-wait", description = "Return once the move has begun; broker log-dirs shows how far it is.")
+    @Option(names = "--no-wait", description = "Return once the move has begun; broker log-dirs shows the progress.")
     private boolean isNotWaiting;
 
     @Spec
@@ -87,8 +87,7 @@ final class MoveDirectoryCommand implements Callable<Integer> {
                     .toList();
             if (own.isEmpty()) {
                 throw new LograftException(
-                        ErrorCode.OUTCOME_UNKNOWN,
-                        "broker " + broker + " was started anew and knows nothing of the move");
+                        ErrorCode.OUTCOME_UNKNOWN, "broker " + broker + " was restarted, which abandoned the move");
             }
             LogDirectories.Move last = own.get(own.size() - 1);
             if (last.state().equals("done") || last.state().equals("failed")) {

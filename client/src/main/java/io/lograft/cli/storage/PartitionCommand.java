@@ -11,7 +11,7 @@ import picocli.CommandLine.Spec;
 /** {@code partition …}. */
 @Command(
         name = "partition",
-        description = "Move replicas between brokers and log directories, and say why a partition has trouble.",
+        description = "Move replicas between brokers and log directories, and explain a partition's problems.",
         subcommands = {ReassignCommand.class, MoveDirectoryCommand.class, ExplainPartitionCommand.class})
 public final class PartitionCommand implements Callable<Integer> {
     @Spec

@@ -236,13 +236,13 @@ public final class ConsumerProtocol {
         }
 
         private int fail(String found) {
-            throw new IllegalArgumentException("the bytes are no " + what + ": " + found + " before position "
+            throw new IllegalArgumentException("the bytes are not a valid " + what + ": " + found + " before position "
                     + buffer.position() + " of " + buffer.limit());
         }
 
         private IllegalArgumentException cutOff(BufferUnderflowException e) {
             return new IllegalArgumentException(
-                    "the bytes are no " + what + ": they end after " + buffer.limit() + " bytes", e);
+                    "the bytes are not a valid " + what + ": they end after " + buffer.limit() + " bytes", e);
         }
     }
 }

@@ -36,7 +36,7 @@ final class GroupReplies {
     /** Why a group was not described or deleted; null for no reason. */
     static Failure refusal(List<io.lograft.proto.v1.GroupDescription> groups) {
         if (groups.isEmpty()) {
-            return new Failure(ErrorCode.INTERNAL, "the coordinator answered nothing");
+            return new Failure(ErrorCode.INTERNAL, "the coordinator sent an empty response");
         }
         return groups.get(0).hasFailure() ? failure(groups.get(0).getFailure(), "") : null;
     }

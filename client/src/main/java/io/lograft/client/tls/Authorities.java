@@ -113,7 +113,7 @@ public final class Authorities {
             throws CertificateException {
         Certificates.checkDates(chain, Instant.now());
         String why = namedBy(chain).isEmpty()
-                ? " is from an authority that is not trusted here, "
+                ? " is from a CA that is not trusted here, "
                         + chain.get(chain.size() - 1).getIssuerX500Principal().getName()
                 : " is refused: " + refused.getMessage();
         return new CertificateException(Certificates.title(chain.get(0)) + why, refused);

@@ -89,7 +89,7 @@ public final class Certificates {
             }
             if (now.isBefore(from)) {
                 throw new CertificateNotYetValidException(
-                        title(certificate) + " is not yet valid, but from " + from + " on; compare the clocks");
+                        title(certificate) + " is not valid before " + from + "; check the clocks");
             }
         }
     }

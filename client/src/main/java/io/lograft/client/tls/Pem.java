@@ -48,7 +48,7 @@ public final class Pem {
         } catch (AccessDeniedException denied) {
             throw new IOException("this user may not read " + file, denied);
         } catch (CharacterCodingException binary) {
-            throw new IOException(file + " is no text; openssl turns DER and PKCS#12 into PEM", binary);
+            throw new IOException(file + " is not a PEM file; openssl converts DER and PKCS#12 to PEM", binary);
         }
     }
 
@@ -119,7 +119,7 @@ public final class Pem {
         byte[] signed = signature.sign();
         signature.initVerify(known);
         if (!signature.verify(signed)) {
-            throw new InvalidKeyException("the keys are no pair");
+            throw new InvalidKeyException("the keys do not match");
         }
     }
 

@@ -37,7 +37,7 @@ public final class SecretFile implements Supplier<String> {
         try {
             last = read(file);
         } catch (IOException beingWritten) {
-            LOG.warn("going on with what the file held before: {}", beingWritten.getMessage());
+            LOG.warn("keeping the file's previous content: {}", beingWritten.getMessage());
         }
         return last;
     }

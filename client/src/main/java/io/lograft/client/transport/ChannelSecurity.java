@@ -59,7 +59,7 @@ public final class ChannelSecurity implements ClientInterceptor {
     /** Why a connection failed, in words that name the remedy where TLS is the cause. */
     static String reason(Throwable cause) {
         if (cause instanceof NotSslRecordException || cause.getCause() instanceof NotSslRecordException) {
-            return "the broker speaks no TLS: its cluster is open, and takes no --security or LOGRAFT_SECURITY";
+            return "the broker speaks no TLS: its cluster is open, so remove --security and LOGRAFT_SECURITY";
         }
         return Certificates.complaint(cause).orElse(cause.getMessage());
     }

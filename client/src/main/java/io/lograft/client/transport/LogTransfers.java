@@ -75,7 +75,7 @@ public final class LogTransfers {
         return new Failure(
                 ErrorCode.UNSUPPORTED_VERSION,
                 "broker " + leader + ", which leads " + partition
-                        + ", takes no batches of other logs yet; upgrade all brokers first");
+                        + ", does not support imports yet; upgrade all brokers first");
     }
 
     private Calls.Reply<Long> answer(

@@ -60,9 +60,8 @@ class GroupFindingsTest {
     void aMemberThatCommitsNothingIsNamed() {
         GroupDescription stuck = group("Stable", true, read(40, true));
         assertThat(explained(stuck, stuck, 0))
-                .containsExactly(
-                        "stands still in orders-0 at offset 40 (the next record has waited 10 min): member m-1 at"
-                                + " 10.0.0.7 committed nothing there in the 5 s of this check");
+                .containsExactly("is stuck in orders-0 at offset 40 (the next record has waited 10 min): member m-1 at"
+                        + " 10.0.0.7 committed nothing there in the 5 s of this check");
     }
 
     @Test
@@ -99,6 +98,7 @@ class GroupFindingsTest {
                         Optional.empty(),
                         Optional.of("m-1"),
                         Optional.empty()));
-        assertThat(explained(now, now, 0)).containsExactly("cannot be judged in orders-0, whose leaders do not answer");
+        assertThat(explained(now, now, 0))
+                .containsExactly("cannot be checked in orders-0, whose leaders do not answer");
     }
 }

@@ -93,7 +93,7 @@ class PartitionFindingsTest {
                         "refuses records with acks=all: 1 of its replicas is in sync, and min.insync.replicas is 2 ->"
                                 + " bring one of the missing replicas back, see below",
                         "lacks its replica at broker 2, which has not caught up yet",
-                        "lacks its replica at broker 3, which takes no part since 2026-01-02T03:04:05Z: its session"
+                        "lacks its replica at broker 3, which has been fenced since 2026-01-02T03:04:05Z: its session"
                                 + " ended -> start that broker");
     }
 
@@ -110,8 +110,8 @@ class PartitionFindingsTest {
     void aMoveSaysWhatIsMissingAndWhatHoldsItBack() {
         TopicDescription.Reassignment move = new TopicDescription.Reassignment(List.of(1, 2), List.of(2, 3), 5_000_000);
         assertThat(explained(partition(1, List.of(1, 2), Optional.of(move), -1)))
-                .containsExactly("is on its way to replicas at brokers 2, 3: 50 MB are missing, and 5 MB a second are"
-                        + " allowed at most -> allow more: execute the same plan again with another --throttle");
+                .containsExactly("is being reassigned to brokers 2, 3: 50 MB are missing, and 5 MB a second are"
+                        + " allowed at most -> to speed it up, execute the same plan again with a higher --throttle");
     }
 
     @Test

@@ -66,7 +66,7 @@ class StopSafetyTest {
     @Test
     void theLastMajorityOfVotersIsNeeded() {
         assertThat(StopSafety.troubles(2, List.of(), quorum(0, 50, 9_000)))
-                .containsExactly("the metadata could be changed no more: 1 of 3 voters would be left");
+                .containsExactly("the metadata could no longer be changed: 1 of 3 voters would be left");
         assertThat(StopSafety.troubles(3, List.of(), quorum(0, 50, 9_000)))
                 .as("it is silent already")
                 .isEmpty();

@@ -29,9 +29,9 @@ class FailoverEventTest {
     @Test
     void aCommandEventNeedsItsCommand() {
         assertThat(run("perf", "failover", "--event", "command"))
-                .startsWith("2 error: USAGE: --event command needs --run");
+                .startsWith("2 error: USAGE: --event command and --run must");
         assertThat(run("perf", "failover", "--event", "kill-leader", "--run", "true"))
-                .startsWith("2 error: USAGE: --event command needs --run");
+                .startsWith("2 error: USAGE: --event command and --run must");
     }
 
     @ParameterizedTest

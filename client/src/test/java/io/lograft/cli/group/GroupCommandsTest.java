@@ -160,7 +160,7 @@ class GroupCommandsTest {
                 .isZero();
         assertThat(run("group", "reset-offsets", "billing", "--by-duration", "a week", "--dry-run"))
                 .isEqualTo(2);
-        assertThat(err).startsWith("error: USAGE: --by-duration 'a week' is no duration like");
+        assertThat(err).startsWith("error: USAGE: --by-duration 'a week' is not a duration like");
     }
 
     @Test
@@ -173,7 +173,7 @@ class GroupCommandsTest {
                 .containsExactly(
                         "TOPIC   PARTITION  OLD  NEW  NOTE",
                         "orders          0    4    3",
-                        "orders          1    -    -  nothing is committed: left alone");
+                        "orders          1    -    -  nothing is committed: unchanged");
         assertThat(fake.committed("half", ORDERS_0)).isEqualTo(3);
         assertThat(run("group", "reset-offsets", "half", "--topic", "orders:1", "--shift-by", "-1"))
                 .isZero();

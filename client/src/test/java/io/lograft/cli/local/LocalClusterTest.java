@@ -91,7 +91,7 @@ class LocalClusterTest {
         Files.createFile(logs.resolve("refuse"));
         assertThatThrownBy(() -> cluster.start(TIMEOUT))
                 .isInstanceOf(CliFailure.class)
-                .hasMessage("broker 2 ended while it started: error: refused for the test");
+                .hasMessage("broker 2 exited during startup: error: refused for the test");
     }
 
     @Test
@@ -109,7 +109,7 @@ class LocalClusterTest {
     void aTakenPortIsNamed() throws Exception {
         try (ServerSocket taken = new ServerSocket(port + 10)) {
             assertThatThrownBy(() -> cluster.start(TIMEOUT))
-                    .hasMessageContaining("port " + taken.getLocalPort() + " of broker 2 is taken by another program");
+                    .hasMessageContaining("port " + taken.getLocalPort() + " of broker 2 is in use by another program");
         }
         assertThat(directory)
                 .as("nothing is left that another port would not fit to")

@@ -160,7 +160,7 @@ class PerfLatencyCommandTest {
         refused("--rate is 0.01 to 10000000 records/s, not -5.0", "--rate", "-5");
         refused("--rate is 0.01 to 10000000 records/s, not NaN", "--rate", "NaN");
         refused("--rate 0.01 for --duration 30.0 s is less than one record", "--rate", "0.01");
-        refused("--size must be at least 16, to hold what tells the records apart", "--size", "15");
+        refused("--size must be at least 16, to hold each record's id", "--size", "15");
         refused("and at most 8388608, not 8388609", "--size", "8388609");
         refused("--duration and --records exclude each other", "--duration", "1", "--records", "1");
         refused("--duration must be positive and at most 2592000 s, not 0.0", "--duration", "0");

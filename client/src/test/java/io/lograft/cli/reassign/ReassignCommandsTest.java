@@ -89,7 +89,7 @@ class ReassignCommandsTest {
         String plan = "partition reassign plan --all-topics --brokers 1,2,3,4";
         assertThat(err)
                 .isEqualTo(
-                        "note: broker 4 has no replicas; a plan that gives some: lograft cluster rebalance --dry-run\n");
+                        "note: broker 4 has no replicas; to see how to rebalance, run: lograft cluster rebalance --dry-run\n");
         assertThat(run("cluster", "describe")).isZero();
         assertThat(err).endsWith("cluster rebalance --dry-run\n");
 
@@ -111,7 +111,7 @@ class ReassignCommandsTest {
         fake.fence(3);
         assertThat(run("partition", "reassign", "plan", "--topic", "orders", "--brokers", "1,2,3"))
                 .isZero();
-        assertThat(err).isEqualTo("warning: broker 3 is fenced: new replicas there are refused while it is\n");
+        assertThat(err).isEqualTo("warning: broker 3 is fenced: it accepts no new replicas in that state\n");
     }
 
     @Test
@@ -212,12 +212,12 @@ class ReassignCommandsTest {
     @Test
     void whatIsUnderWayIsShown() throws IOException {
         assertThat(run("partition", "reassign", "status")).isZero();
-        assertThat(out).isEqualTo("nothing is under way\n");
+        assertThat(out).isEqualTo("no reassignment is in progress\n");
         fake.hold();
         Path plan = file(PROPOSAL);
         assertThat(run("partition", "reassign", "execute", "--file", plan.toString(), "--throttle", "77"))
                 .isZero();
-        assertThat(out).endsWith("partition reassign status shows how far it is\n");
+        assertThat(out).endsWith("partition reassign status shows the progress\n");
 
         assertThat(run("partition", "reassign", "status", "--file", plan.toString()))
                 .isZero();
@@ -258,7 +258,7 @@ class ReassignCommandsTest {
                 .isZero();
         assertThat(run("partition", "reassign", "status", "--wait", "--file", plan.toString()))
                 .isZero();
-        assertThat(out).startsWith("nothing is under way\n").contains("orders          0      4,2  done");
+        assertThat(out).startsWith("no reassignment is in progress\n").contains("orders          0      4,2  done");
         assertThat(run("partition", "reassign", "status", "--topic", "nope")).isEqualTo(1);
         assertThat(err).startsWith("error: UNKNOWN_TOPIC: ");
     }
@@ -266,7 +266,7 @@ class ReassignCommandsTest {
     @Test
     void movesAreCancelled() throws IOException {
         assertThat(run("partition", "reassign", "cancel", "--all")).isZero();
-        assertThat(out).isEqualTo("nothing is under way\n");
+        assertThat(out).isEqualTo("no reassignment is in progress\n");
         fake.hold();
         Path plan = file(PROPOSAL);
         for (String[] which : List.of(
@@ -346,7 +346,7 @@ class ReassignCommandsTest {
         assertThat(run("broker", "decommission", "3")).isEqualTo(1);
         assertThat(err)
                 .isEqualTo("error: UNSAFE_CHANGE: broker 3 stays as it is: 1 partition is without a leader that others"
-                        + " could copy from: single-0; start the brokers of their in-sync sets first, as topic"
+                        + " could copy from: single-0; start the brokers of their ISRs first, as topic"
                         + " describe shows them\n");
         assertThat(fake.requests()).isEmpty();
     }
@@ -357,8 +357,8 @@ class ReassignCommandsTest {
         assertThat(run("broker", "decommission", "1", "--timeout", "1")).isEqualTo(1);
         assertThat(err)
                 .endsWith(
-                        "error: REQUEST_TIMED_OUT: after 1 s 2 partitions are still on the way from broker 1; that goes"
-                                + " on, partition reassign status shows how far it is\n");
+                        "error: REQUEST_TIMED_OUT: after 1 s 2 partitions are still on the way from broker 1; the moves"
+                                + " continue, and partition reassign status shows the progress\n");
         int begun = fake.requests().size();
         fake.release();
         assertThat(run("broker", "decommission", "1")).isZero();

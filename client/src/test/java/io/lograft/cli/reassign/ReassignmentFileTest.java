@@ -76,12 +76,12 @@ class ReassignmentFileTest {
                 "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1],`log_dirs`:[`/data`]}]};"
                         + " partitions[0]: log_dirs names '/data'",
                 "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1]},{`topic`:`a`,`partition`:0,`replicas`:[2]}]};"
-                        + " partitions[1]: a-0 is named before",
-                "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1]}]}{}; it is no JSON, at line 1 column ",
-                "{`partitions`:[{`topic`:`a`,`par; partitions[0]: it is no JSON, at line 1 column ",
+                        + " partitions[1]: a-0 is listed twice",
+                "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1]}]}{}; it is not JSON, at line 1 column ",
+                "{`partitions`:[{`topic`:`a`,`par; partitions[0]: it is not JSON, at line 1 column ",
                 "7 8; the document is a number, not an object",
-                "TOPIC  PARTITION; it is no JSON; save what \"partition reassign plan --output json\" prints",
-                "Current partition replica assignment; it is no JSON; save what"
+                "TOPIC  PARTITION; it is not JSON; save what \"partition reassign plan --output json\" prints",
+                "Current partition replica assignment; it is not JSON; save what"
             })
     void whatIsWrongIsNamed(String text, String failure) throws IOException {
         write(text.replace('`', '"'));
@@ -98,7 +98,7 @@ class ReassignmentFileTest {
             value = {
                 "{`topics`:[]}; it names no topics",
                 "{`topics`:[{}]}; topics[0]: topic is missing",
-                "{`topics`:[{`topic`:`a`},{`topic`:`a`}]}; topics[1]: its topic is named before"
+                "{`topics`:[{`topic`:`a`},{`topic`:`a`}]}; topics[1]: its topic is listed twice"
             })
     void whatIsWrongWithTopicsIsNamed(String text, String failure) throws IOException {
         write(text.replace('`', '"'));

@@ -45,7 +45,7 @@ class SecurityFilesTest {
     @Test
     void stepsOutOfOrderWouldLockEverybodyOutAndAreRefused() throws IOException {
         SecurityDirectory files = created();
-        assertThatThrownBy(this::created).hasMessageContaining("has an authority already");
+        assertThatThrownBy(this::created).hasMessageContaining("has a CA already");
         assertThatThrownBy(() -> files.switchAuthority(Optional.empty(), false)).hasMessageContaining("--ca begin");
         files.addAuthority();
         assertThatThrownBy(files::addAuthority).hasMessageContaining("--ca switch");
@@ -73,7 +73,7 @@ class SecurityFilesTest {
         openssl("pkey -in made.key -out tls.key -aes128 -passout pass:secret " + form);
         assertThatThrownBy(() -> TlsFiles.read(root.resolve("tls.crt"), key)).hasMessageContaining("has a password");
         openssl("x509 -in tls.crt -outform DER -out ca.crt");
-        assertThatThrownBy(() -> Credentials.of(root)).hasMessageContaining("openssl turns DER");
+        assertThatThrownBy(() -> Credentials.of(root)).hasMessageContaining("openssl converts DER");
     }
 
     private void openssl(String line) throws Exception {

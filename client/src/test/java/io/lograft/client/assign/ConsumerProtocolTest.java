@@ -94,7 +94,7 @@ class ConsumerProtocolTest {
             byte[] cut = Arrays.copyOf(subscription, size);
             assertThatThrownBy(() -> ConsumerProtocol.subscription(cut))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageStartingWith("the bytes are no subscription: ");
+                    .hasMessageStartingWith("the bytes are not a valid subscription: ");
         }
         byte[] assignment = ConsumerProtocol.assignment(member.owned());
         Random random = new Random(3);

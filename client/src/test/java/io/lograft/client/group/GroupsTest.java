@@ -161,7 +161,7 @@ class GroupsTest {
         fake.assignmentBytes("g", new byte[] {0, 0, 0});
 
         assertThatThrownBy(() -> groups.describe("g"))
-                .hasMessageStartingWith("INTERNAL: the assignment of member m: the bytes are no assignment");
+                .hasMessageStartingWith("INTERNAL: the assignment of member m: the bytes are not a valid assignment");
     }
 
     /** What one leader does not tell is left out; the rest is shown. */

@@ -183,7 +183,7 @@ class DamagedFilesTest {
         for (int partition = 0; partition < TestTopic.PARTITIONS; partition++) {
             Damage.number(partition).apply(partition(partition).resolve("partition.metadata"));
             reports.add(TestTopic.NAME + "-" + partition
-                    + ": this replica is lost: partition.metadata does not say whose it is");
+                    + ": this replica is lost: partition.metadata does not identify its topic");
         }
         return reports;
     }

@@ -118,7 +118,7 @@ class BecomingSecureTest {
                     Operator.WAIT,
                     "the connection with the former certificate is ended",
                     () -> String.valueOf(catchThrowable(old.admin()::listTopics))
-                            .contains("authority that is not trusted"));
+                            .contains("CA that is not trusted"));
             // Until the streams between brokers that began under the former authority have been cut.
             load.awaitAcknowledged(load.acknowledgedCount() + 7 * RATE, Operator.WAIT);
             Audit.Report report = kafka.finish(Operator.WAIT);

@@ -41,8 +41,8 @@ abstract class SignInCases {
     @ParameterizedTest
     @CsvSource({
         "expired, -2, -1, false, expired at",
-        "early, 1, 2, false, is not yet valid",
-        "foreign, -1, 1, true, is from an authority that is not trusted here"
+        "early, 1, 2, false, is not valid before",
+        "foreign, -1, 1, true, is from a CA that is not trusted here"
     })
     void aBadCertificateIsRefusedWithItsCause(String name, int fromDay, int untilDay, boolean isForeign, String cause)
             throws Exception {
@@ -94,7 +94,7 @@ abstract class SignInCases {
         LograftOptions hasty = LograftOptions.of(cluster.brokers.address(1)).withConnectTimeout(Duration.ZERO);
         try (Lograft client = Lograft.connect(hasty, Credentials.of(distrustful.directory()))) {
             assertThatThrownBy(client.admin()::listTopics)
-                    .hasMessageContaining("CN=broker-1 is from an authority that is not trusted here");
+                    .hasMessageContaining("CN=broker-1 is from a CA that is not trusted here");
         }
         ManagedChannel misled = NettyChannelBuilder.forTarget(cluster.brokers.address(1))
                 .overrideAuthority("elsewhere")

@@ -33,7 +33,7 @@ public final class CommandCodec {
         try {
             return fromProto(StoredCommand.parseFrom(bytes));
         } catch (InvalidProtocolBufferException e) {
-            throw new UnknownMetadataException(bytes.length + " bytes that are no command", e);
+            throw new UnknownMetadataException(bytes.length + " bytes that are not a command", e);
         }
     }
 

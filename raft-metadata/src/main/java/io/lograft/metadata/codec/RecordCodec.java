@@ -28,7 +28,7 @@ public final class RecordCodec {
         try {
             return fromProto(StoredRecord.parseFrom(bytes));
         } catch (InvalidProtocolBufferException e) {
-            throw new UnknownMetadataException(bytes.length + " bytes that are no record", e);
+            throw new UnknownMetadataException(bytes.length + " bytes that are not a record", e);
         }
     }
 

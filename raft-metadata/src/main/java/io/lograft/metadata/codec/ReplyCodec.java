@@ -18,7 +18,7 @@ public final class ReplyCodec {
         try {
             return fromProto(StoredReply.parseFrom(bytes));
         } catch (InvalidProtocolBufferException e) {
-            throw new UnknownMetadataException(bytes.length + " bytes that are no reply", e);
+            throw new UnknownMetadataException(bytes.length + " bytes that are not a reply", e);
         }
     }
 

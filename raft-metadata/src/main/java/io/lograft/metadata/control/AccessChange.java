@@ -31,7 +31,7 @@ final class AccessChange {
         }
         for (AccessEntry entry : command.put()) {
             if (entry instanceof StoredPassword password && !password.isComplete()) {
-                return Decision.refused(ErrorCode.INVALID_REQUEST, "the " + password + " lacks a fitting salt or key");
+                return Decision.refused(ErrorCode.INVALID_REQUEST, "the " + password + " lacks a valid salt or key");
             }
             if (entry.equals(present.get(entry.key()))) {
                 records.remove(entry.key());
@@ -46,7 +46,7 @@ final class AccessChange {
             return Decision.refused(
                     ErrorCode.POLICY_VIOLATION,
                     "a cluster has at most " + ENTRIES_MAX
-                            + " rules, passwords, members of roles, blocks and quotas; prefixes and roles need fewer");
+                            + " ACLs, passwords, role members, blocked users and quotas; use prefixes and roles to need fewer");
         }
         return new Decision(List.copyOf(records.values()), CommandReply.OK);
     }

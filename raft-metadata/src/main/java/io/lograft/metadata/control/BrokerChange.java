@@ -81,8 +81,8 @@ final class BrokerChange {
             return Decision.refused(
                     ErrorCode.UNSUPPORTED_VERSION,
                     "the cluster's metadata version is " + image.metadataVersion()
-                            + ", addresses for Kafka clients are known from " + MetadataVersion.KAFKA_ADDRESSES
-                            + " on");
+                            + ", but addresses for Kafka clients need version " + MetadataVersion.KAFKA_ADDRESSES
+                            + " or later");
         }
         Optional<Decision> refusal = checkRegistration(image, command.broker());
         if (refusal.isPresent()) {

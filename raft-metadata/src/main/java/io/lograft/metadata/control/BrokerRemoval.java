@@ -28,8 +28,9 @@ final class BrokerRemoval {
         if (image.metadataVersion() < MetadataVersion.FORGETS_BROKERS) {
             return Decision.refused(
                     ErrorCode.UNSUPPORTED_VERSION,
-                    "the cluster's metadata version is " + image.metadataVersion() + ", a broker can be forgotten from "
-                            + MetadataVersion.FORGETS_BROKERS + " on");
+                    "the cluster's metadata version is " + image.metadataVersion()
+                            + ", but forgetting a broker needs version " + MetadataVersion.FORGETS_BROKERS
+                            + " or later");
         }
         Optional<Decision> refusal = BrokerChange.checkRegistration(image, command.broker());
         if (refusal.isPresent()) {
@@ -44,7 +45,7 @@ final class BrokerRemoval {
             return Decision.refused(
                     ErrorCode.UNSAFE_CHANGE,
                     "broker " + id + " has replicas of " + Amount.of(held.size(), "partition")
-                            + ", which would lack a copy for good: "
+                            + ", which would permanently lose a replica: "
                             + String.join(", ", held.subList(0, Math.min(NAMED_MAX, held.size())))
                             + (held.size() > NAMED_MAX ? ", ..." : "") + "; move them first (broker decommission " + id
                             + ")");

@@ -32,7 +32,7 @@ final class ChosenReplicas {
                 return refused(
                         ErrorCode.INVALID_REQUEST,
                         "partitions with " + replicationFactor + " and with " + replicas.size()
-                                + " replicas; all of a topic have the same number");
+                                + " replicas; all partitions of a topic must have the same number");
             }
             if (new HashSet<>(replicas).size() < replicas.size()) {
                 return refused(ErrorCode.INVALID_REQUEST, "a broker is named twice in " + replicas);
@@ -45,7 +45,7 @@ final class ChosenReplicas {
                 if (!broker.get().isAvailable()) {
                     return refused(
                             ErrorCode.INELIGIBLE_REPLICA,
-                            "broker " + id + " is down or draining, so that no replica can be made there");
+                            "broker " + id + " is down or draining, so no replica can be created there");
                 }
             }
         }

@@ -24,7 +24,7 @@ final class DrainSafety {
     static Optional<Decision> check(ClusterImage image, BrokerImage broker) {
         if (broker.fenced()) {
             return Optional.of(Decision.refused(
-                    ErrorCode.BROKER_FENCED, "broker " + broker.id() + " is fenced: it leads nothing to be moved"));
+                    ErrorCode.BROKER_FENCED, "broker " + broker.id() + " is fenced, so it has no leaderships to move"));
         }
         if (broker.draining()) {
             return Optional.empty();
@@ -51,7 +51,7 @@ final class DrainSafety {
                 ? Optional.empty()
                 : Optional.of(Decision.refused(
                         ErrorCode.UNSAFE_CHANGE,
-                        "without broker " + broker.id() + " too few members would be left in the in-sync set of "
+                        "without broker " + broker.id() + " too few members would be left in the ISR of "
                                 + Amount.of(count, "partition") + ", which could not commit then: "
                                 + String.join(", ", harmed)
                                 + (count > harmed.size() ? ", ..." : "")));

@@ -77,7 +77,7 @@ final class IsrChange {
                 return Optional.of(refused(
                         ErrorCode.INVALID_REQUEST,
                         proposal,
-                        "member " + member.id() + " is none of the replicas " + partition.replicaIds()));
+                        "member " + member.id() + " is not one of the replicas " + partition.replicaIds()));
             }
             Optional<CommandReply> refusal = checkMember(proposal, partition, member);
             if (refusal.isPresent()) {
@@ -115,7 +115,7 @@ final class IsrChange {
     private CommandReply refused(ErrorCode code, IsrProposal proposal, String why) {
         return CommandReply.refused(
                 code,
-                "in-sync set " + proposal.members() + " for " + image.nameOf(proposal.partition()) + ", proposed by "
+                "ISR " + proposal.members() + " for " + image.nameOf(proposal.partition()) + ", proposed by "
                         + proposal.leader() + " in leader epoch " + proposal.leaderEpoch() + " and partition epoch "
                         + proposal.partitionEpoch() + ": " + why);
     }

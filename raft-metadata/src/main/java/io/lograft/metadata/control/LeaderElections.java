@@ -62,7 +62,7 @@ final class LeaderElections {
                     name + ": its preferred replica, broker " + preferred + ", "
                             + (partition.isr().contains(preferred)
                                     ? "is fenced or draining"
-                                    : "is not in the in-sync set " + partition.isr()));
+                                    : "is not in the ISR " + partition.isr()));
         }
         PartitionDraft draft = new PartitionDraft(topic, partition);
         draft.start(preferred);

@@ -121,7 +121,7 @@ final class PartitionDraft {
         Set<BrokerId> ids = next.stream().map(ReplicaAssignment::broker).collect(Collectors.toCollection(TreeSet::new));
         boolean isSomeoneDropped = replicas.stream().anyMatch(replica -> !ids.contains(replica.broker()));
         if (isSomeoneDropped && hasLeader() && leader.isEmpty()) {
-            throw new IllegalStateException("the leadership goes on, though only " + ids + " stay of " + replicas);
+            throw new IllegalStateException("the leadership continues, though only " + ids + " remain of " + replicas);
         }
         replicas = List.copyOf(next);
         reassignment = towards;
@@ -141,7 +141,7 @@ final class PartitionDraft {
      */
     void start(BrokerId newLeader) {
         if (!isr.contains(newLeader)) {
-            throw new IllegalStateException("leader " + newLeader + " is not in the in-sync set " + isr);
+            throw new IllegalStateException("leader " + newLeader + " is not in the ISR " + isr);
         }
         leader = newLeader.value();
         leaderEpoch = before.leaderEpoch() + 1;

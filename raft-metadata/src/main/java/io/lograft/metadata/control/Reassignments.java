@@ -84,7 +84,7 @@ final class Reassignments {
             return CommandReply.refused(
                     ErrorCode.INVALID_REPLICATION_FACTOR,
                     name + " would have " + next.size()
-                            + " replicas until those that are added are in sync, the most are "
+                            + " replicas until the new ones are in sync, but the limit is "
                             + TopicRules.REPLICAS_MAX);
         }
         Optional<Reassignment> towards = isCancelled
@@ -110,7 +110,7 @@ final class Reassignments {
                         : broker.draining() ? " is draining" : " has no log directory with room";
                 return Optional.of(CommandReply.refused(
                         ErrorCode.INELIGIBLE_REPLICA,
-                        name + ": broker " + id + why + ", so that no replica can be made there"));
+                        name + ": broker " + id + why + ", so no replica can be created there"));
             }
         }
         return Optional.empty();
@@ -160,8 +160,8 @@ final class Reassignments {
         if (!change.isHarmless() && (inSync.isEmpty() || left.size() < needed)) {
             return CommandReply.refused(
                     ErrorCode.UNSAFE_CHANGE,
-                    name + ": of " + holders + ", which have all that is committed, only " + left
-                            + " would be left, of them in sync " + inSync + ", and " + Math.max(1, needed)
+                    name + ": of " + holders + ", which have all committed records, only " + left
+                            + " would be left, of them in sync " + inSync + ", but " + Math.max(1, needed)
                             + " are needed");
         }
         Optional<BrokerId> leader = Optional.empty();

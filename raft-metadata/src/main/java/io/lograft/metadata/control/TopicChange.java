@@ -52,7 +52,7 @@ final class TopicChange {
             return Decision.refused(
                     ErrorCode.INVALID_TOPIC_NAME,
                     "'" + command.name()
-                            + "' is the brokers' own topic for consumer groups, made with the first group");
+                            + "' is the internal topic for consumer groups, which is created with the first group");
         }
         Optional<TopicImage> present = image.topic(command.name());
         if (present.isPresent()) {
@@ -85,7 +85,7 @@ final class TopicChange {
                             + Amount.present(live, "broker")
                             + " live"
                             + (live > TopicRules.REPLICAS_MAX
-                                    ? ", and " + TopicRules.REPLICAS_MAX + " is the most"
+                                    ? ", and " + TopicRules.REPLICAS_MAX + " is the limit"
                                     : ""));
         }
         CommandReply reply =
@@ -117,7 +117,7 @@ final class TopicChange {
         }
         if (topic.get().internal()) {
             return Decision.refused(
-                    ErrorCode.INVALID_REQUEST, "'" + command.name() + "' belongs to the brokers and cannot be deleted");
+                    ErrorCode.INVALID_REQUEST, "'" + command.name() + "' is an internal topic and cannot be deleted");
         }
         TopicId id = topic.get().id();
         int partitionCount = topic.get().partitions().size();

@@ -45,7 +45,7 @@ public final class TopicRules {
                 ? Optional.empty()
                 : Optional.of(CommandReply.refused(
                         ErrorCode.INVALID_TOPIC_NAME,
-                        "'" + abbreviate(name) + "' is no topic name: 1 to " + NAME_CHARS_MAX
+                        "'" + abbreviate(name) + "' is not a valid topic name: 1 to " + NAME_CHARS_MAX
                                 + " of ASCII letters, digits, '.', '_' and '-', not \".\" or \"..\""));
     }
 

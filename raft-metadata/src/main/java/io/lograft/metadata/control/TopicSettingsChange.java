@@ -94,17 +94,18 @@ final class TopicSettingsChange {
         }
         for (String own : List.of(minimum, SettingTable.FLUSH_MODE.topicKey())) {
             if (removed.contains(own)) {
-                return invalid("topic setting " + own + " cannot be taken away, as each topic has its own; set it");
+                return invalid("topic setting " + own
+                        + " cannot be removed, because every topic has its own value; set it instead");
             }
         }
         for (String key : removed) {
             if (command.set().containsKey(key)) {
-                return invalid("topic setting " + key + " is to be set and removed at once");
+                return invalid("topic setting " + key + " cannot be both set and removed");
             }
         }
         // Without its compaction the topic of consumer groups would forget committed offsets by their age.
         return topic.internal() && isTouched(command, CLEANUP_POLICY)
-                ? invalid("topic setting " + CLEANUP_POLICY + " of '" + topic.name() + "' belongs to the brokers")
+                ? invalid("topic setting " + CLEANUP_POLICY + " of '" + topic.name() + "' is managed by the brokers")
                 : Optional.empty();
     }
 

@@ -62,7 +62,7 @@ public record UncleanElection(PartitionId partition, String topic, PartitionImag
     /** One sentence with the values that matter. */
     public String describe() {
         return "UNCLEAN LEADER ELECTION: " + topic + "-" + partition.partition() + " is led by broker " + state.leader()
-                + " in epoch " + state.leaderEpoch() + ", which was in neither the in-sync nor the eligible set;"
+                + " in epoch " + state.leaderEpoch() + ", which was neither in the ISR nor eligible;"
                 + " committed records may be lost, and the other replicas " + state.replicaIds()
                 + " drop what it does not have";
     }

@@ -69,7 +69,7 @@ final class LeadershipWatch implements AutoCloseable {
         try {
             task.run();
         } catch (RuntimeException e) {
-            LOG.warn("cannot look after the Raft server", e);
+            LOG.warn("cannot monitor the Raft server", e);
         }
     }
 
@@ -85,7 +85,7 @@ final class LeadershipWatch implements AutoCloseable {
         try {
             thread.execute(() -> guarded(this::check));
         } catch (RejectedExecutionException closed) {
-            LOG.debug("closed before a change of leadership was looked at", closed);
+            LOG.debug("closed before a change of leadership was handled", closed);
         }
     }
 
@@ -128,7 +128,7 @@ final class LeadershipWatch implements AutoCloseable {
             boolean isLost = thread.submit(() -> connections.recordAttempt(silent, isReached, nowMs()))
                     .get();
             if (isLost) {
-                LOG.info("connecting anew to voter {}", QuorumGroup.brokerOf(silent));
+                LOG.info("reconnecting to voter {}", QuorumGroup.brokerOf(silent));
                 raft.reconnect(silent);
             }
         } catch (RejectedExecutionException | CancellationException closed) {
@@ -223,7 +223,7 @@ final class LeadershipWatch implements AutoCloseable {
     private void makeCheckpoint() {
         var unused = quorum.checkpoint().whenComplete((index, failure) -> {
             if (failure != null) {
-                LOG.warn("no checkpoint of the metadata was made", failure);
+                LOG.warn("no checkpoint of the metadata was created", failure);
             }
         });
     }

@@ -61,7 +61,7 @@ public record MetadataBackup(ClusterImage image, long timeMs) {
             }
             // The checksum is verified at the end of the stream, so before any record is believed.
             if (in.read() >= 0) {
-                throw new ZipException("bytes behind the last record");
+                throw new ZipException("bytes after the last record");
             }
             ClusterImage image = ClusterImage.empty()
                     .apply(index, encoded.stream().map(RecordCodec::fromBytes).toList());

@@ -268,11 +268,11 @@ public final class MetadataQuorum implements AutoCloseable {
             when String.valueOf(full.getMessage()).contains("add a pending write request") ->
                 CommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "the controller lost track of the command");
             case ResourceUnavailableException full ->
-                CommandReply.refused(ErrorCode.BUSY, "the metadata log takes no more now");
+                CommandReply.refused(ErrorCode.BUSY, "the metadata log is overloaded");
             case LeaderSteppingDownException handingOver ->
                 CommandReply.refused(ErrorCode.CONTROLLER_UNAVAILABLE, "the controller is handing over");
             case NotLeaderException deposed ->
-                CommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "the controller was deposed meanwhile");
+                CommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "the controller lost its leadership meanwhile");
             case TimeoutException late ->
                 CommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "no majority of voters answered in time");
             case RejectedExecutionException closed ->

@@ -71,7 +71,7 @@ public final class MetadataReader {
     public static long firstIndex(String path) {
         Matcher name = NAME.matcher(nameOf(path));
         if (!name.matches()) {
-            throw new IllegalArgumentException(path + " has not the name of a file of the Raft log");
+            throw new IllegalArgumentException(path + " is not named like a Raft log file");
         }
         return Long.parseLong(name.group(1));
     }
@@ -92,7 +92,7 @@ public final class MetadataReader {
         }
         LogSegmentPath segment = LogSegmentPath.matchLogSegment(Path.of(path));
         if (segment == null) {
-            throw new IOException(path + " has not the name of a file of the Raft log");
+            throw new IOException(path + " is not named like a Raft log file");
         }
         try {
             LogSegment.readSegmentFile(

@@ -134,12 +134,12 @@ final class MetadataStateMachine extends BaseStateMachine {
         } catch (IOException damaged) {
             if (checkpoint != null) {
                 LOG.warn(
-                        "{}; it is made again of the checkpoint at index {}",
+                        "{}; it is rebuilt from the checkpoint at index {}",
                         damaged.getMessage(),
                         checkpoint.getIndex());
                 checkpoints.restoreLatest(storeDir);
             } else if (checkpoints.firstLogIndex() == 0) {
-                LOG.warn("{}; it is made again of the Raft log", damaged.getMessage());
+                LOG.warn("{}; it is rebuilt from the Raft log", damaged.getMessage());
                 CheckpointStorage.deleteTree(storeDir);
             } else {
                 throw incomplete(damaged.getMessage(), damaged);
@@ -176,7 +176,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     static ClusterImage requireKnown(ClusterImage image) {
         if (image.metadataVersion() > MetadataVersion.LATEST) {
             throw new UnknownMetadataException("the cluster has metadata version " + image.metadataVersion()
-                    + ", this build of Lograft knows them up to " + MetadataVersion.LATEST
+                    + ", but this build of Lograft supports only versions up to " + MetadataVersion.LATEST
                     + ": start the build that the broker ran with before, or a later one");
         }
         return image;

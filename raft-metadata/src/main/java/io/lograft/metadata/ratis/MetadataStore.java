@@ -173,7 +173,7 @@ final class MetadataStore implements AutoCloseable {
         try (Checkpoint checkpoint = Checkpoint.create(db)) {
             checkpoint.createCheckpoint(dir.toString());
         } catch (RocksDBException e) {
-            throw new IOException("cannot make a checkpoint in " + dir, e);
+            throw new IOException("cannot create a checkpoint in " + dir, e);
         }
     }
 

@@ -93,7 +93,7 @@ public final class QuorumDirectory {
         if (!Files.exists(file)) {
             Optional<String> loss = holdsGroup
                     ? Optional.of(dir + " holds a Raft log but no " + FILE
-                            + ", and a voter that forgot who it is must not vote")
+                            + ", and a voter that has lost its identity must not vote")
                     : Optional.empty();
             QuorumDirectory fresh = new QuorumDirectory(dir, broker, loss, Content.fresh());
             if (loss.isEmpty()) {
@@ -200,7 +200,7 @@ public final class QuorumDirectory {
         try (Stream<Path> groups = Files.list(raft)) {
             Path group = groups.filter(entry -> Files.exists(entry.resolve(CONFIGURATION)))
                     .findFirst()
-                    .orElseThrow(() -> new IOException(raft + " does not say who votes"));
+                    .orElseThrow(() -> new IOException(raft + " does not list the voters"));
             LogEntryProto entry = LogEntryProto.parseFrom(Files.readAllBytes(group.resolve(CONFIGURATION)));
             List<Voter> voters = entry.getConfigurationEntry().getPeersList().stream()
                     .map(peer -> QuorumGroup.voterOf(ProtoUtils.toRaftPeer(peer)))

@@ -101,8 +101,8 @@ public final class QuorumFormation {
         for (Voter voter : known) {
             if (voter.address().broker().equals(broker)) {
                 return new Outcome.Outside("broker " + broker + " votes under directory " + voter.directoryId()
-                        + ", says voter " + teller + ", but its metadata directory is a new one, " + self.directoryId()
-                        + ": the former one's votes are lost. " + replacement(broker));
+                        + ", says voter " + teller + ", but its metadata directory is new, " + self.directoryId()
+                        + ": the votes in the old directory are lost. " + replacement(broker));
             }
         }
         return new Outcome.Outside("broker " + broker + " is not one of the voters, says voter " + teller

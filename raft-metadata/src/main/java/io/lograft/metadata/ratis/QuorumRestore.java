@@ -57,7 +57,7 @@ public final class QuorumRestore {
 
     private static IOException nothingIn(QuorumConfig config) {
         return new IOException(
-                config.dir() + " has no metadata; take another voter, or a backup with \"lograft metadata restore\"");
+                config.dir() + " has no metadata; use another voter, or a backup with \"lograft metadata restore\"");
     }
 
     /**

@@ -53,7 +53,7 @@ final class RaftLogFiles {
         if (bytes.length <= HEADER_BYTES || isFollowed(bytes, end, lastIndex)) {
             return; // The start finds this damage, and says what to do.
         }
-        LOG.warn("{}: the entry after index {} was not written whole, and is cut off", file, lastIndex);
+        LOG.warn("{}: the entry after index {} was only partly written, and is truncated", file, lastIndex);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.truncate(end);
             channel.force(true);

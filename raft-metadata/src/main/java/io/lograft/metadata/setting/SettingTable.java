@@ -377,7 +377,7 @@ public final class SettingTable {
                     "replica.lag.time.max.ms",
                     millis(100, Long.MAX_VALUE).adjustedTo(100, 3_600_000))
             .byDefault(5_000)
-            .described("A follower that is behind its leader for this long leaves the in-sync set.");
+            .described("A follower that is behind its leader for this long leaves the ISR.");
 
     public static final Setting<Duration> SESSION_TIMEOUT = broker(
                     REPLICATION,
@@ -515,7 +515,7 @@ public final class SettingTable {
                     "logging.level",
                     matching(
                             LEVEL + "(, *" + LEVEL + "){0,49}",
-                            "trace, debug, info, warn, error or off, also as LOGGER=LEVEL, up to 50 with commas between"))
+                            "trace, debug, info, warn, error or off, also as LOGGER=LEVEL, up to 50, separated by commas"))
             .byDefault("info")
             .changes(AT_RUN_TIME)
             .described("How much the broker logs. LOGGER=LEVEL applies to one package or class, as in"

@@ -40,7 +40,7 @@ final class LeaderElectionsTest {
         world.fence(1);
         CommandReply fenced = elect(ElectionKind.PREFERRED);
         assertThat(fenced.error()).isEqualTo(ErrorCode.NO_ELIGIBLE_LEADER);
-        assertThat(fenced.message()).contains("orders-0", "broker 1", "in-sync set [2, 3]");
+        assertThat(fenced.message()).contains("orders-0", "broker 1", "ISR [2, 3]");
         world.fence(2, 3);
         CommandReply offline = elect(ElectionKind.PREFERRED);
         assertThat(offline.error()).isEqualTo(ErrorCode.NO_ELIGIBLE_LEADER);

@@ -198,7 +198,7 @@ final class ReassignmentsTest {
         int[] target = IntStream.rangeClosed(4, 65).toArray();
         CommandReply refused = reassign(target);
         assertThat(refused.error()).isEqualTo(ErrorCode.INVALID_REPLICATION_FACTOR);
-        assertThat(refused.message()).contains("65 replicas").contains("the most are 64");
+        assertThat(refused.message()).contains("65 replicas").contains("the limit is 64");
         assertThat(reassign(IntStream.rangeClosed(4, 64).toArray()).isOk()).isTrue();
         assertThat(partition().replicas()).hasSize(64);
     }
@@ -214,8 +214,8 @@ final class ReassignmentsTest {
         assertThat(refused.error()).isEqualTo(ErrorCode.UNSAFE_CHANGE);
         assertThat(refused.message())
                 .isEqualTo(
-                        "orders-0: of [1, 4], which have all that is committed, only [1] would be left, of them in sync"
-                                + " [1], and 2 are needed");
+                        "orders-0: of [1, 4], which have all committed records, only [1] would be left, of them in sync"
+                                + " [1], but 2 are needed");
         assertThat(partition().reassignment()).isPresent();
         // What has not joined may be given up at any time.
         world.fence(4);
@@ -283,7 +283,7 @@ final class ReassignmentsTest {
         world.fence(4);
         CommandReply fenced = reassign(1, 4);
         assertThat(fenced.error()).isEqualTo(ErrorCode.INELIGIBLE_REPLICA);
-        assertThat(fenced.message()).isEqualTo("orders-0: broker 4 is fenced, so that no replica can be made there");
+        assertThat(fenced.message()).isEqualTo("orders-0: broker 4 is fenced, so no replica can be created there");
         world.submit(new DrainBroker(world.ref(5)));
         assertThat(reassign(1, 5).message()).contains("broker 5 is draining");
         assertThat(partition().replicaIds()).isEqualTo(ids(1, 2, 3));

@@ -58,7 +58,8 @@ final class QuorumFormationTest {
         assertThat(QuorumFormation.decide(voter(1, "9"), ADDRESSES, reports))
                 .isInstanceOfSatisfying(
                         Outcome.Outside.class,
-                        outside -> assertThat(outside.reason()).contains("votes are lost", "metadata replace-voter 1"));
+                        outside -> assertThat(outside.reason())
+                                .contains("votes in the old directory are lost", "metadata replace-voter 1"));
         Map<BrokerId, Report> without = Map.of(new BrokerId(2), new Report(TWO, List.of(TWO, THREE), List.of()));
         assertThat(QuorumFormation.decide(ONE, ADDRESSES, without))
                 .isInstanceOfSatisfying(

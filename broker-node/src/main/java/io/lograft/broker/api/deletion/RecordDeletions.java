@@ -145,12 +145,11 @@ public final class RecordDeletions implements AdminServiceApi.Deletion {
             asked.refuse(
                     ErrorCode.UNKNOWN_PARTITION,
                     "topic " + deletion.getTopic() + " has "
-                            + Amount.of(topic.get().partitions().size(), "partition") + ", none of number "
+                            + Amount.of(topic.get().partitions().size(), "partition") + ", so there is no partition "
                             + deletion.getPartition());
         } else if (topic.get().internal()) {
             asked.refuse(
-                    ErrorCode.POLICY_VIOLATION,
-                    "'" + deletion.getTopic() + "' belongs to the brokers and is compacted");
+                    ErrorCode.POLICY_VIOLATION, "'" + deletion.getTopic() + "' is an internal topic and is compacted");
         } else if (!partition.get().hasLeader()) {
             asked.refuse(ErrorCode.LEADER_NOT_AVAILABLE, asked.name() + " has no leader now");
         } else if (partition.get().isLedBy(state.self())) {
@@ -181,7 +180,7 @@ public final class RecordDeletions implements AdminServiceApi.Deletion {
             return;
         }
         long before = asked.deletion().getBeforeOffset();
-        LOG.info("somebody asks that records of {} below {} be deleted", asked.name(), before < 0 ? "its end" : before);
+        LOG.info("deleting the records of {} below {} on request", asked.name(), before < 0 ? "its end" : before);
         if (!partition.get().deleteRecords(before, timeoutMs, done -> completed(asked, done))) {
             asked.refuse(ErrorCode.BUSY, "the loop of " + asked.name() + " has too much to do");
         }
@@ -204,7 +203,7 @@ public final class RecordDeletions implements AdminServiceApi.Deletion {
         Optional<? extends Channel> channel = channels.apply(leader);
         if (channel.isEmpty()) {
             all.forEach(asked -> asked.refuse(
-                    ErrorCode.LEADER_NOT_AVAILABLE, "no address is known of broker " + leader + ", which leads"));
+                    ErrorCode.LEADER_NOT_AVAILABLE, "the address of broker " + leader + ", the leader, is unknown"));
             return;
         }
         DeleteRecordsRequest request = DeleteRecordsRequest.newBuilder()
@@ -224,7 +223,7 @@ public final class RecordDeletions implements AdminServiceApi.Deletion {
 
                     @Override
                     public void onError(Throwable failure) {
-                        String why = "broker " + leader + ", which leads, does not answer: "
+                        String why = "broker " + leader + ", the leader, does not answer: "
                                 + Status.fromThrowable(failure).getCode();
                         all.forEach(asked -> asked.refuse(ErrorCode.OUTCOME_UNKNOWN, why));
                     }

@@ -83,7 +83,7 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
         Optional<BrokerEndpoint> endpoint = facts.endpoint(broker);
         if (endpoint.isEmpty()) {
             client.onError(GrpcErrors.exception(
-                    ErrorCode.COORDINATOR_NOT_AVAILABLE, "nobody knows where broker " + broker + " is reached"));
+                    ErrorCode.COORDINATOR_NOT_AVAILABLE, "the address of broker " + broker + " is unknown"));
             return;
         }
         client.onNext(FindCoordinatorResponse.newBuilder()

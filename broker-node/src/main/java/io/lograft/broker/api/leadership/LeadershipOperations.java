@@ -110,7 +110,7 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
             return;
         }
         BrokerRef ref = broker.get().ref();
-        LOG.info("an operator asks that broker {} be drained", ref);
+        LOG.info("draining broker {} at an operator's request", ref);
         var unused = controller
                 .submit(new MetadataCommand.DrainBroker(ref, true))
                 .thenAccept(reply -> {
@@ -174,7 +174,7 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
                             + ")"));
             return;
         }
-        LOG.info("an operator asks that broker {} be forgotten", ref);
+        LOG.info("forgetting broker {} at an operator's request", ref);
         var unused = controller.submit(new MetadataCommand.ForgetBroker(ref)).thenAccept(reply -> {
             if (reply.isOk()) {
                 client.onNext(ForgetBrokerResponse.getDefaultInstance());
@@ -211,12 +211,12 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
     private static String reason(BrokerImage broker) {
         if (broker.fenced()) {
             if (broker.lastUnfencedEpoch() < broker.epoch()) {
-                return "registered, but not let in yet: it recovers its logs, or came and went too often";
+                return "registered, but still fenced: it is recovering its logs, or has reconnected too often";
             }
             return broker.draining()
-                    ? "it was drained before its session ended: stopped in an orderly way"
-                    : "its session broke or fell silent: the process died, hangs or is cut off";
+                    ? "it was drained before its session ended: it shut down cleanly"
+                    : "its session broke or timed out: the process died, hangs or is unreachable";
         }
-        return broker.draining() ? "drained, by an operator or by its own stop; ends when it is started anew" : "";
+        return broker.draining() ? "drained, by an operator or by its own shutdown; a restart ends the drain" : "";
     }
 }

@@ -93,7 +93,7 @@ public record LeaderQuestions(ClusterState state, PartitionOffsets own, PeerCall
         });
         CompletableFuture.allOf(leaders.toArray(CompletableFuture[]::new)).whenComplete((all, failure) -> {
             if (failure != null) {
-                LOG.debug("lag lacks the partitions of a leader: {}", failure.toString());
+                LOG.debug("the lag does not include the partitions of one leader: {}", failure.toString());
             }
             over.complete(null);
         });

@@ -153,7 +153,7 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
         ProduceWork.Reply reply = answerTo(request);
         partitionOf(request, reply)
                 .ifPresent(partition ->
-                        intake.refuseAsBusy(partition, "too many producers wait for their turn on this broker", reply));
+                        intake.refuseAsBusy(partition, "too many producers are waiting on this broker", reply));
     }
 
     /** Does not keep the request, whose records the partition lets go once they are written. */

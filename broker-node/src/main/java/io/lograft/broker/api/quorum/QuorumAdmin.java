@@ -130,8 +130,8 @@ public final class QuorumAdmin {
         if (brokerId < 0 || timeoutMs < 0 || timeoutMs > CHANGE_MS_MAX) {
             client.onError(GrpcErrors.exception(
                     ErrorCode.INVALID_REQUEST,
-                    "broker_id " + brokerId + " and timeout_ms " + timeoutMs + ": ids are not negative, and the time is"
-                            + " 0 to " + CHANGE_MS_MAX));
+                    "broker_id " + brokerId + " and timeout_ms " + timeoutMs + ": the id must not be negative, and the"
+                            + " timeout must be 0 to " + CHANGE_MS_MAX));
             return;
         }
         changer.change(change.setTimeoutMs(timeoutMs == 0 ? CHANGE_MS : timeoutMs))

@@ -96,7 +96,7 @@ public final class QuorumMessages {
 
         @Override
         public void onCompleted() {
-            view.completeExceptionally(new IllegalStateException("the leader has answered nothing"));
+            view.completeExceptionally(new IllegalStateException("the leader sent an empty response"));
         }
     }
 }

@@ -205,7 +205,7 @@ public final class SessionCore {
                     .toList();
             registerAgain(
                     Aim.REPORT_PART_OF_LOSSES,
-                    wanted.lost().size() + " replicas are lost, telling of " + lostMax + " of them first",
+                    wanted.lost().size() + " replicas are lost, reporting " + lostMax + " of them first",
                     effects);
         }
     }
@@ -225,7 +225,7 @@ public final class SessionCore {
             aim = next;
             brokerEpoch = 0;
             effects.add(new SessionEffect.ChangeIncarnation());
-            dropStream("registering anew: " + reason, effects);
+            dropStream("registering again: " + reason, effects);
         }
     }
 
@@ -249,7 +249,7 @@ public final class SessionCore {
         if (!own.isLive()) {
             sendOnce(new SessionEffect.SendUnfence(unreported), effects);
         } else if (aim == Aim.REPORT_PART_OF_LOSSES) {
-            registerAgain(Aim.PREPARE, "some lost replicas are told", effects);
+            registerAgain(Aim.PREPARE, "some lost replicas were reported", effects);
         } else {
             // A process that is fenced again and lives on has lost nothing more.
             unreported = List.of();

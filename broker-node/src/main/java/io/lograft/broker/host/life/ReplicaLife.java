@@ -121,7 +121,7 @@ public final class ReplicaLife {
                     .ifPresent(id -> {
                         effects.add(new LifeEffect.Report(
                                 Level.INFO,
-                                "the metadata do not have it (topic id " + id.topic() + ") in directory " + directory
+                                "the metadata does not list it (topic id " + id.topic() + ") in directory " + directory
                                         + " any more"));
                         delete(new Place(id, directory), effects);
                     });
@@ -216,7 +216,10 @@ public final class ReplicaLife {
         switch (failed.obstacle()) {
             case NO_ROOM -> {
                 change(State.OPENING, State.WAITING_FOR_ROOM);
-                complain(Level.WARNING, "no room for its log, it is made once there is: " + failed.message(), effects);
+                complain(
+                        Level.WARNING,
+                        "no disk space for its log, which is created when there is space: " + failed.message(),
+                        effects);
                 effects.add(new LifeEffect.AwaitRoom(place));
             }
             case UNUSABLE_FILES -> {
@@ -246,8 +249,8 @@ public final class ReplicaLife {
             return;
         }
         String consequence = damage.isPartlyReadable()
-                ? "this one goes on without that"
-                : "the partition is offline until that is mended; if it is not back some seconds later, restart this broker";
+                ? "this replica continues without it"
+                : "the partition is offline until that is fixed; if it is not back a few seconds later, restart this broker";
         complain(Level.ERROR, damage.message() + "; no other replica could take over, so " + consequence, effects);
     }
 
@@ -265,8 +268,7 @@ public final class ReplicaLife {
         }
         PartitionConfiguration now = wanted.spec().configuration();
         if (now.selfBrokerEpoch() > givenUpInEpoch && now.isOwnLife() && now.isExpendable()) {
-            effects.add(new LifeEffect.Report(
-                    Level.INFO, "nobody counts on this damaged replica any more, it is made anew and refilled"));
+            effects.add(new LifeEffect.Report(Level.INFO, "recreating the damaged replica from the leader"));
             effects.add(new LifeEffect.DropCopy(place));
             leave(effects);
         }
@@ -299,11 +301,7 @@ public final class ReplicaLife {
 
     private void deleteFailed(LifeEvent.DeleteFailed failed, List<LifeEffect> effects) {
         idleFiles.computeIfPresent(failed.directory(), (same, files) -> new IdleFiles(files.id(), Condition.UNDELETED));
-        complain(
-                Level.ERROR,
-                "cannot be deleted here, and nothing be made under its name before; it is tried again: "
-                        + failed.message(),
-                effects);
+        complain(Level.ERROR, "cannot be deleted here, which blocks its name; retrying: " + failed.message(), effects);
         retryLater(effects);
     }
 

@@ -201,7 +201,7 @@ final class NioLogFile implements LogFile {
 
     private synchronized void checkFailure() throws IOException {
         if (failure != null) {
-            throw new IOException(path + ": what was written before could not be forced to the disk", failure);
+            throw new IOException(path + ": earlier writes could not be fsynced", failure);
         }
     }
 

@@ -142,7 +142,7 @@ public final class ReplicaCopy {
                 out.write(position, buffer);
                 position += count;
                 if (!pace.copied(count)) {
-                    throw new IOException("the copy of " + name + " was given up");
+                    throw new IOException("the copy of " + name + " was abandoned");
                 }
             }
             return position;

@@ -54,7 +54,7 @@ final class NamedSequences {
                     : ProducerStates.refused(
                             ErrorCode.UNKNOWN_PRODUCER,
                             batch,
-                            "nothing is known of it here, though it sent sequence " + sent.previous() + " before");
+                            "it is unknown here, though it sent sequence " + sent.previous() + " before");
         }
         long newest = lastOf(known.getLast());
         if (sent.previous() > newest) {

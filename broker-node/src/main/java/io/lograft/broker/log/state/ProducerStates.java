@@ -93,7 +93,7 @@ public final class ProducerStates {
                     : refused(
                             ErrorCode.UNKNOWN_PRODUCER,
                             batch,
-                            "nothing is known of it here; send again from the oldest unacknowledged batch");
+                            "it is unknown here; send again from the oldest unacknowledged batch");
         }
         Entry last = known.getLast();
         if (batch.producerEpoch() < last.epoch()) {

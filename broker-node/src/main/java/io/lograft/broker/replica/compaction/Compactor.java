@@ -163,7 +163,7 @@ public final class Compactor implements AutoCloseable {
             try {
                 return Optional.ofNullable(answer.get(LOOP_LOOK_MS, TimeUnit.MILLISECONDS));
             } catch (TimeoutException notYet) {
-                LOG.trace("a partition's loop takes its time");
+                LOG.trace("a partition's loop is slow to respond");
             } catch (ExecutionException failed) {
                 if (failed.getCause() instanceof IOException cause) {
                     throw cause;
@@ -240,7 +240,7 @@ public final class Compactor implements AutoCloseable {
                 result.bytesWritten());
         if (result.opaqueBatches() > 0) {
             LOG.warn(
-                    "{}: {} batches were left as they are, as their records cannot be decoded",
+                    "{}: {} batches were left unchanged, because their records cannot be decoded",
                     partition.name(),
                     result.opaqueBatches());
         }
@@ -281,10 +281,14 @@ public final class Compactor implements AutoCloseable {
         setAside.put(partition.id(), new SetAside(clock.nowMs() + pauseMs, pauseMs));
         figures.failed();
         if (failure instanceof DiskFullException) {
-            LOG.warn("{}: no room to compact it; again in {} ms: {}", partition.name(), pauseMs, failure.getMessage());
+            LOG.warn(
+                    "{}: no disk space to compact it; retrying in {} ms: {}",
+                    partition.name(),
+                    pauseMs,
+                    failure.getMessage());
             return;
         }
-        LOG.error("{}: cannot be compacted; again in {} ms: {}", partition.name(), pauseMs, failure.toString());
+        LOG.error("{}: cannot be compacted; retrying in {} ms: {}", partition.name(), pauseMs, failure.toString());
         partition.readFailed(failure);
     }
 
@@ -307,7 +311,7 @@ public final class Compactor implements AutoCloseable {
         public Figures(BrokerMetrics metrics) {
             metrics.gauge(
                     MetricNames.COMPACTION_DIRTY_RATIO,
-                    "Greatest part of a compacted partition that is dirty",
+                    "Highest dirty ratio of a compacted partition",
                     () -> dirtyRatioMax);
             metrics.gauge(
                     MetricNames.COMPACTION_LAG,
@@ -318,13 +322,12 @@ public final class Compactor implements AutoCloseable {
                     MetricNames.COMPACTION_LAST_RUN,
                     "How long the last compaction took",
                     () -> lastRunMs.get() / MS_PER_SECOND);
-            metrics.counter(MetricNames.COMPACTION_RUNS, "Compactions that came to their end", runs::get);
+            metrics.counter(MetricNames.COMPACTION_RUNS, "Compactions that completed", runs::get);
             metrics.counter(MetricNames.COMPACTION_FAILURES, "Compactions that failed", failures::get);
             metrics.counter(MetricNames.COMPACTION_BYTES_READ, "Bytes that compactions read", bytesRead::get);
             metrics.counter(MetricNames.COMPACTION_BYTES_WRITTEN, "Bytes that compactions wrote", bytesWritten::get);
-            metrics.counter(
-                    MetricNames.COMPACTION_RECORDS_READ, "Records that compactions looked at", recordsRead::get);
-            metrics.counter(MetricNames.COMPACTION_RECORDS_KEPT, "Records that compactions left", recordsKept::get);
+            metrics.counter(MetricNames.COMPACTION_RECORDS_READ, "Records that compactions read", recordsRead::get);
+            metrics.counter(MetricNames.COMPACTION_RECORDS_KEPT, "Records that compactions kept", recordsKept::get);
         }
 
         void looked(double greatestDirtyRatio, long greatestLagMs, int partitionsSetAside) {

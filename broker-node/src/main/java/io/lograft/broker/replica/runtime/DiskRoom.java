@@ -39,10 +39,12 @@ public final class DiskRoom {
                         directory,
                         directory.usableBytes(),
                         directory.totalBytes(),
-                        isShort ? "records are refused until there is room, reads go on" : "records are taken again");
+                        isShort
+                                ? "writes are refused until there is space, reads continue"
+                                : "records are accepted again");
             }
         } catch (IOException unknown) {
-            LOG.warn("{} does not say how much room it has: {}", directory, unknown.toString());
+            LOG.warn("{} does not report its free space: {}", directory, unknown.toString());
         }
     }
 

@@ -126,8 +126,7 @@ final class LogEffects {
     }
 
     private static ReplicaEvent noRoom() {
-        return new ReplicaEvent.AppendFailed(
-                ErrorCode.DISK_FULL, "the disk is full but for the reserve that keeps the broker going");
+        return new ReplicaEvent.AppendFailed(ErrorCode.DISK_FULL, "the disk is full, except for the broker's reserve");
     }
 
     /**

@@ -163,9 +163,11 @@ public final class PartitionRuntime {
             if (isStopped || retention.deletes()) {
                 requests.delete(beforeOffset, timeoutMs, answer);
             } else {
-                answer.accept(OpenRequests.refusedDeletion(
-                        ErrorCode.POLICY_VIOLATION,
-                        name + ": with cleanup.policy=compact records go only when a newer one has their key"));
+                answer.accept(
+                        OpenRequests.refusedDeletion(
+                                ErrorCode.POLICY_VIOLATION,
+                                name
+                                        + ": with cleanup.policy=compact a record is deleted only when a newer record has the same key"));
             }
         });
     }

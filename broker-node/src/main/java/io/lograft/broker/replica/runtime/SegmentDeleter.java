@@ -48,7 +48,7 @@ final class SegmentDeleter {
                 if (DiskFault.of(failed) == DiskFault.FILE) {
                     // No record depends on it; it is tried again when the log is opened.
                     LOG.warn(
-                            "{}: a segment that left the log takes room still: {}",
+                            "{}: cannot remove the files of a deleted segment: {}",
                             partition.name(),
                             DiskFault.inWords(failed));
                 } else {

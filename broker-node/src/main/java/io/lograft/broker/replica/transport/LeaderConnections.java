@@ -237,7 +237,7 @@ public final class LeaderConnections implements AutoCloseable {
             LeaderStream former = stream;
             if (former != null) {
                 former.close();
-                closed(former, "this broker has registered anew");
+                closed(former, "this broker has registered again");
             }
         }
 

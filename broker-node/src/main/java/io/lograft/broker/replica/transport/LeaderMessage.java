@@ -73,7 +73,7 @@ final class LeaderMessage {
             } catch (IOException invalid) {
                 memory.release();
                 throw Status.INTERNAL
-                        .withDescription("the leader's message is no valid protobuf message")
+                        .withDescription("the leader's message is not valid protobuf")
                         .withCause(invalid)
                         .asRuntimeException();
             }

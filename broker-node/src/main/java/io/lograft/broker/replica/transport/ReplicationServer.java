@@ -99,8 +99,8 @@ public final class ReplicationServer extends ReplicationServiceGrpc.ReplicationS
             if (!hello.getClusterId().equals(clusterId.get())) {
                 refuse(
                         ErrorCode.CLUSTER_ID_MISMATCH,
-                        "broker " + hello.getBrokerId() + " is of cluster " + hello.getClusterId() + ", this one of "
-                                + clusterId.get());
+                        "broker " + hello.getBrokerId() + " belongs to cluster " + hello.getClusterId()
+                                + ", but this broker belongs to " + clusterId.get());
                 return;
             }
             StreamKind kind = switch (hello.getKind()) {

@@ -47,7 +47,7 @@ final class StreamMessages {
         PartitionId partition = new PartitionId(WireBytes.topicId(following.getTopicId()), following.getPartition());
         if (following.getTruncateTo() < 0) {
             throw new IllegalArgumentException(
-                    "the leader of " + partition + " has it go on at offset " + following.getTruncateTo());
+                    "the leader of " + partition + " continues it at offset " + following.getTruncateTo());
         }
         replicas.accept(
                 partition,

@@ -64,8 +64,8 @@ final class AssignmentOperationsTest {
         assertThat(refusal(ReassignPartitionsRequest.newBuilder())).startsWith("0 partitions in one request");
         assertThat(refusal(request(target("orders", 0, 1), target("orders", 0, 2))))
                 .isEqualTo("partition orders-0 is named twice");
-        assertThat(refusal(request(target("orders", -1, 1)))).isEqualTo("orders--1: a partition is not negative");
-        assertThat(refusal(request(target("orders", 0, 1, -2)))).contains("a broker id is not negative");
+        assertThat(refusal(request(target("orders", -1, 1)))).isEqualTo("orders--1: a partition must not be negative");
+        assertThat(refusal(request(target("orders", 0, 1, -2)))).contains("a broker id must not be negative");
         assertThat(refusal(request(target("orders", 0, 1)).setThrottleBytesPerSecond(-1)))
                 .contains("must not be negative");
         assertThat(refusal(request(target("orders", 0, IntStream.range(0, 65).toArray()))))

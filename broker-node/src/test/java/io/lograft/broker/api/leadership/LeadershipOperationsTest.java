@@ -100,7 +100,7 @@ final class LeadershipOperationsTest {
         assertThat(brokers.get(0).getSinceMs()).isEqualTo(-1);
         assertThat(brokers.get(0).getInSyncCount()).isEqualTo(3);
         assertThat(brokers.get(2).getFenced()).isTrue();
-        assertThat(brokers.get(2).getReason()).contains("session broke or fell silent");
+        assertThat(brokers.get(2).getReason()).contains("session broke or timed out");
         assertThat(brokers.get(2).getSinceMs()).isEqualTo(2_000);
         assertThat(brokers.get(2).getLeaderCount()).isZero();
     }

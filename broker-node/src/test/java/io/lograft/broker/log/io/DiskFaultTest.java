@@ -46,7 +46,7 @@ final class DiskFaultTest {
                 is(DiskFault.FILE, new IOException("no room to start over", new DiskFullException("full", null))),
                 // What was to be written or forced, and what befalls all files.
                 is(DiskFault.DIRECTORY, new IOException("Input/output error")),
-                is(DiskFault.DIRECTORY, new IOException(PATH + ": what was written before could not be forced")),
+                is(DiskFault.DIRECTORY, new IOException(PATH + ": earlier writes could not be fsynced")),
                 is(DiskFault.DIRECTORY, new ClosedChannelException()),
                 is(DiskFault.DIRECTORY, named("Input/output error")),
                 is(DiskFault.DIRECTORY, named("Read-only file system")),

@@ -119,7 +119,7 @@ final class ReplicaCopyTest {
     @Test
     void aCopyThatIsGivenUpLeavesNothingThatLooksWhole() throws IOException {
         ReplicaCopy copy = new ReplicaCopy(new ReplicaCopy.Route(NAME, TOPIC, from, to), bytes -> false);
-        assertThatThrownBy(() -> copy.finish(false)).hasMessageContaining("given up");
+        assertThatThrownBy(() -> copy.finish(false)).hasMessageContaining("abandoned");
         assertThat(futures.list()).isEmpty();
         futures.giveAwayUnfinished();
         assertThat(new DeletedTrees(to).delete(() -> false)).isEqualTo(1);

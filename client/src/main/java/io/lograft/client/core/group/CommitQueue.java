@@ -75,7 +75,7 @@ public final class CommitQueue {
             effects.add(new Effect.Done(id, null));
         } else if (waiting.size() >= WAITING_MAX) {
             effects.add(new Effect.Done(
-                    id, new Failure(ErrorCode.BUSY, WAITING_MAX + " commits wait for the coordinator already")));
+                    id, new Failure(ErrorCode.BUSY, WAITING_MAX + " commits are already waiting for the coordinator")));
         } else {
             waiting.add(new Commit(id, Map.copyOf(points), deadlineMs, null));
             tick(nowMs, effects);

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 final class GroupCommits {
     private static final long ATTEMPT_MS_MAX = 5_000;
     private static final Failure ASSIGNED_ANEW = new Failure(
-            ErrorCode.ILLEGAL_GENERATION, "a partition was given up and assigned again before its commit got through");
+            ErrorCode.ILLEGAL_GENERATION, "a partition was revoked and reassigned before its commit completed");
 
     private final MemberPort port;
     private final Supplier<MemberPort.Committer> committer;

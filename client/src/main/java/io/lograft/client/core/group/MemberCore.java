@@ -144,7 +144,7 @@ public final class MemberCore {
     private Failure notAMember() {
         return new Failure(
                 ErrorCode.UNKNOWN_MEMBER,
-                "this consumer is no member of group '" + settings.groupId()
+                "this consumer is not a member of group '" + settings.groupId()
                         + "' now, so others may read its partitions");
     }
 

@@ -37,7 +37,7 @@ public final class NamedStops {
         return new Failure(
                 cause.code(),
                 cause.message() + "; all records of " + place + " from sequence " + sequence
-                        + " on are given up here: send them again with another producer or stream");
+                        + " on have failed: send them again with another producer or stream");
     }
 
     /** Why nothing is written to the topic; null if that is not so. */

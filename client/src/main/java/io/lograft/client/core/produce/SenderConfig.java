@@ -38,7 +38,7 @@ public record SenderConfig(
             throw new IllegalArgumentException("times of a sender must be positive");
         }
         if (namedId != NO_NAME && (isIdempotent || !isAnswered)) {
-            throw new IllegalArgumentException("a named producer brings its own sequences and needs answers");
+            throw new IllegalArgumentException("a named producer sets its own sequences and needs acknowledgements");
         }
     }
 
