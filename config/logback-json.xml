@@ -1,4 +1,4 @@
-<!-- The log of a broker in files that are rotated, a JSON document a line:
+<!-- Writes a broker's log to rotated files, with one JSON document on each line:
        LOGRAFT_JAVA_OPTS="-Dlogback.configurationFile=config/logback-json.xml -Dlograft.logs=/var/log/lograft"
      Without such a file a broker writes plain lines to its standard output. -->
 <configuration>

@@ -31,13 +31,13 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the disk of {{ $labels.directory }} at {{ $labels.instance }} are free"
+          summary: "{{ $value | humanizePercentage }} of the disk of {{ $labels.directory }} at {{ $labels.instance }} is free"
       - alert: LograftUnderReplicated
         expr: max by (job) (lograft_under_replicated_partitions) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} partitions lack a replica"
+          summary: "{{ $value }} partitions are under-replicated"
       - alert: LograftUncleanLeader
         expr: max by (job) (lograft_unclean_partitions) > 0
         labels: {severity: warning}
@@ -48,7 +48,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "the metadata of {{ $value }} voters stand still"
+          summary: "{{ $value }} voters of the metadata quorum are stalled or do not answer"
       - alert: LograftVoterMissing
         expr: max by (job) (lograft_missing_voters) > 0
         for: 5m
@@ -88,7 +88,7 @@ groups:
         expr: lograft_full_log_directories > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has no room in {{ $value }} of its log directories"
+          summary: "{{ $labels.instance }} has a full disk under {{ $value }} of its log directories"
       - alert: LograftGroupBehind
         expr: max by (job, group, topic) (lograft_group_lag_seconds) > 600
         for: 10m

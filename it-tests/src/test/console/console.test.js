@@ -74,11 +74,11 @@ test("records by key, text, header and time", async () => {
 test("a long search goes on in steps, and finds each record once", async () => {
   await search({ Text: "order" });
   do {
-    const more = await page.getByRole("button", { name: "Go on" }).elementHandle();
+    const more = await page.getByRole("button", { name: "Load more" }).elementHandle();
     await more.click();
     await more.waitForElementState("hidden");
     await sees("Searched");
-  } while (await page.getByRole("button", { name: "Go on" }).isVisible());
+  } while (await page.getByRole("button", { name: "Load more" }).isVisible());
   await sees("300 read, 300 shown");
   assert.equal(new Set(await column(4)).size, 300);
 });

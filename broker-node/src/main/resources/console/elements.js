@@ -122,5 +122,5 @@ export function settings(all) {
 export function silence(brokers) {
   return brokers.length === 0
     ? ""
-    : trouble(`Sizes and rates lack broker ${brokers.join(", ")}, which did not answer.`);
+    : trouble(`Sizes and rates do not include broker ${brokers.join(", ")}, which did not answer.`);
 }

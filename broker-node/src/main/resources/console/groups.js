@@ -11,7 +11,7 @@ const TARGETS = {
   latest: "the end",
   time: "a time",
   offset: "an offset",
-  shift: "a number of records on or back",
+  shift: "a number of records forward or back",
 };
 
 /** @type {Page} */

@@ -93,7 +93,7 @@ class Scan {
       this.#rows = [...answer.records, ...this.#rows].slice(0, ROWS_MAX);
       this.#results.replaceChildren(recordTable(this.#rows));
     }
-    const more = button(`Go on: ${count(answer.recordsLeft)} records are left`, async () => {
+    const more = button(`Load more (${count(answer.recordsLeft)} records left)`, async () => {
       more.disabled = true;
       await this.step();
       more.disabled = false;

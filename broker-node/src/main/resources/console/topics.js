@@ -5,7 +5,7 @@ import { live } from "./requests.js";
 
 /** @import { Page } from "./requests.js" */
 
-const ORDERS = { "": "name", size: "size", written: "bytes written", read: "bytes read", trouble: "trouble first" };
+const ORDERS = { "": "name", size: "size", written: "bytes written", read: "bytes read", trouble: "problems first" };
 
 /** @type {Page} */
 export const topics = (params, left) => [
@@ -26,7 +26,7 @@ export const topics = (params, left) => [
         "#Read/s": (one) => bytes(one.load.fetchedBytesRate),
         Browse: (one) => link("Records", "records", { topic: one.name }),
       },
-      params.filter ? "No topic has that in its name." : "No topics yet. Make one: lograft topic create orders",
+      params.filter ? "No topic matches the filter." : "No topics yet. Create one: lograft topic create orders",
     ),
     pager(answer, "topics", params),
   ]),
