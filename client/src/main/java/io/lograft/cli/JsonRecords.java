@@ -45,7 +45,7 @@ final class JsonRecords {
         try (JsonReader reader = new JsonReader(new StringReader(text(line)))) {
             Fields fields = new Fields(reader);
             if (reader.peek() != JsonToken.END_DOCUMENT) {
-                throw new IllegalArgumentException("there is something behind the record");
+                throw new IllegalArgumentException("there is extra text after the record");
             }
             fields.checkValue("it");
             ProducerRecord record = ProducerRecord.of(topic, fields.key, fields.value);
@@ -57,7 +57,7 @@ final class JsonRecords {
                     .forEach(ignored::add);
             return fields.timestampMs == ProducerRecord.NOW ? record : record.withTimestamp(fields.timestampMs);
         } catch (IOException | IllegalStateException e) {
-            throw new IllegalArgumentException("it is no record as 'consume --output json' prints it", e);
+            throw new IllegalArgumentException("it is not a record in the format of 'consume --output json'", e);
         }
     }
 

@@ -83,7 +83,7 @@ class DiskFullTest {
             Producer second = cluster.producer(options);
             Eventually.holds(
                     Duration.ofSeconds(60),
-                    "writing goes on by itself",
+                    "writing continues by itself",
                     () -> second.send(record(-1)).join().offset() > 0);
         }
         one.stop(one.ids());
