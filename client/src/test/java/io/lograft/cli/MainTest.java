@@ -75,7 +75,7 @@ class MainTest {
                         + " number",
                 "topic create t -p 3000000000     | Invalid value for option '--partitions': '3000000000' is out of"
                         + " range",
-                "topic list -o xml                | Invalid value for option '--output': 'xml' is none of table, json",
+                "topic list -o xml                | Invalid value for option '--output': 'xml' is not one of table, json",
                 "produce t --acks 2               | Invalid value for option '--acks': '2' is not one of all, leader,"
                         + " none",
                 "produce t --delivery-timeout 0   | --delivery-timeout must be at least 1 second, not 0",

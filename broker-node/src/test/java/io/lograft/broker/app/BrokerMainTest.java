@@ -70,7 +70,7 @@ class BrokerMainTest {
         "start -o xml, --output xml is neither table nor json",
         "stop --daemon, --daemon is only for start",
         "start -daemon, did you mean --daemon?",
-        "start server.properties, named by -c server.properties",
+        "start server.properties, configuration file with -c server.properties",
         "start --override a=b, --set KEY=VALUE",
         "stop 3, lograft broker drain 3",
     })
