@@ -324,7 +324,7 @@ final class ControllerCalls {
                 .setCommand(bytes)
                 .build();
         if (!loop.tryExecute(() -> new Submission(request, outcome, allowedMs).begin())) {
-            outcome.complete(CommandReply.refused(ErrorCode.BUSY, "the metadata loop takes no more work now"));
+            outcome.complete(CommandReply.refused(ErrorCode.BUSY, "the metadata loop is overloaded"));
         }
         return outcome;
     }

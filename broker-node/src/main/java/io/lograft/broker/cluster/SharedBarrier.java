@@ -37,8 +37,7 @@ final class SharedBarrier {
             return joined;
         }
         if (!loop.tryExecute(this::beginNext) && next.compareAndSet(fresh, null)) {
-            fresh.completeExceptionally(
-                    GrpcErrors.exception(ErrorCode.BUSY, "the metadata loop takes no more work now"));
+            fresh.completeExceptionally(GrpcErrors.exception(ErrorCode.BUSY, "the metadata loop is overloaded"));
         }
         return fresh;
     }

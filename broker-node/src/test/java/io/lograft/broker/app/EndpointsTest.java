@@ -117,7 +117,7 @@ class EndpointsTest {
                     .isEqualTo("listener grpc://" + port
                             + " cannot be opened: its port is in use by another program; set listeners");
             assertThat(refusal(new NetworkConfig(anyPort, anyPort, port, anyPort)))
-                    .startsWith("listener http://" + port + " cannot be opened: its port is taken");
+                    .startsWith("listener http://" + port + " cannot be opened: its port is in use");
         }
     }
 

@@ -166,7 +166,7 @@ final class TopicChange {
         if (topic.get().internal()) {
             return Optional.of(Decision.refused(
                     ErrorCode.INVALID_REQUEST,
-                    "'" + command.name() + "' belongs to the brokers; groups would move to other partitions"));
+                    "'" + command.name() + "' is an internal topic; groups would move to other partitions"));
         }
         int present = topic.get().partitions().size();
         if (command.partitionCount() < present || command.partitionCount() > TopicRules.PARTITIONS_MAX) {
