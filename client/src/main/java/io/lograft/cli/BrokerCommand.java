@@ -136,7 +136,7 @@ public final class BrokerCommand extends NounCommand {
     /** New brokers get replicas of new topics only; an operator who adds one wants to know how it gets others. */
     static void noteEmptyBrokers(CliContext context, ClusterDescription cluster) {
         List<Integer> live = cluster.brokers().stream()
-                .filter(broker -> !broker.isFenced() && !broker.isDraining())
+                .filter(broker -> !broker.isFenced() && !broker.isDraining() && !broker.isControllerOnly())
                 .map(ClusterDescription.Broker::id)
                 .toList();
         List<Integer> empty = cluster.brokers().stream()

@@ -141,7 +141,8 @@ final class AdminReplies {
                 broker.getDraining(),
                 broker.getOfflineDirectories(),
                 broker.getFullDirectories(),
-                broker.getRack());
+                broker.getRack(),
+                broker.getControllerOnly());
     }
 
     static LeaderElection election(ElectionResult result) {

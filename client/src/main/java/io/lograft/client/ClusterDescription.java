@@ -141,6 +141,7 @@ public record ClusterDescription(
      * @param offlineDirectories log directories that it cannot use now
      * @param fullDirectories log directories that take no records, as their disks are full
      * @param rack its {@code broker.rack}, empty for none
+     * @param isControllerOnly it has {@code process.roles=controller}, and gets no replicas
      */
     public record Broker(
             int id,
@@ -155,7 +156,40 @@ public record ClusterDescription(
             boolean isDraining,
             int offlineDirectories,
             int fullDirectories,
-            String rack) {
+            String rack,
+            boolean isControllerOnly) {
+
+        /** For a broker that may hold replicas. */
+        public Broker(
+                int id,
+                String host,
+                int port,
+                boolean isFenced,
+                long epoch,
+                boolean isVoter,
+                boolean isController,
+                int replicaCount,
+                int leaderCount,
+                boolean isDraining,
+                int offlineDirectories,
+                int fullDirectories,
+                String rack) {
+            this(
+                    id,
+                    host,
+                    port,
+                    isFenced,
+                    epoch,
+                    isVoter,
+                    isController,
+                    replicaCount,
+                    leaderCount,
+                    isDraining,
+                    offlineDirectories,
+                    fullDirectories,
+                    rack,
+                    false);
+        }
 
         /** Without a rack. */
         public Broker(

@@ -164,7 +164,8 @@ public final class GrpcErrors {
                     ILLEGAL_GENERATION,
                     UNKNOWN_MEMBER,
                     FENCED_INSTANCE_ID,
-                    GROUP_NOT_EMPTY -> Code.FAILED_PRECONDITION;
+                    GROUP_NOT_EMPTY,
+                    TOPIC_DELETION_DISABLED -> Code.FAILED_PRECONDITION;
         };
     }
 

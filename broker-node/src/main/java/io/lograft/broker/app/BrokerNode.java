@@ -95,13 +95,16 @@ public final class BrokerNode implements AutoCloseable {
         try {
             node.endpoints.start(node.insight::scrape, node.console);
             node.security.start(node.metrics);
-            node.insight.start(node.metadataLoop);
+            SettingsAnnouncer announcer = new SettingsAnnouncer(node.config, node.serviceParts.session());
+            node.insight.start(node.metadataLoop, announcer);
             VoterPorts.checkRaftListener(node.config);
             node.kafka.start(node.serviceParts, node.sharedServices, node.security, node.fetchLoops, node.metrics);
             VoterPorts.warnOfStaleVoters(node.config, node.grpcPort());
-            node.controller.start();
-            node.member.start();
-            node.compactor.start();
+            node.controller.start(node.config.metadata().bootstrap());
+            node.member.start(announcer.roleKnown());
+            if (node.config.storage().upkeep().cleaner().isEnabled()) {
+                node.compactor.start();
+            }
 
             node.kafka.keepAnnounced(node.metadataLoop, new PeerCalls(node.member.peers()::channelTo));
             node.metadataLoop.scheduleEvery(HEALTH_MS, node.endpoints::tellHealth);

@@ -49,6 +49,7 @@ final class BrokerStartup implements ImageListener {
     private final LeaderConnections leaders;
     private final BrokerReadiness readiness;
 
+    private CompletableFuture<Void> mayJoin;
     private long brokerEpoch = -1;
     private long letInEpoch = -1;
 
@@ -71,8 +72,10 @@ final class BrokerStartup implements ImageListener {
      * Starts the recovery of the logs, and the session. Any thread.
      *
      * @param logConfig of logs whose topic is not known yet
+     * @param mayJoin the broker asks to be let in only when this is complete
      */
-    void begin(LogConfig logConfig) {
+    void begin(LogConfig logConfig, CompletableFuture<Void> mayJoin) {
+        this.mayJoin = mayJoin;
         // First, so that being let in is recorded before a replica runs and can join an in-sync set.
         session.addListener(this);
         session.addListener(feed);
@@ -105,7 +108,7 @@ final class BrokerStartup implements ImageListener {
             return;
         }
         brokerEpoch = epoch;
-        CompletableFuture<Void> current = session.whenCaughtUp(epoch);
+        CompletableFuture<Void> current = session.whenCaughtUp(epoch).thenCompose(caughtUp -> mayJoin);
         if (letInEpoch >= 0) {
             current.thenRun(() -> whileCurrent(epoch, () -> askToBeLetInAgain(epoch)));
         } else {

@@ -169,7 +169,12 @@ public final class ClusterMember {
 
     /** Recovers the logs, registers, and asks to be let in. */
     public void start() {
-        startup.begin(settings.defaults().log());
+        start(CompletableFuture.completedFuture(null));
+    }
+
+    /** The same for a broker that asks to be let in only when {@code mayJoin} is complete. */
+    void start(CompletableFuture<Void> mayJoin) {
+        startup.begin(settings.defaults().log(), mayJoin);
         loop.scheduleEvery(settings.upkeep().checkpointMs(), hosts::checkpoint);
     }
 

@@ -17,7 +17,9 @@ import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.proto.v1.BrokerEndpoint;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -85,7 +87,7 @@ final class KafkaEndpoints implements AutoCloseable {
                         parts.directories(),
                         new KafkaService.Topics(
                                 new TopicChanges(
-                                        session::submit,
+                                        parts.topicCommands(),
                                         config.topics(),
                                         () -> session.image().metadataVersion()),
                                 session::submit,
@@ -126,7 +128,26 @@ final class KafkaEndpoints implements AutoCloseable {
         if (broker.id().equals(config.brokerId())) {
             return addresses;
         }
-        return broker.kafkaAddresses().isEmpty() ? probed.of(broker.ref()) : broker.kafkaAddresses();
+        String names = session.image()
+                .settings(SettingsOwner.broker(broker.id()))
+                .getOrDefault(SettingTable.LISTENER_NAMES.key(), "");
+        return inOrderOf(
+                config.network().kafka().names(),
+                List.of(names.split(",")),
+                broker.kafkaAddresses().isEmpty() ? probed.of(broker.ref()) : broker.kafkaAddresses());
+    }
+
+    /** Another broker's addresses in the order of this broker's listeners. One without a namesake matches by its place. */
+    static List<BrokerAddress> inOrderOf(List<String> ownNames, List<String> names, List<BrokerAddress> addresses) {
+        if (ownNames.isEmpty() || names.size() != addresses.size() || addresses.isEmpty()) {
+            return addresses;
+        }
+        List<BrokerAddress> ordered = new ArrayList<>();
+        for (String own : ownNames) {
+            int place = names.contains(own) ? names.indexOf(own) : ordered.size();
+            ordered.add(addresses.get(place < addresses.size() ? place : 0));
+        }
+        return ordered;
     }
 
     /** For the answer to a probe. */

@@ -78,12 +78,11 @@ final class NodeInsight implements AutoCloseable {
     }
 
     /** To be called before the session starts. */
-    void start(EventLoop metadata) {
+    void start(EventLoop metadata, SettingsAnnouncer announcer) {
         BrokerSession session = parts.session();
-        RackAnnouncer rack = new RackAnnouncer(parts.config(), session);
         session.addListener((before, now, records) -> {
             journal.changed(before, now, records, clock.wallMs());
-            rack.announce();
+            announcer.announce();
             Map<String, SettingValue> own = settings.ofBroker(now);
             LogSettings.OF_PROCESS.use(
                     own.get(SettingTable.LOGGING_LEVEL.key()).text(),
@@ -93,7 +92,7 @@ final class NodeInsight implements AutoCloseable {
             journal.look(session.image(), session.controller(), clock.wallMs());
             journal.lookAtVoters(voterShortage(), clock.wallMs());
             traffic.sample(session.image(), clock.nowMs());
-            rack.announce();
+            announcer.announce();
         });
     }
 

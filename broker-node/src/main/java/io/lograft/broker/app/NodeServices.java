@@ -28,6 +28,8 @@ import io.lograft.broker.group.runtime.CoordinatorRuntime;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.transport.ReplicationServer;
+import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.service.DeletionGuard;
 import io.lograft.broker.service.DirectoryOperations;
 import io.lograft.broker.service.LeadershipBarrier;
 import io.lograft.broker.service.ReadBuffers;
@@ -50,6 +52,15 @@ final class NodeServices {
             DirectoryOperations directories) {
         ImageFacts facts() {
             return clients.facts();
+        }
+
+        /** The way to the controller for clients' changes of topics. */
+        CommandSubmitter topicCommands() {
+            return new DeletionGuard(
+                    session::submit,
+                    session::image,
+                    config.brokerId(),
+                    config.operations().deletesTopics());
         }
 
         PeerChannels peers() {
@@ -106,7 +117,7 @@ final class NodeServices {
                         state, watches, offsets, new LogStates(state.self(), offsets, parts.peers()::channelTo)),
                 new AdminServiceApi(
                         state,
-                        session::submit,
+                        parts.topicCommands(),
                         parts.config().topics(),
                         new QuorumAdmin(
                                 shared.quorum(),

@@ -14,6 +14,7 @@ import io.lograft.metadata.ratis.QuorumConfig;
 import io.lograft.metadata.ratis.QuorumDirectory;
 import io.lograft.metadata.ratis.QuorumFormation;
 import io.lograft.metadata.ratis.Voter;
+import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,11 +47,13 @@ import org.slf4j.LoggerFactory;
 public final class ControllerNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerNode.class);
     private static final long REMOVAL_NEWS_MS = 10_000;
+    private static final Duration SEARCH_PAUSE = Duration.ofSeconds(1);
     private static final Duration CLOSE_MAX = Duration.ofSeconds(10);
 
     private final BrokerId self;
     private final QuorumConfig config;
     private final GrpcTransport transport;
+    private final BrokerFacts facts;
     private final EventLoop loop;
     private final Workers starter;
     private final Consumer<Throwable> fatal;
@@ -61,6 +65,9 @@ public final class ControllerNode implements AutoCloseable {
     private volatile MetadataQuorum quorum;
     private volatile String note = "";
     private volatile VoterSet heard = VoterSet.UNKNOWN;
+    /** The voters by a search. The session asks this broker for voters, too, and so learns them. */
+    private volatile VoterSet found = VoterSet.UNKNOWN;
+
     private volatile boolean isStalled;
     /** Null where this broker does not vote, or did not when it started. */
     private volatile VoterStart voterStart;
@@ -88,6 +95,7 @@ public final class ControllerNode implements AutoCloseable {
         this.self = config.self().broker();
         this.config = config;
         this.transport = transport;
+        this.facts = facts;
         this.fatal = fatal;
         this.loop = new EventLoop("controller", io.lograft.broker.concurrent.Clock.SYSTEM, 10_000, fatal);
         this.starter = new Workers("quorum-start", 1, fatal);
@@ -139,7 +147,7 @@ public final class ControllerNode implements AutoCloseable {
         @Override
         public VoterSet voters() {
             MetadataQuorum running = quorum;
-            VoterSet own = running == null ? VoterSet.UNKNOWN : running.voters();
+            VoterSet own = running == null ? found : running.voters();
             VoterSet heard = broker.knownVoters();
             return own.index() >= heard.index() ? own : heard;
         }
@@ -230,6 +238,18 @@ public final class ControllerNode implements AutoCloseable {
 
     /** On a voter: opens its directory now; forms or joins the quorum in the background. */
     public void start() throws IOException {
+        start(List.of());
+    }
+
+    /** The same for a broker that first looks for a running cluster at these places, unless it has metadata. */
+    public void start(List<VoterAddress> bootstrap) throws IOException {
+        startVoter(bootstrap);
+        if (!config.isNamed() && voterStart == null && !bootstrap.isEmpty()) {
+            starter.execute(() -> findsCluster(bootstrap));
+        }
+    }
+
+    private void startVoter(List<VoterAddress> bootstrap) throws IOException {
         if (config.isNamed()) {
             directory = QuorumDirectory.open(config.dir(), self);
         } else if (QuorumDirectory.isPresent(config.dir())) {
@@ -249,7 +269,14 @@ public final class ControllerNode implements AutoCloseable {
             stayOutside(wasRemoved());
         } else if (config.isNamed() || directory.formation().isPresent()) {
             voterStart = new VoterStart(self, directory.formation().isEmpty());
-            starter.execute(this::startQuorum);
+            starter.execute(() -> {
+                if (directory.formation().isPresent() || bootstrap.isEmpty() || !findsCluster(bootstrap)) {
+                    startQuorum();
+                } else if (!isClosed) {
+                    stayOutside("its metadata directory is new, and its cluster runs already. "
+                            + QuorumFormation.replacement(self));
+                }
+            });
         }
     }
 
@@ -263,6 +290,42 @@ public final class ControllerNode implements AutoCloseable {
         missing = "";
         voterStart = null;
         LOG.warn("broker {} does not vote in the metadata quorum: {}", self, reason);
+    }
+
+    /** False if this broker is to found the cluster. True once the cluster is found, or this broker stops. */
+    private boolean findsCluster(List<VoterAddress> bootstrap) {
+        ClusterSearch search = new ClusterSearch(config.self(), bootstrap, new ClusterSearch.OverNetwork(transport));
+        // A broker whose logs belong to a cluster would be refused by any that it founded.
+        boolean mayFound = config.isNamed() && facts.identity().getClusterId().isEmpty();
+        while (!isClosed && heard.voters().isEmpty()) {
+            ClusterSearch.Finding finding = search.look();
+            if (finding instanceof ClusterSearch.Finding.Found cluster) {
+                found = cluster.voters();
+                break;
+            }
+            if (mayFound && finding instanceof ClusterSearch.Finding.None) {
+                LOG.warn(
+                        "no cluster runs at the addresses of metadata.bootstrap.servers, so broker {} founds a new one",
+                        self);
+                return false;
+            }
+            if (config.isNamed()) {
+                waitsFor(finding);
+            }
+            LockSupport.parkNanos(SEARCH_PAUSE.toNanos());
+        }
+        return true;
+    }
+
+    private void waitsFor(ClusterSearch.Finding finding) {
+        String reason = finding instanceof ClusterSearch.Finding.Unsure silent
+                ? "a cluster may run at " + silent.addresses() + "; waiting for an answer, so as not to found a second"
+                        + " one. If a broker there has its own gRPC port, write its address as HOST:PORT/GRPC_PORT"
+                : "the logs belong to a cluster, but the metadata directory is new; waiting for its other brokers";
+        if (!reason.equals(missing)) {
+            LOG.warn("{}", reason);
+            missing = reason;
+        }
     }
 
     private void startQuorum() {

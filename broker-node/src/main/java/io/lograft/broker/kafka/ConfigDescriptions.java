@@ -4,7 +4,6 @@ import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.service.SettingSources.Layered;
 import io.lograft.broker.service.SettingSources.Source;
 import io.lograft.metadata.image.TopicImage;
-import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingType;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -95,7 +94,7 @@ final class ConfigDescriptions implements RequestHandler {
         for (Layered layered :
                 name.isEmpty() ? sources.allBrokersLayers(cluster.image()) : sources.brokerLayers(cluster.image())) {
             DescribeConfigsResourceResult config =
-                    config(layered).setReadOnly(layered.setting().change() == Setting.Change.AT_START);
+                    config(layered).setReadOnly(!layered.setting().changesAtRunTime());
             result.configs().add(config);
             String kafkaKey = layered.setting().keys().kafka();
             if (!kafkaKey.isEmpty()) {

@@ -12,4 +12,9 @@ public interface CommandSubmitter {
      * exceptionally: a command that the controller did not carry out is a refusal in the reply.
      */
     CompletableFuture<CommandReply> submit(MetadataCommand command);
+
+    /** The way for commands that go through another submitter instead. A submitter that checks them goes on doing so. */
+    default CommandSubmitter redirectedTo(CommandSubmitter other) {
+        return other;
+    }
 }

@@ -3,10 +3,12 @@ package io.lograft.broker.service;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.ErrorCode;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -23,18 +25,25 @@ public final class RuntimeChanges {
     /** Settings that are removed, or have an empty value, go back to the default. */
     public CompletableFuture<CommandReply> alter(
             SettingsOwner owner, Map<String, String> set, Collection<String> removed, boolean validateOnly) {
-        if (set.containsKey(SettingTable.RACK.key())) {
-            return CompletableFuture.completedFuture(CommandReply.refused(
-                    ErrorCode.INVALID_CONFIG, SettingTable.RACK.key() + " is set in each broker's file"));
+        Optional<String> announced =
+                set.keySet().stream().filter(RuntimeChanges::isAnnounced).findFirst();
+        if (announced.isPresent()) {
+            return CompletableFuture.completedFuture(
+                    CommandReply.refused(ErrorCode.INVALID_CONFIG, announced.get() + " is set in each broker's file"));
         }
         return TopicChanges.checkSizes("'" + owner.name() + "'", set, removed)
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> {
                     SettingChange change = SettingChange.of(owner, set, removed);
-                    // Kafka's older call replaces all settings of a broker, and would take the rack away.
-                    change.removed().remove(SettingTable.RACK.key());
+                    // Kafka's older call replaces all settings of a broker, and would remove those that it announced.
+                    change.removed().removeIf(RuntimeChanges::isAnnounced);
                     return controller.submit(
                             new MetadataCommand.AlterSettings(owner, change.set(), change.removed(), validateOnly));
                 });
+    }
+
+    private static boolean isAnnounced(String key) {
+        Setting<?> setting = SettingTable.ofBrokers().get(key);
+        return setting != null && setting.isAnnounced();
     }
 }

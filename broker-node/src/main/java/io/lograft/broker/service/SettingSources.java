@@ -130,7 +130,7 @@ public record SettingSources(BrokerId self, Map<String, SettingValue> configured
 
     /** The values that were set while brokers run. Of any other setting the metadata have only a copy. */
     private List<Layer> running(ClusterImage image, Setting<?> setting) {
-        if (setting.change() == Setting.Change.AT_START) {
+        if (!setting.changesAtRunTime()) {
             return List.of();
         }
         Map<String, String> own = image.settings(SettingsOwner.broker(self));

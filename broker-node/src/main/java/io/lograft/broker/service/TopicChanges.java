@@ -51,7 +51,7 @@ public final class TopicChanges {
 
     /** The same changes as parts of one request: their replies come after the batch has ended. */
     public TopicChanges in(CommandBatch batch) {
-        return new TopicChanges(batch, defaults, metadataVersion);
+        return new TopicChanges(controller.redirectedTo(batch), defaults, metadataVersion);
     }
 
     /** {@code partitionCount} and {@code replicationFactor}: 0 for the default. */

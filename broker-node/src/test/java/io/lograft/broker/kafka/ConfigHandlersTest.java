@@ -2,13 +2,20 @@ package io.lograft.broker.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.produce.ProduceRules;
+import io.lograft.broker.service.DeletionGuard;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigDef;
@@ -196,6 +203,31 @@ final class ConfigHandlersTest {
         assertThat(response.topics().find("new").configs())
                 .extracting(config -> config.name() + "=" + config.value() + " of " + config.configSource())
                 .contains("segment.ms=3600000 of 1", "retention.ms=1000 of 4", "cleanup.policy=delete of 5");
+    }
+
+    @Test
+    void oneBrokerCanForbidTheDeletionOfTopics() {
+        FuzzedMetadata metadata = broker.metadata();
+        MetadataCommand delete = new MetadataCommand.DeleteTopic("orders", Optional.empty());
+        assertThat(new DeletionGuard(metadata::submit, metadata::image, new BrokerId(2), false)
+                        .redirectedTo(metadata::submit)
+                        .submit(delete)
+                        .join()
+                        .error())
+                .isEqualTo(ErrorCode.TOPIC_DELETION_DISABLED);
+        metadata.submit(new MetadataCommand.AlterSettings(
+                SettingsOwner.broker(new BrokerId(1)),
+                new TreeMap<>(Map.of("delete.topic.enable", "false")),
+                new TreeSet<>(),
+                false));
+        assertThat(alter(BROKER, "1", DELETE, "delete.topic.enable", null)).isEqualTo(Errors.NONE);
+        assertThat(alter(BROKER, "1", SET, "delete.topic.enable", "true")).isEqualTo(Errors.INVALID_CONFIG);
+        assertThat(new DeletionGuard(metadata::submit, metadata::image, new BrokerId(2), true)
+                        .submit(delete)
+                        .join()
+                        .message())
+                .contains("broker 1 has delete.topic.enable=false");
+        assertThat(metadata.image().topic("orders")).isPresent();
     }
 
     private Map<String, DescribeConfigsResourceResult> describe(byte type, String name) {

@@ -111,7 +111,10 @@ public final class DecommissionCommand extends ReassignVerb {
         leaving(cluster);
         SortedSet<Integer> takers = new TreeSet<>();
         cluster.brokers().stream()
-                .filter(broker -> !broker.isFenced() && !broker.isDraining() && broker.id() != brokerId)
+                .filter(broker -> !broker.isFenced()
+                        && !broker.isDraining()
+                        && !broker.isControllerOnly()
+                        && broker.id() != brokerId)
                 .forEach(broker -> takers.add(broker.id()));
         Map<Integer, String> racks = cluster.brokers().stream()
                 .collect(Collectors.toMap(ClusterDescription.Broker::id, ClusterDescription.Broker::rack));

@@ -136,7 +136,7 @@ public final class RebalanceCommand extends ReassignVerb {
     private static SortedMap<Integer, String> racks(ClusterDescription cluster) {
         SortedMap<Integer, String> racks = new TreeMap<>();
         cluster.brokers().stream()
-                .filter(broker -> !broker.isFenced() && !broker.isDraining())
+                .filter(broker -> !broker.isFenced() && !broker.isDraining() && !broker.isControllerOnly())
                 .forEach(broker -> racks.put(broker.id(), broker.rack()));
         return racks;
     }

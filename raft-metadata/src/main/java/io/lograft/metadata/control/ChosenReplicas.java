@@ -42,6 +42,11 @@ final class ChosenReplicas {
                 if (broker.isEmpty()) {
                     return refused(ErrorCode.UNKNOWN_BROKER, "no broker has registered as " + id);
                 }
+                if (image.isControllerOnly(id)) {
+                    return refused(
+                            ErrorCode.INELIGIBLE_REPLICA,
+                            "broker " + id + " has process.roles=controller, and holds no replicas");
+                }
                 if (!broker.get().isAvailable()) {
                     return refused(
                             ErrorCode.INELIGIBLE_REPLICA,

@@ -32,8 +32,8 @@ public final class MissingReplicas {
      * low.
      */
     static TopicGrowth of(ClusterImage image, MetadataCommand.CreateTopic command, int replicaCount) {
-        int usual =
-                Math.min(command.defaults().replicationFactor(), image.brokers().size());
+        int usual = Math.min(
+                command.defaults().replicationFactor(), image.replicaBrokers().size());
         boolean isShort = command.replicationFactor() == 0 && replicaCount < usual;
         return isShort && image.metadataVersion() >= MetadataVersion.TOPIC_GROWTH
                 ? TopicGrowth.NONE.withWantedReplicas(usual)
@@ -94,7 +94,7 @@ public final class MissingReplicas {
     }
 
     private static Optional<PartitionTarget> target(ClusterImage image, TopicImage topic, PartitionImage partition) {
-        List<BrokerId> free = new ArrayList<>(image.brokers().values().stream()
+        List<BrokerId> free = new ArrayList<>(image.replicaBrokers().stream()
                 .filter(broker -> broker.isAvailableForMore() && !partition.isReplica(broker.id()))
                 .map(BrokerImage::id)
                 .toList());

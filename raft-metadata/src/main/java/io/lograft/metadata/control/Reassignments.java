@@ -104,6 +104,11 @@ final class Reassignments {
                 return Optional.of(
                         CommandReply.refused(ErrorCode.UNKNOWN_BROKER, name + ": no broker has registered as " + id));
             }
+            if (!partition.isReplica(id) && image.isControllerOnly(id)) {
+                return Optional.of(CommandReply.refused(
+                        ErrorCode.INELIGIBLE_REPLICA,
+                        name + ": broker " + id + " has process.roles=controller, and holds no replicas"));
+            }
             if (!partition.isReplica(id) && !broker.isAvailableForMore()) {
                 String why = broker.fenced()
                         ? " is fenced"

@@ -101,8 +101,10 @@ public final class RuntimeSettings {
     }
 
     private static Optional<CommandReply> check(SettingsOwner.Kind kind, String key, String value, int version) {
-        boolean isRack = kind == SettingsOwner.Kind.BROKER && key.equals(SettingTable.RACK.key());
-        Setting<?> setting = isRack ? SettingTable.RACK : changeable(kind).get(key);
+        Setting<?> setting = Optional.<Setting<?>>ofNullable(
+                        SettingTable.ofBrokers().get(key))
+                .filter(announced -> kind == SettingsOwner.Kind.BROKER && announced.isAnnounced())
+                .orElseGet(() -> changeable(kind).get(key));
         if (setting == null) {
             return Optional.of(CommandReply.refused(ErrorCode.INVALID_CONFIG, unknown(kind, key)));
         }
@@ -111,7 +113,8 @@ public final class RuntimeSettings {
             case ALL_BROKERS -> setting.change() == Setting.Change.AT_RUN_TIME_WITH_KAFKA_PARITY;
             case BROKER ->
                 setting.change() == Setting.Change.AT_RUN_TIME_WITH_KAFKA_PARITY
-                        || !setting.topicKey().isEmpty();
+                        || !setting.topicKey().isEmpty()
+                        || setting.isNewInMetadata();
         };
         return TopicRules.checkValue(key, setting, value, version)
                 .or(() -> TopicRules.checkVersion("this change of " + key, isNew, version));
@@ -122,7 +125,7 @@ public final class RuntimeSettings {
             return SettingTable.ofGroups();
         }
         NavigableMap<String, Setting<?>> changeable = new TreeMap<>(SettingTable.ofBrokers());
-        changeable.values().removeIf(setting -> setting.change() == Setting.Change.AT_START);
+        changeable.values().removeIf(setting -> !setting.changesAtRunTime());
         return changeable;
     }
 

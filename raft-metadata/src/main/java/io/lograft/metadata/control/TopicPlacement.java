@@ -24,9 +24,7 @@ public final class TopicPlacement {
 
     /** Brokers that may get replicas: those that live and do not drain, in the order of their ids. */
     public static List<BrokerImage> candidates(ClusterImage image) {
-        return image.brokers().values().stream()
-                .filter(BrokerImage::isAvailable)
-                .toList();
+        return image.replicaBrokers().stream().filter(BrokerImage::isAvailable).toList();
     }
 
     /**

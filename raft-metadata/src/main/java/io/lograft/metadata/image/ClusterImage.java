@@ -131,6 +131,19 @@ public final class ClusterImage {
         return settings(SettingsOwner.broker(broker)).getOrDefault(SettingTable.RACK.key(), "");
     }
 
+    /** True for a node with {@code process.roles=controller}, which gets no replicas. */
+    public boolean isControllerOnly(BrokerId broker) {
+        return SettingTable.CONTROLLER_ONLY.equals(
+                settings(SettingsOwner.broker(broker)).get(SettingTable.ROLES.key()));
+    }
+
+    /** The registered brokers, live or not, whose role lets them hold replicas, in the order of their ids. */
+    public List<BrokerImage> replicaBrokers() {
+        return brokers().values().stream()
+                .filter(broker -> !isControllerOnly(broker.id()))
+                .toList();
+    }
+
     /** For whom something is set. */
     public Collection<SettingsOwner> settingsOwners() {
         return settings.keySet();

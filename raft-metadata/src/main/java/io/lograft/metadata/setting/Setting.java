@@ -10,7 +10,7 @@ import java.util.function.Function;
  *
  * @param defaultText the plain value if none is set; empty if there is none, or if it follows from other settings
  * @param change when a new value for a broker takes effect
- * @param isNewInMetadata the metadata hold it under its topic key or group key only from version 5 on
+ * @param isNewInMetadata the metadata hold it as a setting of a topic or group, or as an announced one, only from version 5 on
  * @param description full sentences, for users
  */
 public record Setting<T>(
@@ -34,6 +34,8 @@ public record Setting<T>(
     public enum Change {
         /** The broker reads it when it starts. */
         AT_START,
+        /** The broker reads it when it starts, and copies it into the metadata for the other brokers. */
+        AT_START_AND_ANNOUNCED,
         /** The broker reads it when it starts, and a value in the metadata overrides that. */
         AT_RUN_TIME,
         /** The same, from metadata version 5 on. */
@@ -54,6 +56,15 @@ public record Setting<T>(
     /** True if a broker's configuration may have it. */
     public boolean isInFile() {
         return !keys.broker().isEmpty() && change != Change.ONLY_AT_RUN_TIME;
+    }
+
+    /** True if an administrator can change the broker key while brokers run. */
+    public boolean changesAtRunTime() {
+        return change != Change.AT_START && !isAnnounced();
+    }
+
+    public boolean isAnnounced() {
+        return change == Change.AT_START_AND_ANNOUNCED;
     }
 
     /** The allowed values, for a message. */

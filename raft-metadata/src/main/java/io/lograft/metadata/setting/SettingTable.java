@@ -14,6 +14,7 @@ import static io.lograft.metadata.setting.NumberRange.longsFrom;
 import static io.lograft.metadata.setting.NumberRange.millis;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME_WITH_KAFKA_PARITY;
+import static io.lograft.metadata.setting.Setting.Change.AT_START_AND_ANNOUNCED;
 import static io.lograft.metadata.setting.Setting.Change.ONLY_AT_RUN_TIME;
 import static io.lograft.metadata.setting.SettingSection.COMPATIBILITY;
 import static io.lograft.metadata.setting.SettingSection.GROUPS;
@@ -61,6 +62,9 @@ public final class SettingTable {
     /** No batch is larger: with its envelope it must fit a message of 16 MiB to every replica and reader. */
     public static final int BATCH_BYTES_LIMIT = (16 << 20) - (4 << 10);
 
+    /** The value of {@link #ROLES} for a node without replicas. */
+    public static final String CONTROLLER_ONLY = "controller";
+
     private static final int DAY_MS = 86_400_000;
     private static final String LEVEL = "([\\w.$]+=)?(?i:trace|debug|info|warn|error|off)";
     private static final List<Setting<?>> TABLE = new ArrayList<>();
@@ -71,6 +75,18 @@ public final class SettingTable {
             .kafkaKey("node.id")
             .byDefault(1)
             .described("The number of this broker. It must be unique in the cluster, and must never change.");
+
+    public static final Setting<String> ROLES = broker(
+                    NETWORK,
+                    "process.roles",
+                    matching(
+                            "(?i)(broker|controller)( *, *(broker|controller))?",
+                            "broker, controller, or both with a comma between"))
+            .byDefault("broker,controller")
+            .changes(AT_START_AND_ANNOUNCED)
+            .newInMetadata()
+            .described("With controller alone, this node gets no replicas and only serves the metadata quorum. The"
+                    + " other values make no difference, because metadata.voters decides which brokers vote.");
 
     public static final Setting<String> LISTENERS = broker(
                     NETWORK,
@@ -91,10 +107,23 @@ public final class SettingTable {
     public static final Setting<String> ADVERTISED_LISTENERS = broker(
                     NETWORK,
                     "advertised.listeners",
-                    list("kafka://HOST:PORT for each kafka:// listener, in the same order"))
+                    list(
+                            "kafka://HOST:PORT for each kafka:// listener, in the same order; an empty HOST means this machine"))
             .described("The addresses at which Kafka clients reach this broker, one for each kafka:// listener. The"
                     + " default is the address of the listener, with the host name of this machine if it listens on all"
                     + " interfaces.");
+
+    public static final Setting<String> LISTENER_NAMES = broker(
+                    NETWORK,
+                    "kafka.listener.names",
+                    matching(
+                            "[^,\\p{Cc}]{1,100}(,[^,\\p{Cc}]{1,100}){0,49}",
+                            "a name for each kafka:// listener, in the same order, with commas between"))
+            .changes(AT_START_AND_ANNOUNCED)
+            .newInMetadata()
+            .described(
+                    "The names of the kafka:// listeners. A client is told the other brokers' listeners that have the"
+                            + " same name as the one that it connected to. Without names, listeners match by their order.");
 
     public static final Setting<Duration> GATHER_MAX = broker(NETWORK, "kafka.produce.gather.ms", millis(0, 1_000))
             .byDefault(50)
@@ -105,12 +134,23 @@ public final class SettingTable {
     // ---- Metadata quorum
 
     public static final Setting<String> METADATA_VOTERS = broker(
-                    QUORUM, "metadata.voters", list("ID@HOST:PORT[/GRPC_PORT],… for 1, 3 or 5 brokers"))
+                    QUORUM,
+                    "metadata.voters",
+                    list("ID@HOST:PORT[/GRPC_PORT],… for up to 7 brokers, best an odd number"))
             .described("The brokers that store the metadata, with their Raft addresses, such as"
                     + " 1@host1:7401,2@host2:7401,3@host3:7401. Give every broker the same list. If a gRPC port is not"
                     + " the one before the Raft port, add it after a slash: 1@host1:9001/9500. The default is this"
                     + " broker alone. These voters form the quorum together. To change it later, run \"lograft metadata"
                     + " add-voter\" or \"remove-voter\", and copy the list that it prints here.");
+
+    public static final Setting<String> BOOTSTRAP_SERVERS = broker(
+                    QUORUM,
+                    "metadata.bootstrap.servers",
+                    list("HOST:RAFT_PORT[/GRPC_PORT], several with commas between"))
+            .described(
+                    "Further addresses at which a broker without metadata looks for its cluster. A broker that"
+                            + " finds a cluster there joins it, and does not found a new one. If the gRPC port is left out,"
+                            + " 7400, 7410 and so on are tried. A Kafka file sets this by controller.quorum.bootstrap.servers.");
 
     public static final Setting<String> METADATA_DIR = broker(QUORUM, "metadata.dir", text("a directory"))
             .kafkaKey("metadata.log.dir")
@@ -133,6 +173,12 @@ public final class SettingTable {
     public static final Setting<Boolean> CREATES_TOPICS = broker(TOPICS, "auto.create.topics.enable", flag())
             .byDefault(true)
             .described("If true, the broker creates a topic that does not exist when a Kafka client uses it.");
+
+    public static final Setting<Boolean> DELETES_TOPICS = broker(TOPICS, "delete.topic.enable", flag())
+            .byDefault(true)
+            .changes(AT_START_AND_ANNOUNCED)
+            .newInMetadata()
+            .described("If false on any broker, no topic can be deleted.");
 
     public static final Setting<Integer> NUM_PARTITIONS = broker(TOPICS, "num.partitions", ints(1, 10_000))
             .byDefault(1)
@@ -241,6 +287,11 @@ public final class SettingTable {
                     millis(1, Long.MAX_VALUE).adjustedTo(100, DAY_MS))
             .byDefault(300_000)
             .described("How often leaders look for segments to delete.");
+
+    public static final Setting<Boolean> CLEANER_ENABLED = broker(RETENTION, "log.cleaner.enable", flag())
+            .byDefault(true)
+            .described("If false, this broker compacts no topic. Compacted topics and __consumer_offsets then grow"
+                    + " without limit.");
 
     public static final Setting<Double> CLEANER_RATIO = broker(RETENTION, "log.cleaner.min.cleanable.ratio", ratio())
             .topicKey("min.cleanable.dirty.ratio")
@@ -508,6 +559,7 @@ public final class SettingTable {
 
     public static final Setting<String> RACK = broker(
                     OPERATIONS, "broker.rack", matching("\\P{Cc}{1,100}", "a name of up to 100 characters"))
+            .changes(AT_START_AND_ANNOUNCED)
             .described("The rack, zone or room of this broker. A partition's replicas are placed in different racks.");
 
     public static final Setting<String> LOGGING_LEVEL = broker(
@@ -526,6 +578,12 @@ public final class SettingTable {
             .byDefault("text")
             .changes(AT_RUN_TIME)
             .described("With text, the broker logs lines for people. With json, it logs one JSON document a line.");
+
+    public static final Setting<Boolean> READS_KAFKA_VARIABLES = broker(OPERATIONS, "kafka.variables.enable", flag())
+            .byDefault(true)
+            .described(
+                    "If true, the broker also reads the variables of Kafka's images, such as KAFKA_NUM_PARTITIONS and"
+                            + " KAFKA_CFG_NUM_PARTITIONS. Every other source overrides them.");
 
     public static final Setting<Boolean> HAS_CONSOLE = broker(OPERATIONS, "console.enable", flag())
             .byDefault(true)

@@ -6,11 +6,13 @@ import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.command.TopicGrowth;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -67,6 +69,23 @@ final class RuntimeSettingsTest {
                 .containsEntry("retention.ms", "1000");
         assertThat(RuntimeSettings.effective(world.image(), topic, new BrokerId(2)))
                 .containsEntry("retention.ms", "2000");
+    }
+
+    @Test
+    void aControllerOnlyNodeGetsNoReplicas() {
+        assertThat(set(BROKER_2, "process.roles", "controller").message()).contains("lograft metadata upgrade");
+        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.KAFKA_PARITY));
+        assertThat(set(BROKER_2, "process.roles", "controller").isOk()).isTrue();
+        PartitionId orders = world.topic("orders", 4, 0, Map.of());
+        TopicImage topic = world.image().topic(orders.topic()).orElseThrow();
+        assertThat(topic.partitions())
+                .allMatch(partition -> partition.replicaIds().equals(List.of(new BrokerId(1))));
+        assertThat(topic.growth()).isEqualTo(TopicGrowth.NONE);
+        assertThat(ChosenReplicas.check(world.image(), List.of(List.of(new BrokerId(2))))
+                        .orElseThrow()
+                        .reply()
+                        .message())
+                .contains("process.roles=controller");
     }
 
     @Test

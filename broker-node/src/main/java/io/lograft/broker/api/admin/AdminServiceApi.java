@@ -148,14 +148,13 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
     /** A broker that is down gets no replica of a new topic, which is less safe until it has got one. */
     private TopicResult withWarning(NewTopic asked, TopicResult made) {
         ClusterImage image = state.image();
-        int known = image.brokers().size();
+        int known = image.replicaBrokers().size();
         int usual = Math.min(defaults.replicationFactor(), known);
         if (made.hasFailure() || asked.getReplicationFactor() != 0 || made.getReplicationFactor() >= usual) {
             return made;
         }
-        long available = image.brokers().values().stream()
-                .filter(BrokerImage::isAvailable)
-                .count();
+        long available =
+                image.replicaBrokers().stream().filter(BrokerImage::isAvailable).count();
         String later = image.metadataVersion() >= MetadataVersion.TOPIC_GROWTH
                 ? "; it gets the others once they are back"
                 : ", and keeps that number; once they are back: lograft partition reassign plan --topic "

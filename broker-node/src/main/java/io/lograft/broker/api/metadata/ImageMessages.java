@@ -33,6 +33,7 @@ public final class ImageMessages {
                 .setIsVoter(state.voters().contains(broker.id()))
                 .setIsController(state.controller().filter(broker.id()::equals).isPresent())
                 .setDraining(broker.draining())
+                .setControllerOnly(state.image().isControllerOnly(broker.id()))
                 .setRack(state.image().rack(broker.id()))
                 .setOfflineDirectories(broker.directories().offlineIds().size())
                 .setFullDirectories(broker.directories().full().size());

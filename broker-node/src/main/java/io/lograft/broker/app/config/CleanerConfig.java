@@ -10,4 +10,5 @@ import java.time.Duration;
  * @param bytesPerSecondMax limit of reads and writes together ({@code log.cleaner.io.max.bytes.per.second})
  * @param backoff how long to wait once nothing is due ({@code log.cleaner.backoff.ms})
  */
-public record CleanerConfig(long mapBytesMax, int bufferBytes, double bytesPerSecondMax, Duration backoff) {}
+public record CleanerConfig(
+        boolean isEnabled, long mapBytesMax, int bufferBytes, double bytesPerSecondMax, Duration backoff) {}

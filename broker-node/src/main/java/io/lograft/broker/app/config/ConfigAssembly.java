@@ -27,16 +27,17 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Builds the record of each component from the settings, and refuses values that contradict each other. */
 final class ConfigAssembly {
 
     private final ConfigValues values;
-    private final boolean isKafkaFile;
+    private final boolean isPlaintextMeant;
 
-    ConfigAssembly(ConfigValues values, boolean isKafkaFile) {
+    ConfigAssembly(ConfigValues values, boolean isPlaintextMeant) {
         this.values = values;
-        this.isKafkaFile = isKafkaFile;
+        this.isPlaintextMeant = isPlaintextMeant;
     }
 
     BrokerConfig build() throws ConfigException {
@@ -51,7 +52,7 @@ final class ConfigAssembly {
                 liveness(),
                 groups(),
                 operations(),
-                SecurityKeys.read(values, isKafkaFile));
+                SecurityKeys.read(values, isPlaintextMeant));
     }
 
     private OperationsConfig operations() throws ConfigException {
@@ -59,7 +60,10 @@ final class ConfigAssembly {
                 values.optional(SettingTable.RACK).orElse(""),
                 values.value(SettingTable.LOGGING_LEVEL),
                 values.value(SettingTable.LOGGING_FORMAT),
-                values.value(SettingTable.HAS_CONSOLE));
+                values.value(SettingTable.HAS_CONSOLE),
+                Stream.of(values.value(SettingTable.ROLES).split(" *, *"))
+                        .allMatch(SettingTable.CONTROLLER_ONLY::equalsIgnoreCase),
+                values.value(SettingTable.DELETES_TOPICS));
     }
 
     private NetworkConfig network() throws ConfigException {
@@ -79,14 +83,21 @@ final class ConfigAssembly {
         List<KafkaConfig.Listener> listeners = new ArrayList<>();
         for (int i = 0; i < addresses.size(); i++) {
             HostPort address = addresses.get(i);
-            listeners.add(new KafkaConfig.Listener(
-                    address,
-                    advertised.isPresent()
-                            ? advertised.get().get(i)
-                            : new HostPort(reachableHost(address), address.port())));
+            HostPort told = advertised.isPresent() ? advertised.get().get(i) : address;
+            listeners.add(new KafkaConfig.Listener(address, new HostPort(reachableHost(told), told.port())));
         }
+        List<String> names = values.optional(SettingTable.LISTENER_NAMES)
+                .map(text -> List.of(text.toUpperCase(Locale.ROOT).split(" *, *")))
+                .orElse(List.of());
+        values.require(
+                names.isEmpty()
+                        || (names.size() == addresses.size()
+                                && Set.copyOf(names).size() == names.size()),
+                SettingTable.LISTENER_NAMES,
+                "another name for each kafka:// listener, which are " + addresses.size());
         return new KafkaConfig(
                 listeners,
+                names,
                 values.isChosen(ConfigKeys.LISTENERS),
                 values.value(SettingTable.CREATES_TOPICS),
                 values.value(SettingTable.GATHER_MAX));
@@ -121,7 +132,12 @@ final class ConfigAssembly {
                 usual.submitTimeoutMs(),
                 usual.noOpPeriodMs(),
                 usual.snapshotPeriodMs());
-        return new MetadataConfig(values.value(ConfigKeys.METADATA_DIR), voters, timings, leaderReturn());
+        return new MetadataConfig(
+                values.value(ConfigKeys.METADATA_DIR),
+                voters,
+                values.optional(ConfigKeys.BOOTSTRAP_SERVERS).orElse(List.of()),
+                timings,
+                leaderReturn());
     }
 
     private LeaderReturnSettings leaderReturn() throws ConfigException {
@@ -196,6 +212,7 @@ final class ConfigAssembly {
     private CleanerConfig cleaner() throws ConfigException {
         Optional<Long> bytesPerSecondMax = values.optional(SettingTable.CLEANER_BYTES_PER_SECOND);
         return new CleanerConfig(
+                values.value(SettingTable.CLEANER_ENABLED),
                 values.value(SettingTable.CLEANER_MAP_BYTES),
                 values.value(SettingTable.CLEANER_BUFFER_BYTES),
                 bytesPerSecondMax.isPresent() ? bytesPerSecondMax.get() : Double.MAX_VALUE,

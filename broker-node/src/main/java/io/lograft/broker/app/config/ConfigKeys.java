@@ -23,6 +23,8 @@ final class ConfigKeys {
     static final Setting<HostPort> ADVERTISED_ADDRESS = SettingTable.ADVERTISED_ADDRESS.readAs(ConfigKeys::remote);
     static final Setting<List<Path>> LOG_DIRS = SettingTable.LOG_DIRS.readAs(ConfigKeys::paths);
     static final Setting<List<VoterAddress>> METADATA_VOTERS = SettingTable.METADATA_VOTERS.readAs(ConfigKeys::voters);
+    static final Setting<List<VoterAddress>> BOOTSTRAP_SERVERS =
+            SettingTable.BOOTSTRAP_SERVERS.readAs(text -> KafkaAddresses.places(split(text)));
     static final Setting<Path> METADATA_DIR = SettingTable.METADATA_DIR.readAs(ConfigKeys::path);
 
     /** All settings that a broker's configuration may have, by key, in the order of the table. */
@@ -33,6 +35,7 @@ final class ConfigKeys {
             ADVERTISED_ADDRESS,
             LOG_DIRS,
             METADATA_VOTERS,
+            BOOTSTRAP_SERVERS,
             METADATA_DIR,
             SecurityKeys.DIRECTORY,
             SecurityKeys.MODE,
@@ -41,6 +44,8 @@ final class ConfigKeys {
             SecurityKeys.AUDIT_FILE,
             SecurityKeys.TOKEN_KEYS,
             SecurityKeys.TOKEN_AUDIENCES);
+
+    private static final int VOTERS_MAX = 7;
 
     private ConfigKeys() {}
 
@@ -58,7 +63,8 @@ final class ConfigKeys {
             if (!part.startsWith("kafka://")) {
                 throw new IllegalArgumentException("\"" + part + "\" is no kafka:// address");
             }
-            addresses.add(remote(part.substring("kafka://".length())));
+            HostPort address = HostPort.parse(part.substring("kafka://".length()));
+            addresses.add(address.host().isEmpty() && address.port() > 0 ? address : remote(address.toString()));
         }
         return List.copyOf(addresses);
     }
@@ -73,7 +79,7 @@ final class ConfigKeys {
 
     private static List<VoterAddress> voters(String text) {
         List<VoterAddress> found = VoterAddress.parseList(String.join(",", split(text)));
-        if (found.size() % 2 == 0 || found.size() > 5) {
+        if (found.size() > VOTERS_MAX) {
             throw new IllegalArgumentException(found.size() + " voters");
         }
         return found.stream().sorted(Comparator.comparing(VoterAddress::broker)).toList();

@@ -1,6 +1,7 @@
 package io.lograft.broker.app.config;
 
 import io.lograft.metadata.setting.Setting;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.SettingUnit;
 import io.lograft.model.SettingValue;
 import java.nio.file.Files;
@@ -19,7 +20,8 @@ import java.util.regex.Pattern;
 
 /**
  * Collects the settings for a {@link BrokerConfig}: a properties file, then the environment ({@code LOGRAFT_} and the
- * key in capitals with {@code _} for {@code .}), then {@code --set KEY=VALUE}; the last wins.
+ * key in capitals with {@code _} for {@code .}), then {@code --set KEY=VALUE}; the last wins. The {@link KafkaVariables} fill in
+ * what these leave open.
  *
  * <p>Bad settings lead to a {@link ConfigException} that names all faults at once, each with its key and the allowed
  * values.
@@ -56,7 +58,7 @@ public final class ConfigLoader {
     /** Settings of Kafka that cannot be used. */
     private int unusableKafkaCount;
 
-    private boolean isKafkaFile;
+    private boolean isPlaintextMeant;
 
     private ConfigLoader(Map<String, String> environment) {
         this.environment = environment;
@@ -84,6 +86,7 @@ public final class ConfigLoader {
         }
         loader.readEnvironment();
         loader.readSets(sets);
+        loader.readKafkaVariables();
         return loader.finish();
     }
 
@@ -98,7 +101,10 @@ public final class ConfigLoader {
             }
         });
         loader.notes.addAll(file.notes());
-        loader.isKafkaFile = true;
+        // Kafka's own script does not read them, and neither may the process in the background.
+        String variables = SettingTable.READS_KAFKA_VARIABLES.key();
+        loader.put(variables, variables, "false", file.origin());
+        loader.isPlaintextMeant = true;
         return loader.finish();
     }
 
@@ -128,6 +134,22 @@ public final class ConfigLoader {
                 }
             }
         });
+    }
+
+    private void readKafkaVariables() throws ConfigException {
+        Map<String, String> own = new HashMap<>();
+        settings.forEach((key, setting) -> own.put(key, WrittenValue.plain(setting.text())));
+        if ("false".equalsIgnoreCase(own.get(SettingTable.READS_KAFKA_VARIABLES.key()))) {
+            return;
+        }
+        KafkaVariables variables = KafkaVariables.read(environment, own, OwnMachine.real());
+        variables.settings().forEach((key, text) -> put(key, key, text, KafkaVariables.ORIGIN));
+        notes.addAll(variables.notes());
+        isPlaintextMeant = variables.namesListeners();
+    }
+
+    static boolean isPath(String key) {
+        return PATHS.stream().anyMatch(path -> path.key().equals(key));
     }
 
     private void readSets(List<String> sets) throws ConfigException {
@@ -207,7 +229,10 @@ public final class ConfigLoader {
             notes.add("passed over, as a Lograft broker does without these settings of Kafka: "
                     + String.join(", ", passedOver));
         }
-        BrokerConfig config = new ConfigAssembly(new ConfigValues(settings), isKafkaFile).build();
+        BrokerConfig config = new ConfigAssembly(new ConfigValues(settings), isPlaintextMeant).build();
+        if (config.metadata().voters().size() % 2 == 0) {
+            notes.add("an even number of voters survives no more failures than one voter fewer");
+        }
         Map<String, String> derived = DerivedDefaults.of(config);
         Map<String, SettingValue> all = new HashMap<>(settings);
         KEYS.forEach((name, key) -> all.putIfAbsent(

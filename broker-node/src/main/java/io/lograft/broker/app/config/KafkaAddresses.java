@@ -7,12 +7,14 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -24,7 +26,7 @@ import java.util.stream.Stream;
  *
  * <p>{@code controller.quorum.voters} says which brokers are one cluster. Where there are only addresses without ids
  * ({@code controller.quorum.bootstrap.servers}, {@code zookeeper.connect}), the broker at the first of them begins the
- * cluster, and the others join it.
+ * cluster, and the others join it. It first asks the other addresses, as it may have lost its disk.
  *
  * <p>Pure but for the calls of {@link OwnMachine}.
  */
@@ -45,12 +47,20 @@ final class KafkaAddresses {
             "zookeeper.connect");
 
     /** Lograft's keys that are derived from them. */
-    static final Set<String> KEYS =
-            Set.of("listeners", "advertised.listeners", "advertised.address", "metadata.voters");
+    static final Set<String> KEYS = Set.of(
+            "listeners",
+            "advertised.listeners",
+            "advertised.address",
+            "metadata.voters",
+            "metadata.bootstrap.servers",
+            "kafka.listener.names");
 
     private static final int GRPC_PORT = 7400;
     private static final int NEXT_BROKER = 10;
     private static final int BROKERS_MAX = 100;
+    /** So many brokers with the same ZooKeeper are looked for on its host. */
+    private static final int BROKERS_AT_ZOOKEEPER = 5;
+
     private static final Set<String> OWN_SCHEMES = Set.of("grpc", "raft", "http");
 
     private final Map<String, String> kafka;
@@ -93,7 +103,11 @@ final class KafkaAddresses {
             if (end < 1) {
                 throw new IllegalArgumentException(setting + ": \"" + text + "\" is not like PLAINTEXT://HOST:PORT");
             }
-            return new Named(text.substring(0, end), HostPort.parse(text.substring(end + 3)));
+            return new Named(
+                    OWN_SCHEMES.contains(text.substring(0, end))
+                            ? text.substring(0, end)
+                            : capitals(text.substring(0, end)),
+                    HostPort.parse(text.substring(end + 3)));
         }
     }
 
@@ -110,6 +124,14 @@ final class KafkaAddresses {
         settings.put("listeners", listeners(grpcPort, vote));
         voters.ifPresent(all -> settings.put(
                 "metadata.voters", all.stream().map(VoterAddress::toString).collect(Collectors.joining(","))));
+        checkControllerListener(vote.isPresent());
+        List<String> bootstrap = bootstrap();
+        if (bootstrap.size() > 1) {
+            settings.put("metadata.bootstrap.servers", String.join(",", bootstrap));
+        }
+        if (!clients.isEmpty()) {
+            settings.put("kafka.listener.names", String.join(",", clients.keySet()));
+        }
         if (!advertised.isEmpty()) {
             settings.put("advertised.listeners", advertisedListeners(advertised));
         }
@@ -123,7 +145,14 @@ final class KafkaAddresses {
         if (own.containsKey("grpc")) {
             return own.get("grpc").port();
         }
+        Optional<Integer> written = bootstrap().stream()
+                .filter(entry -> entry.contains("/") && kafka.containsKey("controller.quorum.bootstrap.servers"))
+                .map(KafkaAddresses::place)
+                .filter(this::isSelf)
+                .map(VoterAddress::grpcPort)
+                .findFirst();
         return vote.map(VoterAddress::grpcPort)
+                .or(() -> written)
                 .orElseGet(() -> voters.map(this::freePort).orElse(GRPC_PORT));
     }
 
@@ -155,7 +184,7 @@ final class KafkaAddresses {
 
     private void readListeners() {
         String older = "PLAINTEXT://" + kafka.getOrDefault("host.name", "") + ":" + kafka.getOrDefault("port", "9092");
-        List<String> controllers = split(kafka.getOrDefault("controller.listener.names", "CONTROLLER"));
+        List<String> controllers = split(capitals(kafka.getOrDefault("controller.listener.names", "CONTROLLER")));
         for (String part : split(kafka.getOrDefault("listeners", older))) {
             Named listener = Named.parse("listeners", part);
             String name = listener.name();
@@ -167,18 +196,40 @@ final class KafkaAddresses {
             checkPlain(name, controllers.contains(name));
             if (controllers.contains(name)) {
                 controller = controller.or(() -> Optional.of(address));
-            } else {
-                clients.put(name, address);
+            } else if (clients.put(name, address) != null) {
+                throw new IllegalArgumentException("listeners: two listeners have the name " + name);
             }
         }
     }
 
+    /** Otherwise the port that was meant for the quorum would serve clients. */
+    private void checkControllerListener(boolean isVoter) {
+        boolean isController = (isVoter && kafka.containsKey("controller.quorum.voters"))
+                || split(capitals(kafka.getOrDefault("process.roles", ""))).contains("CONTROLLER")
+                || clients.containsKey("CONTROLLER");
+        if (isController
+                && kafka.containsKey("controller.listener.names")
+                && controller.isEmpty()
+                && !own.containsKey("raft")) {
+            throw new IllegalArgumentException("controller.listener.names=" + kafka.get("controller.listener.names")
+                    + " names none of the listeners " + clients.keySet());
+        }
+    }
+
+    /** Kafka ignores the case of a listener's name. */
+    private static String capitals(String text) {
+        return text.toUpperCase(Locale.ROOT);
+    }
+
     private void checkPlain(String name, boolean isController) {
-        String protocol = split(kafka.getOrDefault("listener.security.protocol.map", "")).stream()
-                .filter(entry -> entry.startsWith(name + ":"))
-                .map(entry -> entry.substring(name.length() + 1))
-                .findFirst()
-                .orElse(isController || name.equals("kafka") ? "PLAINTEXT" : name);
+        String protocol =
+                split(capitals(kafka.getOrDefault("listener.security.protocol.map", ""))
+                                .replace(" ", ""))
+                        .stream()
+                        .filter(entry -> entry.startsWith(name + ":"))
+                        .map(entry -> entry.substring(name.length() + 1))
+                        .findFirst()
+                        .orElse(isController || name.equals("KAFKA") ? "PLAINTEXT" : name);
         if (!protocol.equalsIgnoreCase("PLAINTEXT")) {
             throw new IllegalArgumentException("listeners: " + name + " asks for " + protocol
                     + ", which is not set by listener here: write PLAINTEXT, and set security.dir,"
@@ -196,19 +247,60 @@ final class KafkaAddresses {
             return Optional.of(named(split(kafka.get("controller.quorum.voters"))));
         }
         if (kafka.containsKey("controller.quorum.bootstrap.servers")) {
-            String first =
-                    split(kafka.get("controller.quorum.bootstrap.servers")).get(0);
+            String first = bootstrap().getFirst();
             VoterAddress asked =
                     named(List.of(MetadataConfig.UNKNOWN_VOTER + "@" + first)).get(0);
-            boolean isSelf = controller.isPresent()
-                    && controller.get().port() == asked.raftPort()
-                    && machine.isHere(asked.host());
             return Optional.of(List.of(new VoterAddress(
-                    isSelf ? self : asked.broker(), asked.host(), asked.raftPort(), asked.grpcPort())));
+                    isSelf(asked) ? self : asked.broker(), asked.host(), asked.raftPort(), asked.grpcPort())));
         }
         return kafka.containsKey("zookeeper.connect")
                 ? Optional.of(List.of(atZooKeeper(kafka.get("zookeeper.connect"))))
                 : Optional.empty();
+    }
+
+    private boolean isSelf(VoterAddress place) {
+        return controller.isPresent() && controller.get().port() == place.raftPort() && machine.isHere(place.host());
+    }
+
+    /** The Raft addresses at which the cluster may be, where the file names no voters. */
+    private List<String> bootstrap() {
+        if (kafka.containsKey("metadata.voters") || kafka.containsKey("controller.quorum.voters")) {
+            return List.of();
+        }
+        if (kafka.containsKey("controller.quorum.bootstrap.servers")) {
+            List<String> entries = split(kafka.get("controller.quorum.bootstrap.servers"));
+            if (entries.isEmpty()) {
+                throw new IllegalArgumentException("controller.quorum.bootstrap.servers has no address");
+            }
+            return entries;
+        }
+        if (!kafka.containsKey("zookeeper.connect")) {
+            return List.of();
+        }
+        String host = atZooKeeper(kafka.get("zookeeper.connect")).host();
+        return grpcPorts(BROKERS_AT_ZOOKEEPER)
+                .mapToObj(port -> host + ":" + (port + 1) + "/" + port)
+                .toList();
+    }
+
+    /** The places for {@code HOST:RAFT_PORT[/GRPC_PORT]}. Without a gRPC port, each one that the rule may have given. */
+    static List<VoterAddress> places(List<String> entries) {
+        List<VoterAddress> places = new ArrayList<>();
+        for (String entry : entries) {
+            VoterAddress place = place(entry);
+            (entry.contains("/") ? IntStream.of(place.grpcPort()) : grpcPorts(entries.size() + 1))
+                    .forEach(
+                            port -> places.add(new VoterAddress(place.broker(), place.host(), place.raftPort(), port)));
+        }
+        return places;
+    }
+
+    private static VoterAddress place(String entry) {
+        return VoterAddress.parse(MetadataConfig.UNKNOWN_VOTER + "@" + entry);
+    }
+
+    private static IntStream grpcPorts(int count) {
+        return IntStream.range(0, count).map(index -> GRPC_PORT + NEXT_BROKER * index);
     }
 
     /** Each with its gRPC port, unless that is written, too. */
@@ -262,8 +354,13 @@ final class KafkaAddresses {
         Map<String, HostPort> advertised = new LinkedHashMap<>();
         for (String part : split(kafka.getOrDefault("advertised.listeners", ""))) {
             Named told = Named.parse("advertised.listeners", part);
-            if (!told.address().isAllInterfaces() && clients.containsKey(told.name())) {
-                advertised.put(told.name(), told.address());
+            if (clients.containsKey(told.name())) {
+                // An empty host stands for the name of this machine.
+                advertised.put(
+                        told.name(),
+                        told.address().isAllInterfaces()
+                                ? new HostPort("", told.address().port())
+                                : told.address());
             }
         }
         if (kafka.containsKey("advertised.host.name") && !clients.isEmpty()) {
@@ -278,9 +375,10 @@ final class KafkaAddresses {
 
     /** The host that brokers are told, where no list of voters says it. */
     private Optional<String> advertisedToBrokers(Map<String, HostPort> advertised) {
-        return Optional.ofNullable(advertised.get(kafka.getOrDefault("inter.broker.listener.name", "")))
+        return Optional.ofNullable(advertised.get(capitals(kafka.getOrDefault("inter.broker.listener.name", ""))))
                 .or(() -> advertised.values().stream().findFirst())
-                .map(HostPort::host);
+                .map(HostPort::host)
+                .filter(host -> !host.isEmpty());
     }
 
     /** An address for each listener; one that names none has the host of another. */

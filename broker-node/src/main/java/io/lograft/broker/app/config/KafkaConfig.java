@@ -6,18 +6,21 @@ import java.util.List;
 /**
  * Kafka's protocol.
  *
- * @param listeners in their order, which is the same in all brokers
+ * @param listeners in their order
+ * @param names of the listeners, in capitals; empty if they have none, and then all brokers need the same order
  * @param isAsked false where no listener is configured: then a port that is taken does not keep the broker from
  *     starting
  * @param createsTopics a topic is made when a client wants to use it
  * @param gatherMax how long a produce request may wait for the next ones while the cores are busy
  */
-public record KafkaConfig(List<Listener> listeners, boolean isAsked, boolean createsTopics, Duration gatherMax) {
+public record KafkaConfig(
+        List<Listener> listeners, List<String> names, boolean isAsked, boolean createsTopics, Duration gatherMax) {
     /** A broker that speaks no such protocol. */
-    public static final KafkaConfig NONE = new KafkaConfig(List.of(), true, false, Duration.ZERO);
+    public static final KafkaConfig NONE = new KafkaConfig(List.of(), List.of(), true, false, Duration.ZERO);
 
     public KafkaConfig {
         listeners = List.copyOf(listeners);
+        names = List.copyOf(names);
     }
 
     /**

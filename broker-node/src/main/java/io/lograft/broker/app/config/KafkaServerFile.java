@@ -1,8 +1,11 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.BrokerId;
+import io.lograft.model.SettingValue;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,7 +35,9 @@ public record KafkaServerFile(
         SortedMap<String, String> settings, List<String> notes, String origin, Set<String> overridden) {
     /** Settings whose guarantee Lograft would not keep; for any other a note is enough. */
     private static final Map<String, String> PROMISES = Map.of(
+            "alter.config.policy.class.name", "",
             "authorizer.class.name", "",
+            "create.topic.policy.class.name", "",
             "security.inter.broker.protocol", "PLAINTEXT");
 
     private static final String DIRECTORIES = StorageConfig.DIRECTORIES_KEY;
@@ -63,6 +68,10 @@ public record KafkaServerFile(
         kafka.entrySet()
                 .removeIf(setting ->
                         setting.getValue().isEmpty() && !setting.getKey().equals(SettingTable.CLEANUP_POLICY.key()));
+        if (kafka.isEmpty()) {
+            throw new ConfigException(
+                    file + " has no settings; a Kafka broker's file has at least node.id and listeners");
+        }
         KafkaServerFile translated = translate(kafka, file.toString(), machine);
         return new KafkaServerFile(translated.settings, translated.notes, translated.origin, keys(overridden));
     }
@@ -81,8 +90,10 @@ public record KafkaServerFile(
         return keys;
     }
 
-    static KafkaServerFile translate(Map<String, String> kafka, String origin, OwnMachine machine)
+    static KafkaServerFile translate(Map<String, String> written, String origin, OwnMachine machine)
             throws ConfigException {
+        List<String> notes = new ArrayList<>();
+        Map<String, String> kafka = asMeant(written, origin, notes);
         checkPromises(kafka, origin);
         if (kafka.containsKey("node.id")
                 && !kafka.get("node.id")
@@ -96,19 +107,52 @@ public record KafkaServerFile(
                 .forEach(name -> {
                     rest.take(name, kafka.get(name));
                 });
+        rest.takeTopicKeys();
         SortedMap<String, String> settings = rest.settings;
         // Kafka has its metadata among the logs, unless told otherwise.
         Optional.ofNullable(settings.get(DIRECTORIES))
-                .ifPresent(logs -> settings.putIfAbsent(METADATA, logs.split(",", -1)[0].strip()));
+                .ifPresent(logs -> settings.putIfAbsent(METADATA, firstDirectory(logs, machine)));
+        BrokerId self = ConfigValues.read(
+                ConfigKeys.BROKER_ID,
+                new SettingValue(
+                        settings.getOrDefault(
+                                ConfigKeys.BROKER_ID.key(),
+                                ConfigKeys.BROKER_ID.defaultText().orElseThrow()),
+                        origin));
         try {
-            BrokerId self = new BrokerId(Integer.parseInt(settings.getOrDefault(SettingTable.BROKER_ID.key(), "1")));
             settings.putAll(KafkaAddresses.of(kafka, self, past(settings, machine), machine));
-        } catch (NumberFormatException notNumber) {
-            settings.putIfAbsent(SettingTable.BROKER_ID.key(), "1"); // The loader reports the bad value.
         } catch (IllegalArgumentException wrong) {
             throw new ConfigException(origin + ": " + wrong.getMessage());
         }
-        return new KafkaServerFile(settings, rest.notes(), origin, Set.of());
+        notes.addAll(rest.notes());
+        return new KafkaServerFile(settings, notes, origin, Set.of());
+    }
+
+    /** Without quotes and comments. Paths keep them, as the loader decides by the disk what they mean. */
+    private static Map<String, String> asMeant(Map<String, String> written, String origin, List<String> notes) {
+        Map<String, String> meant = new TreeMap<>();
+        written.forEach((name, text) -> {
+            String key =
+                    KafkaSettings.find(name, text).map(KafkaSettings.Row::key).orElse(name);
+            String plain = ConfigLoader.isPath(key) ? text : WrittenValue.plain(text);
+            // The value of any other key may be a password.
+            if (!plain.equals(text) && (ConfigKeys.ALL.containsKey(key) || KafkaAddresses.SETTINGS.contains(name))) {
+                notes.add(name + " from " + origin + " is read as " + plain);
+            }
+            // Kafka keeps records for ever at any negative retention.
+            boolean isUnlimited = name.startsWith("log.retention.") && plain.matches("-[0-9]+");
+            if (!plain.isEmpty() || name.equals(SettingTable.CLEANUP_POLICY.key())) {
+                meant.put(name, isUnlimited ? "-1" : plain);
+            }
+        });
+        return meant;
+    }
+
+    private static String firstDirectory(String directories, OwnMachine machine) {
+        String literal = directories.split(",", -1)[0].strip();
+        return machine.exists(literal)
+                ? literal
+                : WrittenValue.plain(directories).split(",", -1)[0].strip();
     }
 
     private static void checkPromises(Map<String, String> kafka, String origin) throws ConfigException {
@@ -138,6 +182,8 @@ public record KafkaServerFile(
     /** The settings that are about neither places nor the cluster, each by itself. */
     private static final class Rest {
         private final NavigableMap<String, String> settings = new TreeMap<>();
+        private final SortedMap<String, String> topicKeys = new TreeMap<>();
+        private final List<String> remarks = new ArrayList<>();
         private final SortedSet<String> tuning = new TreeSet<>();
         private final SortedSet<String> unknown = new TreeSet<>();
         private final Map<String, List<String>> byReason = new LinkedHashMap<>();
@@ -155,14 +201,49 @@ public record KafkaServerFile(
             } else if (found.get().key().isEmpty()) {
                 byReason.computeIfAbsent(found.get().advice(), reason -> new ArrayList<>())
                         .add(name);
+            } else if (SettingTable.ofTopics().containsKey(name)
+                    && found.get()
+                            .key()
+                            .equals(SettingTable.ofTopics().get(name).key())) {
+                topicKeys.put(name, value);
             } else {
                 translated(name, value, found.get()).forEach(settings::putIfAbsent);
             }
         }
 
+        /**
+         * Kafka ignores a topic's key in a broker's file, although its writer meant something by it. It is used, unless
+         * retention would then delete records that Kafka keeps.
+         */
+        private void takeTopicKeys() {
+            topicKeys.forEach((name, value) -> {
+                String key = SettingTable.ofTopics().get(name).key();
+                boolean isUsed = !deletesSooner(key, value) && settings.putIfAbsent(key, value) == null;
+                remarks.add(name + " is a topic's key, which Kafka ignores in a broker's file; it is "
+                        + (isUsed ? "used" : "ignored") + " here. The broker's key is " + key);
+            });
+        }
+
+        private boolean deletesSooner(String key, String value) {
+            if (!key.equals(SettingTable.RETENTION_MS.key())) {
+                return key.equals(SettingTable.RETENTION_BYTES.key());
+            }
+            Setting<Integer> hours = SettingTable.RETENTION_HOURS;
+            String millis = SettingTable.RETENTION_MS.plainIfUnderstood(value);
+            String limit = hours.plainIfUnderstood(
+                    settings.getOrDefault(hours.key(), hours.defaultText().orElseThrow()));
+            if (!SettingTable.RETENTION_MS.allows(millis) || !hours.allows(limit) || millis.equals("-1")) {
+                return false; // The loader reports a bad value.
+            }
+            return limit.equals("-1")
+                    || Long.parseLong(millis)
+                            < Duration.ofHours(Long.parseLong(limit)).toMillis();
+        }
+
         /** A value under Lograft's own key wins over a translated one. */
         private static Map<String, String> translated(String name, String value, KafkaSettings.Row row) {
             return switch (name) {
+                case "log.cleaner.threads" -> Map.of(row.key(), "false");
                 case "log.retention.minutes" -> Map.of(row.key(), value.startsWith("-") ? value : value + "min");
                 case "log.message.timestamp.difference.max.ms", "message.timestamp.difference.max.ms" ->
                     Map.of(
@@ -175,7 +256,7 @@ public record KafkaServerFile(
         }
 
         private List<String> notes() {
-            List<String> notes = new ArrayList<>();
+            List<String> notes = new ArrayList<>(remarks);
             byReason.forEach((reason, names) -> notes.add("passed over " + String.join(", ", names) + ": " + reason));
             if (!unknown.isEmpty()) {
                 notes.add("passed over, as neither Kafka nor Lograft knows them: " + String.join(", ", unknown));

@@ -89,11 +89,6 @@ final class KafkaSettings {
                     "log.message.timestamp.difference.max.ms",
                     "message.timestamp.difference.max.ms"),
             missing(
-                    "every process here is a broker, and those that metadata.voters names carry the metadata as well",
-                    Set.of("broker", "broker,controller", "controller,broker"),
-                    "process.roles"),
-            missing("topics can always be deleted", Set.of("true"), "delete.topic.enable"),
-            missing(
                     "\"lograft topic elect-leader NAME --partition P --unclean\" does it where nothing else is left",
                     Set.of("false"),
                     "unclean.leader.election.enable"),
@@ -101,7 +96,6 @@ final class KafkaSettings {
                     "broker.id is always given, another number in each broker",
                     Set.of("false"),
                     "broker.id.generation.enable"),
-            missing("topics with cleanup.policy=compact are always compacted", Set.of("true"), "log.cleaner.enable"),
             missing(
                     "there is no tiered storage, all records stay in log.dirs",
                     Set.of("false"),
@@ -218,6 +212,10 @@ final class KafkaSettings {
 
     /** The row for a setting with this value; empty where Kafka has no such setting. */
     static Optional<Row> find(String name, String value) {
+        if (name.equals("log.cleaner.threads") && value.strip().equals("0")) {
+            String key = SettingTable.CLEANER_ENABLED.key();
+            return Optional.of(replaced(key, key + "=false", name));
+        }
         String asked = value.replace(" ", "").toLowerCase(Locale.ROOT);
         return Stream.of(RENAMED, ROWS)
                 .flatMap(List::stream)

@@ -13,11 +13,16 @@ import java.util.List;
  *
  * @param directory where a voter keeps the Raft log and the metadata store
  * @param voters Raft addresses of all voters, by broker id
+ * @param bootstrap further places at which the cluster may be found, each with {@link #UNKNOWN_VOTER} as its id
  * @param timings its timeouts
  * @param leaderReturn when its controller returns leaderships to their preferred replicas
  */
 public record MetadataConfig(
-        Path directory, List<VoterAddress> voters, QuorumTimings timings, LeaderReturnSettings leaderReturn) {
+        Path directory,
+        List<VoterAddress> voters,
+        List<VoterAddress> bootstrap,
+        QuorumTimings timings,
+        LeaderReturnSettings leaderReturn) {
     /** The key of {@link #directory}, for messages about it. */
     public static final String DIRECTORY_KEY = SettingTable.METADATA_DIR.key();
 
@@ -29,6 +34,7 @@ public record MetadataConfig(
 
     public MetadataConfig {
         voters = List.copyOf(voters);
+        bootstrap = List.copyOf(bootstrap);
         if (voters.isEmpty()) {
             throw new IllegalArgumentException("a quorum needs a voter");
         }

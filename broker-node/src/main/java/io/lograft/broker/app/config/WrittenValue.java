@@ -93,6 +93,12 @@ final class WrittenValue {
             throw new IllegalArgumentException("the home directory of another user has to be written out");
         }
         path = VARIABLE.matcher(path).replaceAll(found -> Matcher.quoteReplacement(variable(found)));
+        if (path.matches("(?s)[A-Za-z]:.*") || path.chars().anyMatch(Character::isISOControl)) {
+            throw new IllegalArgumentException("it looks like a path of Windows; write a path of this machine");
+        }
+        if (path.contains("${")) {
+            throw new IllegalArgumentException("only variables of the environment are filled in, as ${NAME}");
+        }
         if (path.matches(".*[:;]\\s*[/~].*")) {
             throw new IllegalArgumentException("directories are separated by commas");
         }

@@ -47,7 +47,7 @@ public final class OffsetsTopic {
         if (image.get().topic(CoordinatorRuntime.OFFSETS_TOPIC).isPresent()) {
             return CompletableFuture.completedFuture(CommandReply.OK);
         }
-        int brokerCount = image.get().brokers().size();
+        int brokerCount = image.get().replicaBrokers().size();
         MetadataCommand.CreateTopic command = new MetadataCommand.CreateTopic(
                 new TopicId(random.nextLong(), random.nextLong()),
                 CoordinatorRuntime.OFFSETS_TOPIC,

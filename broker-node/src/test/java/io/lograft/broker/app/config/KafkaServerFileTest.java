@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files as Kafka ships them, and as people change them. */
 class KafkaServerFileTest {
@@ -218,13 +219,106 @@ class KafkaServerFileTest {
                 "authorizer.class.name=A | authorizer.class.name from FILE cannot be kept; leave it out: security.dir",
                 "security.inter.broker.protocol=SSL | security.inter.broker.protocol from FILE cannot be kept",
                 "zookeeper.connect=zk1:2181/kafka | write controller.quorum.voters=1@HOST:9093 instead",
-                "controller.quorum.voters=1@a:9093,2@b:9093 | metadata.voters=1@a:9093/7400,2@b:9093/7400 from FILE is not allowed",
+                "create.topic.policy.class.name=P | create.topic.policy.class.name from FILE cannot be kept",
+                "listeners=PLAINTEXT://:1,plaintext://:2 | two listeners have the name PLAINTEXT",
+                "log.dirs=C:/kafka/logs | looks like a path of Windows",
+                "log.dirs=D:\\kafka\\tmp | looks like a path of Windows",
+                "log.dirs=${env:DATA} | only variables of the environment are filled in",
+                "'# nothing' | FILE has no settings",
             })
     void aWrongValueStopsTheStart(String line, String message) {
         assertThatThrownBy(() -> ConfigLoader.read(written(Machine.FRESH, line), Map.of()))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(message.replace(
                         "FILE", directory.resolve("server.properties").toString()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2 # second", "\"2\"", "'2'"})
+    void quotesAndCommentsDropNoAddress(String id) throws Exception {
+        BrokerConfig config = config(
+                "node.id=" + id,
+                "listeners=\"PLAINTEXT://:9292,controller://:9293\"",
+                "controller.listener.names=CONTROLLER # the quorum",
+                "controller.quorum.voters=1@a:9193,2@b:9293 # two",
+                "log.dirs=\"/no/a,/no/b\"");
+        assertThat(config.metadata().voters()).hasSize(2);
+        assertThat(config.quorum().self()).hasToString("2@b:9293/7400");
+        assertThat(config.network().kafka().listeners())
+                .singleElement()
+                .matches(listener -> listener.address().port() == 9292);
+        assertThat(config.metadata().directory()).isEqualTo(Path.of("/no/a"));
+    }
+
+    @Test
+    void theListenerOfTheQuorumMustExist() {
+        assertThatThrownBy(() -> config(
+                        "listeners=PLAINTEXT://:1,CONTROLLER://:2",
+                        "controller.listener.names=CTRL",
+                        "listener.security.protocol.map=CONTROLLER:PLAINTEXT"))
+                .hasMessageContaining("controller.listener.names=CTRL names none of the listeners");
+    }
+
+    @Test
+    void listenersKeepTheirNamesAndAnAdvertisedPortNeedsNoHost() throws Exception {
+        KafkaConfig kafka = config(
+                        "listeners=INSIDE://:9093,outside://:9092",
+                        "listener.security.protocol.map=inside:PLAINTEXT, OUTSIDE:PLAINTEXT",
+                        "advertised.listeners=INSIDE://kafka:9093,OUTSIDE://:19092")
+                .network()
+                .kafka();
+        assertThat(kafka.names()).containsExactly("INSIDE", "OUTSIDE");
+        assertThat(kafka.listeners().get(1).advertised().port()).isEqualTo(19092);
+        assertThat(kafka.listeners().get(1).advertised().host()).isNotEmpty().isNotEqualTo("kafka");
+    }
+
+    @Test
+    void whatProtectsDataHolds() throws Exception {
+        BrokerConfig config = config(
+                "log.cleanup.policy=",
+                "delete.topic.enable=false",
+                "log.cleaner.threads=0",
+                "log.retention.hours=-2",
+                "process.roles=controller");
+        assertThat(config.storage().log().cleanup().deletes()).isFalse();
+        assertThat(config.storage().log().cleanup().retention().ms()).isEqualTo(-1);
+        assertThat(config.operations().deletesTopics()).isFalse();
+        assertThat(config.operations().isControllerOnly()).isTrue();
+        assertThat(config.storage().upkeep().cleaner().isEnabled()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "retention.ms=1000, 604800000",
+        "retention.ms=-1, -1",
+        "retention.ms=8d, 691200000",
+        "log.retention.hours=2147483647, 7730941129200000"
+    })
+    void aTopicsKeyNeverShortensTheRetention(String line, long ms) throws Exception {
+        assertThat(config(line).storage().log().cleanup().retention().ms()).isEqualTo(ms);
+    }
+
+    @Test
+    void aBatchLimitThatCannotHoldIsLoweredWithANote() throws Exception {
+        ConfigReading reading = ConfigLoader.read(written(Machine.FRESH, "message.max.bytes=1048576000"), Map.of());
+        assertThat(reading.changes()).containsEntry("message.max.bytes", "16773120");
+        assertThat(reading.notes()).singleElement().asString().contains("is changed to 16773120");
+    }
+
+    @Test
+    void theFirstOfSeveralAddressesKnowsWhereToAsk() throws Exception {
+        BrokerConfig config = config(
+                "listeners=PLAINTEXT://:9092,CONTROLLER://:9093",
+                "controller.quorum.bootstrap.servers=host1:9093,host2:9093,host3:9093/7500");
+        assertThat(config.isVoter()).isTrue();
+        assertThat(config.metadata().bootstrap())
+                .extracting(place -> place.host() + ":" + place.grpcPort())
+                .contains("host2:7400", "host2:7410", "host3:7500")
+                .doesNotContain("host3:7400");
+    }
+
+    private BrokerConfig config(String... lines) throws Exception {
+        return ConfigLoader.read(written(Machine.FRESH, lines), Map.of()).config();
     }
 
     @Test

@@ -1,11 +1,14 @@
 package io.lograft.broker.app.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.lograft.metadata.setting.Setting;
 import io.lograft.model.SettingUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import kafka.server.KafkaConfig;
 import org.apache.kafka.common.config.ConfigDef;
@@ -50,6 +53,22 @@ class KafkaSettingsTest {
             assertThat(SettingUnit.of(own.key())).as(kafka.name).isEqualTo(SettingUnit.of(kafka.name));
             if (advice.equals("write " + own.key()) && kafka.hasDefault() && kafka.defaultValue != null) {
                 own.read(ConfigDef.convertToString(kafka.defaultValue, kafka.type));
+            }
+        }
+    }
+
+    @Test
+    void eachDefaultOfKafkaIsAllowedByItself() throws Exception {
+        // These have another form here, or a default that stands for "not set".
+        Set<String> different = Set.of("listeners", "broker.id", "process.roles");
+        for (ConfigDef.ConfigKey kafka : KAFKA) {
+            if (KEYS.contains(kafka.name)
+                    && !different.contains(kafka.name)
+                    && kafka.hasDefault()
+                    && kafka.defaultValue != null) {
+                String set = kafka.name + "=" + ConfigDef.convertToString(kafka.defaultValue, kafka.type);
+                assertThatCode(() -> ConfigLoader.load(Optional.empty(), Map.of(), List.of(set)))
+                        .doesNotThrowAnyException();
             }
         }
     }
@@ -105,10 +124,6 @@ class KafkaSettingsTest {
 
     @Test
     void settingsThatAskForWhatIsSoAnywayArePassedOver() {
-        assertThat(KafkaSettings.find("process.roles", "broker, controller"))
-                .get()
-                .matches(KafkaSettings.Row::isPassedOver);
-        assertThat(KafkaSettings.find("process.roles", "controller")).get().matches(row -> !row.isPassedOver());
         assertThat(KafkaSettings.find("unclean.leader.election.enable", "false"))
                 .get()
                 .matches(KafkaSettings.Row::isPassedOver);

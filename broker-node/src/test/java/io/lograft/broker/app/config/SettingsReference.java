@@ -94,7 +94,7 @@ final class SettingsReference {
     private static String keys(Setting<?> setting) {
         Setting.Keys keys = setting.keys();
         String change = switch (setting.change()) {
-            case AT_START -> "";
+            case AT_START, AT_START_AND_ANNOUNCED -> "";
             case AT_RUN_TIME, AT_RUN_TIME_WITH_KAFKA_PARITY -> " (at run time)";
             case ONLY_AT_RUN_TIME -> " (at run time only)";
         };

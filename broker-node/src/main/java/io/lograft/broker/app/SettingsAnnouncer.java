@@ -1,0 +1,110 @@
+package io.lograft.broker.app;
+
+import io.lograft.broker.app.config.BrokerConfig;
+import io.lograft.broker.cluster.BrokerSession;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.Setting;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.BrokerId;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies the settings that other brokers must know, such as the rack, from this broker's configuration into the
+ * metadata. Owned by: metadata loop.
+ */
+final class SettingsAnnouncer {
+    private static final Logger LOG = LoggerFactory.getLogger(SettingsAnnouncer.class);
+    private static final List<Setting<?>> ANNOUNCED =
+            SettingTable.all().stream().filter(Setting::isAnnounced).toList();
+
+    private final BrokerId self;
+    private final boolean isControllerOnly;
+    private final Map<String, String> wanted = new TreeMap<>();
+    private final BrokerSession session;
+    private final Set<String> warned = new HashSet<>();
+    private final CompletableFuture<Void> roleKnown = new CompletableFuture<>();
+    private CompletableFuture<CommandReply> asked = CompletableFuture.completedFuture(CommandReply.OK);
+
+    SettingsAnnouncer(BrokerConfig config, BrokerSession session) {
+        this.self = config.brokerId();
+        this.isControllerOnly = config.operations().isControllerOnly();
+        this.session = session;
+        wanted.put(SettingTable.RACK.key(), config.operations().rack());
+        wanted.put(SettingTable.ROLES.key(), isControllerOnly ? SettingTable.CONTROLLER_ONLY : "");
+        wanted.put(SettingTable.DELETES_TOPICS.key(), config.operations().deletesTopics() ? "" : "false");
+        wanted.put(
+                SettingTable.LISTENER_NAMES.key(),
+                String.join(",", config.network().kafka().names()));
+        if (!isControllerOnly) {
+            roleKnown.complete(null);
+        }
+    }
+
+    /**
+     * Completes when this node may be let in. A new controller-only node waits until the metadata have its role, or it
+     * could be given replicas. One that was a member before does not wait, so that a rolling upgrade goes on.
+     */
+    CompletableFuture<Void> roleKnown() {
+        return roleKnown;
+    }
+
+    /** Asks for the change where one is needed; a request that failed is repeated by the next call. */
+    void announce() {
+        ClusterImage image = session.image();
+        Optional<BrokerImage> registered = image.broker(self).filter(own -> own.epoch() == session.brokerEpoch());
+        if (registered.isEmpty()) {
+            return;
+        }
+        if (image.isControllerOnly(self) || registered.get().lastUnfencedEpoch() >= 0) {
+            roleKnown.complete(null);
+        }
+        if (asked.isDone()) {
+            askForDifferences(image);
+        }
+    }
+
+    private void askForDifferences(ClusterImage image) {
+        Map<String, String> stored = image.settings(SettingsOwner.broker(self));
+        SortedMap<String, String> set = new TreeMap<>();
+        SortedSet<String> removed = new TreeSet<>();
+        for (Setting<?> setting : ANNOUNCED) {
+            String value = wanted.get(setting.key());
+            int version = setting.isNewInMetadata() ? MetadataVersion.KAFKA_PARITY : MetadataVersion.OPERATIONS;
+            if (value.equals(stored.getOrDefault(setting.key(), ""))) {
+                continue;
+            }
+            if (image.metadataVersion() < version) {
+                // A new cluster has no topics yet, and raises its version by itself.
+                if (image.topicCount() > 0 && warned.add(setting.key())) {
+                    LOG.warn(
+                            "other brokers do not know of {}={} until you run: lograft metadata upgrade",
+                            setting.key(),
+                            value);
+                }
+            } else if (value.isEmpty()) {
+                removed.add(setting.key());
+            } else {
+                set.put(setting.key(), value);
+            }
+        }
+        if (!set.isEmpty() || !removed.isEmpty()) {
+            asked = session.submit(new MetadataCommand.AlterSettings(SettingsOwner.broker(self), set, removed, false));
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.lograft.broker.service;
+
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Refuses to delete a topic if any broker has {@code delete.topic.enable=false}. In Kafka the controller's value
+ * counts, and here any voter may be the controller. Safe for use by several threads.
+ *
+ * @param isEnabledHere this broker's own value, which the metadata cannot hold before version 5
+ */
+public record DeletionGuard(
+        CommandSubmitter controller, Supplier<ClusterImage> image, BrokerId self, boolean isEnabledHere)
+        implements CommandSubmitter {
+
+    @Override
+    public CompletableFuture<CommandReply> submit(MetadataCommand command) {
+        Optional<BrokerId> forbidding =
+                command instanceof MetadataCommand.DeleteTopic ? forbidding() : Optional.empty();
+        return forbidding
+                .map(broker -> CompletableFuture.completedFuture(CommandReply.refused(
+                        ErrorCode.TOPIC_DELETION_DISABLED,
+                        "topics cannot be deleted, because broker " + broker + " has delete.topic.enable=false")))
+                .orElseGet(() -> controller.submit(command));
+    }
+
+    @Override
+    public CommandSubmitter redirectedTo(CommandSubmitter other) {
+        return new DeletionGuard(other, image, self, isEnabledHere);
+    }
+
+    private Optional<BrokerId> forbidding() {
+        ClusterImage now = image.get();
+        return !isEnabledHere
+                ? Optional.of(self)
+                : now.brokers().keySet().stream()
+                        .filter(broker -> "false"
+                                .equals(now.settings(SettingsOwner.broker(broker))
+                                        .get(SettingTable.DELETES_TOPICS.key())))
+                        .findFirst();
+    }
+}

@@ -1,0 +1,83 @@
+package io.lograft.broker.app.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The environment of a compose file that was written for Kafka. */
+final class KafkaVariablesTest {
+    private static final Map<String, String> COMPOSE = Map.of(
+            "KAFKA_NODE_ID", "3",
+            "KAFKA_LISTENERS", "PLAINTEXT://:19092,CONTROLLER://:19093",
+            "KAFKA_ADVERTISED_LISTENERS", "PLAINTEXT://kafka:29092",
+            "KAFKA_CONTROLLER_QUORUM_VOTERS", "3@kafka:19093",
+            "KAFKA_AUTO_CREATE_TOPICS_ENABLE", "false",
+            "KAFKA_LOG_RETENTION_HOURS", "-1",
+            "KAFKA_LOG_DIRS", "/no/kafka",
+            "KAFKA_CFG_NUM_PARTITIONS", "6");
+
+    @Test
+    void theyMeanWhatTheyMeanInAFile() throws Exception {
+        BrokerConfig config = read(COMPOSE).config();
+        assertThat(config.quorum().self()).hasToString("3@kafka:19093/7400");
+        assertThat(config.network().kafka().listeners())
+                .containsExactly(new KafkaConfig.Listener(new HostPort("", 19092), new HostPort("kafka", 29092)));
+        assertThat(config.network().kafka().createsTopics()).isFalse();
+        assertThat(config.storage().log().cleanup().retention().ms()).isEqualTo(-1);
+        assertThat(config.storage().directories()).containsExactly(Path.of("/no/kafka"));
+        assertThat(config.topics().partitionCount()).isEqualTo(6);
+    }
+
+    @Test
+    void variablesOfToolsClientsAndKubernetesChangeNothing() throws Exception {
+        ConfigReading reading = read(Map.of(
+                "KAFKA_HEAP_OPTS", "-Xmx1g",
+                "KAFKA_HOME", "/opt/kafka",
+                "KAFKA_PORT", "tcp://10.0.0.1:9092",
+                "KAFKA_SERVICE_HOST", "10.0.0.1",
+                "KAFKA_CONTROLLER_PORT_9093_TCP_ADDR", "10.0.0.1",
+                "KAFKA_ZOOKEEPER_CONNECT", "zk:2181",
+                "KAFKA_SECURITY_PROTOCOL", "SASL_SSL",
+                "KAFKA_SASL_PASSWORD", "secret # 1",
+                "KAFKA_RETENTION_MS", "1000"));
+        assertThat(reading.config()).isEqualTo(read(Map.of()).config());
+        assertThat(reading.notes()).noneMatch(note -> note.contains("secret"));
+    }
+
+    @Test
+    void ownSettingsOverrideThem(@TempDir Path data) throws Exception {
+        Files.createFile(data.resolve("meta.properties"));
+        ConfigReading reading =
+                read(COMPOSE, "num.partitions=2", "log.dirs=" + data, "listeners=grpc://a:1,raft://a:2,http://a:3");
+        assertThat(reading.changes())
+                .containsOnlyKeys(
+                        "num.partitions",
+                        "log.dirs",
+                        "listeners",
+                        "broker.id",
+                        "auto.create.topics.enable",
+                        "log.retention.hours");
+        assertThat(reading.config().topics().partitionCount()).isEqualTo(2);
+        assertThat(reading.notes().getFirst()).contains("ignored", "advertised.listeners", "log.dirs");
+        assertThat(read(COMPOSE, "kafka.variables.enable=false").changes()).hasSize(1);
+    }
+
+    @Test
+    void aPromiseThatCannotBeKeptStopsTheStart() {
+        assertThatThrownBy(() -> read(Map.of("KAFKA_AUTHORIZER_CLASS_NAME", "A")))
+                .hasMessageContaining("authorizer.class.name from the KAFKA_ variables cannot be kept");
+        assertThatThrownBy(() -> read(Map.of("KAFKA_LOG_RETENTION_HOURS", "week")))
+                .hasMessageContaining("log.retention.hours=week from the KAFKA_ variables");
+    }
+
+    private static ConfigReading read(Map<String, String> environment, String... sets) throws ConfigException {
+        return ConfigLoader.read(Optional.empty(), environment, List.of(sets));
+    }
+}
