@@ -20,8 +20,8 @@ public final class CommandBatch implements CommandSubmitter {
     /** One request creates no more partitions, as in Kafka: each of them costs brokers files and memory. */
     public static final int NEW_PARTITIONS_MAX = TopicRules.PARTITIONS_MAX;
 
-    /** The controller decides other commands, such as fencing a broker, only between two entries of its log. */
-    static final int CHANGES_MAX = 250;
+    /** Brokers send no heartbeat while they apply an entry of the log, so an entry must not keep them for long. */
+    static final int CHANGES_MAX = 100;
 
     /** Half of what an entry of the log may take. */
     private static final int BYTES_MAX = 256 << 10;
