@@ -11,14 +11,11 @@ import io.lograft.client.NewTopic;
 import io.lograft.client.OffsetReset;
 import io.lograft.it.CommittedEnds;
 import io.lograft.it.ReplicatedTopics;
-import java.io.File;
+import io.lograft.it.kafka.ExampleProcess.Place;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,25 +30,21 @@ import java.util.stream.IntStream;
 final class ClientRun implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(100);
 
-    private record Place(int partition, long offset) {}
-
     private final ExampleClient client;
     private final int count;
     private final Lograft cluster;
-    private final Path output;
-    private final Process process;
+    private final ExampleProcess example;
     private final Thread member;
     private final Map<Place, String> readByMember = new ConcurrentHashMap<>();
     private volatile boolean isClosed;
     private volatile RuntimeException failure;
     private Map<Integer, Long> endsAtFault = Map.of();
 
-    private ClientRun(ExampleClient client, int count, Lograft cluster, Path output, Process process) {
+    private ClientRun(ExampleClient client, int count, Lograft cluster, ExampleProcess example) {
         this.client = client;
         this.count = count;
         this.cluster = cluster;
-        this.output = output;
-        this.process = process;
+        this.example = example;
         this.member = new Thread(this::read, "beside-" + client);
     }
 
@@ -60,15 +53,8 @@ final class ClientRun implements AutoCloseable {
             throws IOException {
         ReplicatedTopics.create(
                 cluster.admin(), NewTopic.of(client.name()).withPartitions(6).withReplication(3));
-        List<String> command = new ArrayList<>(client.command());
-        command.addAll(List.of(kafkaAddress, client.name(), Integer.toString(count), client.name() + "-readers"));
-        Path output = directory.resolve(client.name() + ".out");
-        Process process = new ProcessBuilder(command)
-                .redirectInput(new File("/dev/null"))
-                .redirectOutput(output.toFile())
-                .redirectError(directory.resolve(client.name() + ".err").toFile())
-                .start();
-        ClientRun run = new ClientRun(client, count, cluster, output, process);
+        ExampleProcess example = ExampleProcess.start(client, count, kafkaAddress, directory.resolve(client.name()));
+        ClientRun run = new ClientRun(client, count, cluster, example);
         run.member.start();
         return run;
     }
@@ -103,10 +89,10 @@ final class ClientRun implements AutoCloseable {
 
     /** True once the client writes, and both read. */
     boolean isShared() {
-        assertThat(process.isAlive() && failure == null)
-                .as("%s; it said%n%s", this, errors())
+        assertThat(example.process().isAlive() && failure == null)
+                .as("%s; it said%n%s", this, example.errors())
                 .isTrue();
-        return !readByMember.isEmpty() && !readByClient().isEmpty();
+        return !readByMember.isEmpty() && !example.read().isEmpty();
     }
 
     /** Notes how far the log is now, that is, when a broker is killed. */
@@ -118,7 +104,7 @@ final class ClientRun implements AutoCloseable {
     }
 
     boolean hasEnded() {
-        return !process.isAlive();
+        return !example.process().isAlive();
     }
 
     /** True once the group has read all that is in the log. */
@@ -128,11 +114,13 @@ final class ClientRun implements AutoCloseable {
 
     /** Fails unless every record is in the log, once and in order if the client can do that, and was read by the group. */
     void assertNothingLost() {
-        assertThat(process.exitValue()).as("exit status; it said%n%s", errors()).isZero();
+        assertThat(example.process().exitValue())
+                .as("exit status; it said%n%s", example.errors())
+                .isZero();
         List<String> numbers =
                 IntStream.range(0, count).mapToObj(Integer::toString).toList();
-        assertThat(lines("wrote "))
-                .as("acknowledged; it said%n%s", errors())
+        assertThat(example.lines("wrote "))
+                .as("acknowledged; it said%n%s", example.errors())
                 .containsExactlyInAnyOrderElementsOf(numbers);
         Map<Place, String> log = log();
         if (client.isIdempotent()) {
@@ -145,7 +133,7 @@ final class ClientRun implements AutoCloseable {
         assertThat(readByMember.size())
                 .as("read by the member, which goes on at commits of the client")
                 .isLessThan(count);
-        assertThat(readByClient().keySet())
+        assertThat(example.read().keySet())
                 .as("read by the client after the fault")
                 .anyMatch(place -> place.offset() >= endsAtFault.get(place.partition()));
     }
@@ -176,53 +164,23 @@ final class ClientRun implements AutoCloseable {
 
     private Map<Place, String> readByGroup() {
         Map<Place, String> all = new HashMap<>(readByMember);
-        all.putAll(readByClient());
+        all.putAll(example.read());
         return all;
-    }
-
-    private Map<Place, String> readByClient() {
-        Map<Place, String> read = new HashMap<>();
-        for (String line : lines("read ")) {
-            String[] fields = line.split(" ", 3);
-            read.put(new Place(Integer.parseInt(fields[0]), Long.parseLong(fields[1])), fields[2]);
-        }
-        return read;
-    }
-
-    /** The rest of those whole lines that begin so. */
-    private List<String> lines(String start) {
-        try {
-            String all = Files.readString(output);
-            return all.substring(0, all.lastIndexOf('\n') + 1)
-                    .lines()
-                    .filter(line -> line.startsWith(start))
-                    .map(line -> line.substring(start.length()))
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private String errors() {
-        try {
-            String all = Files.readString(output.resolveSibling(client.name() + ".err"));
-            return all.substring(Math.max(0, all.length() - 4_000));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     @Override
     public String toString() {
-        return client + (process.isAlive() ? " runs" : " has ended with " + process.exitValue()) + ", has read "
-                + readByClient().size() + ", the member beside it "
+        return client
+                + (example.process().isAlive()
+                        ? " runs"
+                        : " has ended with " + example.process().exitValue()) + ", has read "
+                + example.read().size() + ", the member beside it "
                 + (failure == null ? readByMember.size() : "failed: " + failure);
     }
 
     @Override
     public void close() {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
+        example.close();
         isClosed = true;
         try {
             member.join();

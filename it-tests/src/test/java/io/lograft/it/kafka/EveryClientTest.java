@@ -18,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Kafka clients of many languages and versions, with Kafka Connect and Kafka Streams, all at once on one cluster of which a
- * broker is killed. Left out, with a line that says so, are those whose language is not on this machine.
+ * broker is killed. Then each client runs again after a restart, a deletion of records and a recreation of its topic. Left
+ * out, with a line that says so, are those whose language is not on this machine.
  */
 @Tag("kafka")
 class EveryClientTest {
@@ -75,6 +76,14 @@ class EveryClientTest {
                     run.close();
                 }
             }
+        }
+        brokers.stop(brokers.ids());
+        brokers.restart(brokers.ids());
+        try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
+            LaterRuns later = new LaterRuns(clients, cluster, brokers.kafkaBootstrap(), OUTPUT);
+            later.afterRestart();
+            later.afterDeletionOfRecords();
+            later.afterRecreation();
         }
     }
 }
