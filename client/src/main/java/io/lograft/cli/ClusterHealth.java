@@ -61,7 +61,7 @@ final class ClusterHealth {
         }
         ClusterDescription.Examples names = cluster.examples();
         String cure = cluster.gaps().awaitsResume()
-                ? ", as the metadata were restored (start all brokers, then run \"lograft metadata resume\")"
+                ? ", because the metadata was restored (start all brokers, then run \"lograft metadata resume\")"
                 : "";
         addPartitions(
                 cluster.offlinePartitions(), "offline", names.offline(), age.apply(Problem.OFFLINE) + cure, troubles);

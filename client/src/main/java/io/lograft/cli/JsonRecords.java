@@ -143,7 +143,7 @@ final class JsonRecords {
         private static String string(String name, JsonReader reader) throws IOException {
             if (reader.peek() != JsonToken.STRING && reader.peek() != JsonToken.NUMBER) {
                 throw new IllegalArgumentException(
-                        "\"" + name + "\" is no string; jq '." + name + " |= tojson' turns JSON into one");
+                        "\"" + name + "\" is not a string; jq '." + name + " |= tojson' turns JSON into one");
             }
             return reader.nextString();
         }
@@ -158,7 +158,7 @@ final class JsonRecords {
 
         private void readHeaders(JsonReader reader) throws IOException {
             if (reader.peek() != JsonToken.BEGIN_ARRAY) {
-                throw new IllegalArgumentException("\"headers\" is no list like [{\"key\":\"a\",\"value\":\"1\"}]");
+                throw new IllegalArgumentException("\"headers\" is not a list like [{\"key\":\"a\",\"value\":\"1\"}]");
             }
             reader.beginArray();
             while (reader.hasNext()) {

@@ -20,15 +20,15 @@ class JsonRecordsTest {
         {"key":"42","Value":"x"}                       | "Value" is not known; write "value"
         {"Key":"42","value":"x"}                       | "Key" is not known; write "key"
         {"key_base64":"AA==","value":"x"}              | write "keyBase64"
-        {"value":{"a":1}}                              | "value" is no string
-        {"key":true,"value":"x"}                       | "key" is no string
+        {"value":{"a":1}}                              | "value" is not a string
+        {"key":true,"value":"x"}                       | "key" is not a string
         {"value":"x","value":null}                     | it has "value" twice
         {"value":"x","valueBase64":"AA=="}             | both as text and in Base64
         {"valueBase64":"no!"}                          | "valueBase64" is not Base64
         {"value":"\\ud83d"}                             | half of a surrogate pair
         {"value":"x","timestampMs":"2026-01-01"}       | "timestampMs" is "2026-01-01"
         {"value":"x","timestampMs":-5}                 | "timestampMs" is "-5"
-        {"value":"x","headers":{"a":"1"}}              | "headers" is no list
+        {"value":"x","headers":{"a":"1"}}              | "headers" is not a list
         {"value":"x","headers":[{"key":"a","v":"1"}]}  | a header has neither "value"
         """)
     void aLineThatWouldBeWrittenAsSomethingElseIsRefused(String line, String cause) {

@@ -54,7 +54,7 @@ class KafkaTutorialTest {
                 + directory);
         assertThat(started.orFail()).startsWith("broker 1 is ready at localhost:" + (port + 2));
         assertThat(started.err())
-                .startsWith("note: passed over, as a Lograft broker does without these settings of Kafka: ")
+                .startsWith("note: ignored, because Lograft does not need these Kafka settings: ")
                 .hasLineCount(1);
 
         assertThat(type("bin/kafka-topics.sh --create --topic quickstart-events --bootstrap-server localhost:9092")

@@ -24,8 +24,8 @@ public final class Gatekeeper {
     /** How often open streams and connections are judged again. */
     public static final long LOOK_MS = 250;
 
-    private static final Refusal NO_METADATA = new Refusal(
-            ErrorCode.UNAVAILABLE, "this broker has reached no controller yet, and knows no users and rights");
+    private static final Refusal NO_METADATA =
+            new Refusal(ErrorCode.UNAVAILABLE, "this broker has reached no controller yet, and knows no users or ACLs");
     private static final int HELD_BYTES_MAX = 24 << 20;
     private static final int REMEMBERED_MAX = 20_000;
     private static final int NAME_LENGTH_MAX = 255;
@@ -142,7 +142,7 @@ public final class Gatekeeper {
     private Optional<Refusal> refusalOfAnonymous(String host) {
         if (isEnforcing()) {
             return Optional.of(Refusal.unauthenticated("this cluster needs TLS and a certificate, password or token;"
-                    + " commands and the SDK take their files by --security DIR or LOGRAFT_SECURITY"));
+                    + " pass the client's files with --security DIR or LOGRAFT_SECURITY"));
         }
         if (anonymousMs.size() < ANONYMOUS_HOSTS_MAX) {
             anonymousMs.put(host, clock.nowMs());
@@ -218,7 +218,7 @@ public final class Gatekeeper {
                 use.who().principal() + " from " + use.who().host() + " may not "
                         + use.operation().word() + " "
                         + Audit.shortened(use.resource().toString()) + ": "
-                        + (verdict.rule().isPresent() ? "a rule denies it" : verdict.reason()));
+                        + (verdict.rule().isPresent() ? "an ACL denies it" : verdict.reason()));
     }
 
     /** The room for requests that wait for a quota, which must not take the memory of all others. */

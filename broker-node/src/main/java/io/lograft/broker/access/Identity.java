@@ -46,7 +46,7 @@ public record Identity(String name, Proof proof, String host, long expiresMs, Op
     public static Identity parse(String text) {
         String[] parts = text.split(" ", -1);
         if (parts.length != 3) {
-            throw new IllegalArgumentException("'" + text + "' is no identity");
+            throw new IllegalArgumentException("'" + text + "' is not a valid identity");
         }
         return new Identity(URLDecoder.decode(parts[2], StandardCharsets.UTF_8), Proof.valueOf(parts[0]), parts[1]);
     }

@@ -51,7 +51,7 @@ public record NearMisses(Rights rights, Identity who, Operation operation, Resou
             return Optional.of("differs from " + who.principal() + " in upper and lower case");
         }
         if (principal.equals("User:CN=" + who.name())) {
-            return Optional.of("has CN= before the name; the cluster's own certificates count without it");
+            return Optional.of("has CN= before the name; leave it out for the cluster's own certificates");
         }
         return principal.startsWith(Names.ROLE)
                 ? Optional.of("is for a role that " + who.name() + " does not have")
@@ -61,13 +61,13 @@ public record NearMisses(Rights rights, Identity who, Operation operation, Resou
     private Optional<String> ofResource(AccessRule rule) {
         String name = rule.resource().name();
         if (rule.resource().type() != resource.type()) {
-            return name.equals(resource.name()) ? Optional.of("is about another type of resource") : Optional.empty();
+            return name.equals(resource.name()) ? Optional.of("is for another resource type") : Optional.empty();
         }
         if (name.equalsIgnoreCase(resource.name())) {
             return Optional.of("differs from " + resource.name() + " in upper and lower case");
         }
         return resource.name().startsWith(name.replace(Names.ANY, ""))
-                ? Optional.of("is for exactly that name, and is no prefix")
+                ? Optional.of("is for exactly that name, and is not a prefix")
                 : Optional.empty();
     }
 }

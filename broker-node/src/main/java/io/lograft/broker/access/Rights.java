@@ -43,7 +43,7 @@ public final class Rights {
                 case BROKER -> "brokers may do everything";
                 case BLOCKED -> "the user is blocked";
                 case SUPER_USER -> "the user is among super.users";
-                case RULES -> rule.map(found -> "by the rule \"" + found + "\"").orElse("no rule allows it");
+                case RULES -> rule.map(found -> "by the ACL \"" + found + "\"").orElse("no ACL allows it");
             };
         }
     }

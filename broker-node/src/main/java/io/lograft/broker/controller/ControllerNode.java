@@ -197,11 +197,11 @@ public final class ControllerNode implements AutoCloseable {
             return note;
         }
         if (!running.isMember()) {
-            return "broker " + self + " is ready to vote but no voter; to make it one: lograft metadata add-voter "
-                    + self;
+            return "broker " + self
+                    + " is ready to vote but is not a voter; to make it one: lograft metadata add-voter " + self;
         }
         return isStalled
-                ? "the metadata log of voter " + self + " stands still. " + QuorumFormation.replacement(self)
+                ? "the metadata log of voter " + self + " is stalled. " + QuorumFormation.replacement(self)
                 : "";
     }
 
@@ -438,7 +438,7 @@ public final class ControllerNode implements AutoCloseable {
             loop.execute(announcer::quorumStopped);
             running.close();
             runtime.quorumStopped();
-            LOG.info("broker {} was removed from the voters; it goes on without a vote", self);
+            LOG.info("broker {} was removed from the voters; it continues without a vote", self);
         } catch (IOException failed) {
             LOG.error("the metadata quorum could not be left: {}", failed.getMessage());
             fatal.accept(failed);
@@ -487,7 +487,7 @@ public final class ControllerNode implements AutoCloseable {
                     || opened.isRemoved()
                     || !opened.formation().orElse(formation).equals(formation);
             directory = isUsedUp ? opened.renew() : opened;
-            LOG.info("broker {} gets ready to vote, with directory {}", self, directory.directoryId());
+            LOG.info("broker {} is preparing to vote, with directory {}", self, directory.directoryId());
             run(formation);
             running = quorum;
         }

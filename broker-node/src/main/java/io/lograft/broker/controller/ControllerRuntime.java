@@ -261,7 +261,7 @@ final class ControllerRuntime implements CommittedListener {
                 isLeading, isReached, !successors.isEmpty(), loop.clock().nowMs())) {
             LOG.warn(
                     "handing over as the controller: no other broker reaches {}, though voters {} answer on their Raft"
-                            + " ports; look at listeners and advertised.address of this broker",
+                            + " ports; check listeners and advertised.address of this broker",
                     describeSelf(),
                     successors);
             var unused = voting.handOver(HAND_OVER_MS);
@@ -409,7 +409,7 @@ final class ControllerRuntime implements CommittedListener {
     void unfence(SessionPeer peer, MetadataCommand.UnfenceBroker command) {
         long delayMs = liveness.unfenceDelayMs(peer.ref().id(), loop.clock().nowMs());
         if (delayMs > 0) {
-            refuseUnfence(peer, ErrorCode.BUSY, "it came and went too often of late", (int) delayMs);
+            refuseUnfence(peer, ErrorCode.BUSY, "it has reconnected too often recently", (int) delayMs);
             return;
         }
         submit(command)

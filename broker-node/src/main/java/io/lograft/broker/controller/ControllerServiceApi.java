@@ -83,7 +83,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
         @Override
         public void onNext(SessionRequest request) {
             if (!loop.tryExecute(() -> handle(request))) {
-                loop.execute(() -> peer.close(ErrorCode.BUSY, "the controller has too much to do"));
+                loop.execute(() -> peer.close(ErrorCode.BUSY, "the controller is overloaded"));
             }
         }
 
@@ -266,7 +266,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
         String own = voting.get().image().clusterId();
         if (!clusterId.isEmpty() && !clusterId.equals(own)) {
             response.onError(GrpcErrors.exception(
-                    ErrorCode.CLUSTER_ID_MISMATCH, "the caller is of cluster " + clusterId + ", this is " + own));
+                    ErrorCode.CLUSTER_ID_MISMATCH, "the caller belongs to cluster " + clusterId + ", this is " + own));
             return Optional.empty();
         }
         return voting;

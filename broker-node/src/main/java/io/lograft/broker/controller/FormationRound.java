@@ -103,7 +103,7 @@ final class FormationRound {
         } catch (StatusRuntimeException notUp) {
             return Optional.empty();
         } catch (IllegalArgumentException malformed) {
-            LOG.warn("voter {} is asked again, as its answer makes no sense: {}", other, malformed.getMessage());
+            LOG.warn("voter {} is asked again, because its response is invalid: {}", other, malformed.getMessage());
             return Optional.empty();
         }
     }

@@ -32,7 +32,7 @@ final class MetadataUpgrade {
         image.brokers().values().stream().filter(BrokerImage::isLive).forEach(broker -> needed.add(broker.id()));
         for (BrokerId broker : needed) {
             if (!known.containsKey(broker)) {
-                return Optional.of("broker " + broker + " is away, so its build is not known; start it");
+                return Optional.of("broker " + broker + " is down, so its version is unknown; start it");
             }
             if (known.get(broker) < version) {
                 return Optional.of("broker " + broker + " runs a build that does not know metadata version " + version);

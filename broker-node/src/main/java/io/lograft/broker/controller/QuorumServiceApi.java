@@ -69,13 +69,13 @@ final class QuorumServiceApi extends QuorumServiceGrpc.QuorumServiceImplBase {
             fail(
                     response,
                     ErrorCode.CLUSTER_ID_MISMATCH,
-                    "the caller is of cluster " + request.getClusterId() + ", this is " + own);
+                    "the caller belongs to cluster " + request.getClusterId() + ", this is " + own);
             return;
         }
         boolean isAccepted =
                 loop.tryExecute(() -> start(voting.get(), request, reply -> answer(voting.get(), reply, response)));
         if (!isAccepted) {
-            fail(response, ErrorCode.BUSY, "the controller has too much to do");
+            fail(response, ErrorCode.BUSY, "the controller is overloaded");
         }
     }
 

@@ -62,7 +62,7 @@ final class Registrations {
                     ErrorCode.UNSUPPORTED_VERSION,
                     "the cluster has metadata version " + runtime.image().metadataVersion() + ", broker "
                             + request.getBrokerId() + " at " + request.getHost() + ":" + request.getPort()
-                            + " knows them up to " + version + ": start it with a later build of Lograft");
+                            + " supports only versions up to " + version + ": start it with a later build of Lograft");
             return;
         }
         peer.knows(version);
@@ -106,7 +106,7 @@ final class Registrations {
             asked.peer()
                     .close(
                             ErrorCode.DUPLICATE_BROKER_ID,
-                            "broker id " + request.getBrokerId() + " is that of a live broker at " + holder.address()
+                            "broker id " + request.getBrokerId() + " is in use by a live broker at " + holder.address()
                                     + "; the broker at " + AddressText.of(request.getHost(), request.getPort())
                                     + " needs another broker.id");
         } else {

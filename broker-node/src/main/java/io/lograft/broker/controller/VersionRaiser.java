@@ -48,7 +48,7 @@ final class VersionRaiser {
         } else if (!isOffered) {
             isOffered = true;
             LOG.warn(
-                    "all brokers know metadata version {}, the cluster has {}; once no broker is to go back: lograft metadata upgrade",
+                    "all brokers know metadata version {}, the cluster has {}; when you no longer need to roll back, run: lograft metadata upgrade",
                     MetadataVersion.LATEST,
                     present);
         }

@@ -97,21 +97,21 @@ final class VoterAnnouncer {
         switch (effect) {
             case VoterWatch.Effect.Alarm alarm ->
                 LOG.error(
-                        "voter {} answers, but its metadata log stands still at {} while {} is committed",
+                        "voter {} answers, but its metadata log is stalled at {} while {} is committed",
                         alarm.voter(),
                         alarm.matchIndex(),
                         alarm.commitIndex());
             case VoterWatch.Effect.HandOver handOver -> {
-                LOG.warn("handing over, so that another leader tries to bring voter {} on", handOver.stalled());
+                LOG.warn("handing over, so that another leader can help voter {} catch up", handOver.stalled());
                 var unused = quorum.handOver(HAND_OVER_MS);
             }
             case VoterWatch.Effect.ReplacementNeeded needed ->
                 LOG.error(
-                        "voter {} still stands still, another leader did not help. {}",
+                        "voter {} is still stalled, and another leader did not help. {}",
                         needed.voter(),
                         QuorumFormation.replacement(needed.voter()));
             case VoterWatch.Effect.Recovered recovered ->
-                LOG.info("the metadata log of voter {} moves again", recovered.voter());
+                LOG.info("the metadata log of voter {} is advancing again", recovered.voter());
             case VoterWatch.Effect.Silent silent -> LOG.warn("voter {} does not answer the controller", silent.voter());
             case VoterWatch.Effect.Heard heard -> LOG.info("voter {} answers the controller again", heard.voter());
         }

@@ -64,7 +64,7 @@ final class VoterChanges {
         Rule rule = status -> VoterRules.refuseAdding(broker, status, image.get());
         begin(quorum, rule, ADD_TRIES, timeoutMs, done, (status, leftMs, finish) -> {
             long deadlineMs = loop.clock().nowMs() + leftMs;
-            LOG.info("broker {} is to become a voter", broker);
+            LOG.info("broker {} is being added to the voters", broker);
             prepare(broker, quorum.formation(), Math.min(leftMs, PREPARE_MS_MAX), new Prepared() {
                 @Override
                 public void ready(Voter voter) {
@@ -106,7 +106,7 @@ final class VoterChanges {
             return;
         }
         begin(quorum, rule, Tries.ONE, timeoutMs, done, (status, leftMs, finish) -> {
-            LOG.info("broker {} is to stop being a voter", broker);
+            LOG.info("broker {} is being removed from the voters", broker);
             VoterSet present = quorum.voters();
             List<Voter> wanted = present.voters().stream()
                     .filter(voter -> !voter.address().broker().equals(broker))
@@ -121,7 +121,7 @@ final class VoterChanges {
                         isDone
                                 ? CommandReply.refused(
                                         ErrorCode.NOT_CONTROLLER,
-                                        "broker " + self + " has handed over, as it is to be removed itself")
+                                        "broker " + self + " has handed over, because it is being removed itself")
                                 : nobodyTookOver())));
     }
 
@@ -217,7 +217,7 @@ final class VoterChanges {
             voter = Voter.parse(answer.getSelf());
         } catch (IllegalArgumentException malformed) {
             prepared.failed(new RemoteError(
-                    ErrorCode.INVALID_REQUEST, "its answer makes no sense: " + malformed.getMessage(), Map.of()));
+                    ErrorCode.INVALID_REQUEST, "its response is invalid: " + malformed.getMessage(), Map.of()));
             return;
         }
         if (voter.address().broker().equals(broker)) {

@@ -52,7 +52,7 @@ final class VoterRules {
     static Optional<CommandReply> refuseRemoving(BrokerId broker, QuorumStatus status) {
         Optional<QuorumStatus.VoterStatus> leaving = status.of(broker);
         if (leaving.isEmpty()) {
-            return refusal(ErrorCode.UNKNOWN_VOTER, "broker " + broker + " is none of the voters " + ids(status));
+            return refusal(ErrorCode.UNKNOWN_VOTER, "broker " + broker + " is not one of the voters " + ids(status));
         }
         int size = status.voters().size() - 1;
         if (size == 0) {
@@ -68,7 +68,7 @@ final class VoterRules {
     static Optional<CommandReply> refuseTransfer(BrokerId broker, QuorumStatus status) {
         Optional<QuorumStatus.VoterStatus> next = status.of(broker);
         if (next.isEmpty()) {
-            return refusal(ErrorCode.UNKNOWN_VOTER, "broker " + broker + " is none of the voters " + ids(status));
+            return refusal(ErrorCode.UNKNOWN_VOTER, "broker " + broker + " is not one of the voters " + ids(status));
         }
         if (!next.get().answers()) {
             return refusal(
@@ -88,7 +88,8 @@ final class VoterRules {
     /** A controller that is deposed during a change may have it in its log, and its successor may complete it. */
     static CommandReply ofBegunChange(CommandReply reply) {
         return reply.error() == ErrorCode.NOT_CONTROLLER
-                ? CommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "the controller was deposed during the change")
+                ? CommandReply.refused(
+                        ErrorCode.OUTCOME_UNKNOWN, "the controller lost its leadership during the change")
                 : reply;
     }
 

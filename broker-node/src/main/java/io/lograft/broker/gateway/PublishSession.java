@@ -118,7 +118,7 @@ final class PublishSession implements StreamObserver<PublishRequest> {
     /** The broker stops: ends the stream, whatever is under way. */
     void stop() {
         endWith(GrpcErrors.exception(
-                ErrorCode.UNAVAILABLE, "this broker stops; records without an answer may have been written"));
+                ErrorCode.UNAVAILABLE, "this broker is stopping; records without an answer may have been written"));
     }
 
     /** Ends the stream before it began. */

@@ -180,7 +180,7 @@ final class SdkGateway implements RecordGateway {
 
     private void checkOpen() {
         if (isClosed) {
-            throw new LograftException(ErrorCode.UNAVAILABLE, "this broker stops");
+            throw new LograftException(ErrorCode.UNAVAILABLE, "this broker is stopping");
         }
     }
 

@@ -116,7 +116,7 @@ final class SdkReader implements RecordReader {
         } catch (PatternSyntaxException e) {
             throw new LograftException(
                     ErrorCode.INVALID_REQUEST,
-                    "topic_pattern '" + start.getTopicPattern() + "' is no regular expression (RE2): "
+                    "topic_pattern '" + start.getTopicPattern() + "' is not a regular expression (RE2): "
                             + e.getMessage());
         }
     }
@@ -147,7 +147,7 @@ final class SdkReader implements RecordReader {
             consumer.committed(partitions).forEach((partition, point) -> offsets.put(partition, point.offset()));
         } catch (LograftException e) {
             // They are read all the same, from where the consumer itself knows: the client has to hear of them.
-            LOG.debug("where {} begin is not told: {}", partitions, e.getMessage());
+            LOG.debug("the start positions of {} are not reported: {}", partitions, e.getMessage());
         }
         return offsets;
     }

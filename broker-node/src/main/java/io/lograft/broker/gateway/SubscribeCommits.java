@@ -61,7 +61,8 @@ final class SubscribeCommits {
                 refused.put(
                         position,
                         ErrorCodes.failure(
-                                ErrorCode.ILLEGAL_GENERATION, "partition " + partition + " is not this stream's"));
+                                ErrorCode.ILLEGAL_GENERATION,
+                                "partition " + partition + " is not assigned to this stream"));
             }
         }
         CompletableFuture<Failure> outcome =

@@ -186,6 +186,6 @@ final class SubscribeSession implements StreamObserver<SubscribeRequest> {
 
     /** The broker stops. */
     void stop() {
-        end(GrpcErrors.exception(ErrorCode.UNAVAILABLE, "this broker stops; subscribe at another one"));
+        end(GrpcErrors.exception(ErrorCode.UNAVAILABLE, "this broker is stopping; subscribe at another one"));
     }
 }

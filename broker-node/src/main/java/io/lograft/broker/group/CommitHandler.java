@@ -87,7 +87,7 @@ final class CommitHandler {
         if (metadataBytes > context.settings().offsetMetadataBytesMax()) {
             return Optional.of(new GroupReply.Refused(
                             ErrorCode.INVALID_REQUEST,
-                            "the text with the offset has " + metadataBytes + " bytes, at most "
+                            "the offset metadata has " + metadataBytes + " bytes, at most "
                                     + context.settings().offsetMetadataBytesMax() + " are allowed")
                     .because(RefusalReason.METADATA_TOO_LARGE));
         }

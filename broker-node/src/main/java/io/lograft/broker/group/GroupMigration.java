@@ -16,7 +16,7 @@ import java.util.Optional;
  */
 final class GroupMigration {
     private static final String NEEDS_UPGRADE =
-            "a group changes its protocol while it has members only after lograft metadata upgrade";
+            "a group with members can change its protocol only after lograft metadata upgrade";
     private static final String FORBIDDEN = "group.consumer.migration.policy does not allow both protocols in it";
 
     private final Map<String, Group> groups;

@@ -31,7 +31,8 @@ public final class TopicPattern {
             Pattern.compile(pattern);
             return Optional.empty();
         } catch (PatternSyntaxException bad) {
-            return Optional.of("topic pattern '" + pattern + "' is no regular expression (RE2): " + bad.getMessage());
+            return Optional.of(
+                    "topic pattern '" + pattern + "' is not a regular expression (RE2): " + bad.getMessage());
         }
     }
 

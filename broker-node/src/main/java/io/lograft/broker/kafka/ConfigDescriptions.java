@@ -24,7 +24,7 @@ final class ConfigDescriptions implements RequestHandler {
     static final byte BROKER = 4;
     static final byte GROUP = 32;
 
-    static final String OWNERS = "topics, brokers and groups have settings, no others have any here";
+    static final String OWNERS = "only topics, brokers and groups have settings";
 
     private final KafkaCluster cluster;
     private final SettingSources sources;

@@ -63,7 +63,7 @@ final class CoordinatorHandler implements RequestHandler {
                         ? refused(
                                 key,
                                 Errors.COORDINATOR_NOT_AVAILABLE,
-                                "broker " + found.broker() + " has not told yet where Kafka clients reach it")
+                                "broker " + found.broker() + " has not advertised an address for Kafka clients yet")
                         : new FindCoordinatorResponseData.Coordinator()
                                 .setKey(key)
                                 .setNodeId(found.broker().value())
@@ -78,7 +78,7 @@ final class CoordinatorHandler implements RequestHandler {
     private static FindCoordinatorResponseData.Coordinator unserved(String key, byte keyType, short version) {
         return keyType == TRANSACTION
                 ? refused(key, NoTransactions.ofCoordinatorSearch(version), NoTransactions.MESSAGE)
-                : refused(key, Errors.INVALID_REQUEST, "there are coordinators of consumer groups only");
+                : refused(key, Errors.INVALID_REQUEST, "only consumer groups have coordinators");
     }
 
     private static FindCoordinatorResponseData.Coordinator refused(String key, Errors error, String message) {

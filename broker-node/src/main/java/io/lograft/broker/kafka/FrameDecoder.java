@@ -94,7 +94,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
         boolean isOwed = held == null && !isHeldBack && sizeBytesRead > 0;
         if (isOwed && wasOwed) {
             context.fireExceptionCaught(new UnreadableRequestException(
-                    "a request that was not sent to its end within " + UNFINISHED_SECONDS + " s"));
+                    "a request that was not completely received within " + UNFINISHED_SECONDS + " s"));
         }
         wasOwed = isOwed;
     }

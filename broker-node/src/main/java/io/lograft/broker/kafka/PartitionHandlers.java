@@ -148,8 +148,8 @@ final class PartitionHandlers {
             return Optional.empty();
         }
         if (replicas.isEmpty()) {
-            return Optional.of(
-                    CommandReply.refused(ErrorCode.INVALID_REPLICATION_FACTOR, "a partition has one replica at least"));
+            return Optional.of(CommandReply.refused(
+                    ErrorCode.INVALID_REPLICATION_FACTOR, "a partition needs at least one replica"));
         }
         return cluster.image()
                 .topic(topic)
@@ -158,7 +158,7 @@ final class PartitionHandlers {
                 .filter(count -> count != replicas.size())
                 .map(count -> CommandReply.refused(
                         ErrorCode.INVALID_REPLICATION_FACTOR,
-                        "the partition has " + count + " replicas, and the request forbids to change that"));
+                        "the partition has " + count + " replicas, and the request does not allow changing that"));
     }
 
     private static AlterPartitionReassignmentsResponseData reassigned(List<PartitionChanges.Outcome> outcomes) {

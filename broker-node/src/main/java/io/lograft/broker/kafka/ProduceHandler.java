@@ -158,7 +158,7 @@ final class ProduceHandler implements RequestHandler {
                 call.answer(response);
             } else if (partitions.stream().anyMatch(partition -> partition.errorCode() != 0)) {
                 // The only way to tell a client that waits for no answers.
-                call.connection().end("records that nobody waits for were refused");
+                call.connection().end("records sent with acks=0 were refused");
             } else {
                 call.end();
             }

@@ -107,7 +107,7 @@ record ScramHandlers(KafkaCluster cluster, AccessChanges changes) {
 
     private static Scram scram(byte number) {
         if (number < 1 || number > MECHANISMS.size()) {
-            throw Errors.UNSUPPORTED_SASL_MECHANISM.exception("no kind of SCRAM has the number " + number);
+            throw Errors.UNSUPPORTED_SASL_MECHANISM.exception("unknown SCRAM mechanism " + number);
         }
         return MECHANISMS.get(number - 1);
     }

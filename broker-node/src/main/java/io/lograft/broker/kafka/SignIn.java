@@ -180,7 +180,7 @@ final class SignIn {
         exchange = null;
         return CompletableFuture.completedFuture(new String(message, StandardCharsets.UTF_8))
                 .thenCompose(text -> current.orElseThrow(
-                                () -> RefusedException.unauthenticated("a message of SASL came out of turn"))
+                                () -> RefusedException.unauthenticated("a SASL message arrived out of order"))
                         .next(text))
                 .thenApplyAsync(
                         step -> {

@@ -66,7 +66,7 @@ final class TopicCreation {
                 underWay.remove(name);
                 if (failure != null || (!reply.isOk() && reply.error() != ErrorCode.BUSY)) {
                     LOG.warn(
-                            "topic {} was not made for the client that wants to use it: {}",
+                            "topic {} was not created automatically: {}",
                             name,
                             failure == null ? reply.message() : failure.getMessage());
                 }

@@ -232,7 +232,7 @@ final class TopicHandlers {
         if (now > 0 && topic.count() <= now) {
             return CompletableFuture.completedFuture(CommandReply.refused(
                     ErrorCode.INVALID_PARTITION_COUNT,
-                    "topic " + topic.name() + " has " + now + " partitions, more must be asked for"));
+                    "topic " + topic.name() + " has " + now + " partitions, and the new count must be higher"));
         }
         return topic.assignments() == null
                 ? changes.addPartitions(topic.name(), topic.count())

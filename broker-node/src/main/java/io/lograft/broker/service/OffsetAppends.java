@@ -77,7 +77,7 @@ public final class OffsetAppends {
         }
         EventLoop codec = environment.codecs().loopFor(count.getAndIncrement());
         if (!codec.tryExecute(() -> append(request, partition, reply))) {
-            reply.accept(stopped(ErrorCode.BUSY, "the loop that decompresses batches has too much to do"));
+            reply.accept(stopped(ErrorCode.BUSY, "the loop that decompresses batches is overloaded"));
         }
     }
 
@@ -105,7 +105,7 @@ public final class OffsetAppends {
                     () -> {}));
         }
         if (!partition.produceTogether(works)) {
-            reply.accept(stopped(ErrorCode.BUSY, "the loop of " + partition.name() + " has too much to do"));
+            reply.accept(stopped(ErrorCode.BUSY, "the loop of " + partition.name() + " is overloaded"));
         }
     }
 

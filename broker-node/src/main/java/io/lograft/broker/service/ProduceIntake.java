@@ -129,7 +129,7 @@ public final class ProduceIntake {
         if (!isTaken) {
             leftCodec();
             partition.countRefusal(ErrorCode.BUSY);
-            refuse(reply, ErrorCode.BUSY, "the loop that decompresses batches has too much to do");
+            refuse(reply, ErrorCode.BUSY, "the loop that decompresses batches is overloaded");
         }
     }
 
@@ -176,7 +176,7 @@ public final class ProduceIntake {
                 answers);
         if (!partition.produce(work)) {
             partition.countRefusal(ErrorCode.BUSY);
-            refuse(reply, ErrorCode.BUSY, "the loop of " + partition.name() + " has too much to do");
+            refuse(reply, ErrorCode.BUSY, "the loop of " + partition.name() + " is overloaded");
         }
     }
 

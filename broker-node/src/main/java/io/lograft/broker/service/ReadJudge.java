@@ -79,7 +79,7 @@ public final class ReadJudge {
         boolean isAsked = partition.judgeFetch(
                 place.offset(), place.clientLeaderEpoch(), place.lastReadEpoch(), verdict::complete);
         if (!isAsked) {
-            verdict.complete(refused(ErrorCode.BUSY, "the loop of " + partition.name() + " has too much to do"));
+            verdict.complete(refused(ErrorCode.BUSY, "the loop of " + partition.name() + " is overloaded"));
         }
         return verdict;
     }

@@ -21,7 +21,7 @@ public interface TimedSubmitter {
                     ? submit(command, leftMs)
                     : CompletableFuture.completedFuture(CommandReply.refused(
                             ErrorCode.REQUEST_TIMED_OUT,
-                            "the request's timeout of " + timeoutMs + " ms was over before this change was begun"));
+                            "the request's timeout of " + timeoutMs + " ms expired before this change began"));
         };
     }
 }

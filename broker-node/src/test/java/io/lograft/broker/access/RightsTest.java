@@ -156,7 +156,7 @@ class RightsTest {
         "CN=alice, read, orders, has CN=",
         "Role:shop, read, orders, a role that alice does not have",
         "alice, write, orders, does not include read",
-        "alice, read, order, is no prefix",
+        "alice, read, order, is not a prefix",
         "alice, read, group:orders, another type",
         "alice, read, Orders, upper and lower case"
     })

@@ -53,7 +53,7 @@ final class MetadataUpgradeTest {
     @Test
     void aVoterThatIsAwayMayRunAnyBuild() {
         assertThat(MetadataUpgrade.obstacle(NEW, formed, ids(1, 2, 4), known(NEW, NEW, NEW)))
-                .contains("broker 4 is away, so its build is not known; start it");
+                .contains("broker 4 is down, so its version is unknown; start it");
         assertThat(MetadataUpgrade.obstacle(NEW, formed, List.of(), known(NEW, NEW, NEW)))
                 .isPresent();
     }

@@ -200,7 +200,7 @@ final class PublishSessionTest {
         session.onNext(request(1).build());
         writer.next();
         session.stop();
-        assertEnd(ErrorCode.UNAVAILABLE, "this broker stops");
+        assertEnd(ErrorCode.UNAVAILABLE, "this broker is stopping");
     }
 
     private static PublishRequest.Builder request(long correlationId) {

@@ -19,6 +19,6 @@ class SdkReaderTest {
                 .doesNotThrowAnyException();
         assertThatThrownBy(() -> SdkReader.checkPattern(reading("orders(?=-eu)")))
                 .isInstanceOf(LograftException.class)
-                .hasMessageContaining("topic_pattern 'orders(?=-eu)' is no regular expression (RE2)");
+                .hasMessageContaining("topic_pattern 'orders(?=-eu)' is not a regular expression (RE2)");
     }
 }

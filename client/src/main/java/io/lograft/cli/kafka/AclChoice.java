@@ -211,6 +211,6 @@ record AclChoice(ToolLine line) {
                         .replace("_", "")
                         .equalsIgnoreCase(text.strip().replace("_", "")))
                 .findFirst()
-                .orElseThrow(() -> new WrongToolUsageException("--" + option + " " + text + " is none of " + known));
+                .orElseThrow(() -> new WrongToolUsageException("--" + option + " " + text + " is not one of " + known));
     }
 }

@@ -60,7 +60,7 @@ record ConfigEntity(String type, Optional<String> name) {
             ConfigEntity entity =
                     new ConfigEntity(types.get(i), names.stream().skip(i).findFirst());
             if (!TYPES.contains(entity.type)) {
-                throw new WrongToolUsageException("--entity-type " + entity.type + " is none of " + TYPES);
+                throw new WrongToolUsageException("--entity-type " + entity.type + " is not one of " + TYPES);
             }
             if (entity.isDefault() && !WITH_DEFAULT.contains(entity.type)) {
                 throw new WrongToolUsageException("--entity-default is for " + String.join(", ", WITH_DEFAULT));

@@ -16,7 +16,7 @@ final class ConfigTool {
             .flags("broker-defaults", "client-defaults", "user-defaults", "ip-defaults")
             .values("entity-type", "entity-name", "add-config", "add-config-file", "delete-config")
             .values("topic", "broker", "broker-logger", "client", "user", "ip", "group", "client-metrics")
-            .ignored("nothing asks before it changes", "force")
+            .ignored("there is no confirmation before a change", "force")
             .refused(ToolSyntax.NO_CONTROLLERS, "bootstrap-controller");
 
     /** The settings to set, and the keys to delete. */
@@ -83,7 +83,7 @@ final class ConfigTool {
             if (equals < 1) {
                 // The part is not quoted, as it may belong to a password.
                 throw new WrongToolUsageException("part " + (settings.size() + 1)
-                        + " of --add-config is not KEY=VALUE; a value with commas stands in brackets");
+                        + " of --add-config is not KEY=VALUE; put a value with commas in brackets");
             }
             String value = part.substring(equals + 1).strip();
             boolean isList = value.startsWith("[") && value.endsWith("]");

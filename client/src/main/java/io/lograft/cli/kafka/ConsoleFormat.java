@@ -64,8 +64,8 @@ final class ConsoleFormat {
                 case "DoubleDeserializer" -> DOUBLE;
                 default ->
                     throw new WrongToolUsageException("deserializer " + deserializer
-                            + " is not there: take String, Short, Integer, Long, Float, Double or ByteArray, or print"
-                            + " the bytes by \"lograft consume TOPIC --output json\"");
+                            + " is not supported: use String, Short, Integer, Long, Float, Double or ByteArray, or print"
+                            + " the bytes with \"lograft consume TOPIC --output json\"");
             };
         }
 
@@ -80,7 +80,7 @@ final class ConsoleFormat {
                 throw new CliFailure(
                         CliFailure.USAGE,
                         "a record has " + bytes.length + " bytes where a " + name().toLowerCase(Locale.ROOT) + " has "
-                                + size + ": it is written in another way than the deserializer reads");
+                                + size + ": it does not match the deserializer");
             }
             ByteBuffer buffer = ByteBuffer.wrap(bytes);
             return switch (this) {

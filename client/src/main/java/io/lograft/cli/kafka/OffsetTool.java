@@ -45,7 +45,7 @@ final class OffsetTool {
             case "-5", "latest-tiered", "-6", "earliest-pending-upload" -> Translation.of(line);
             default -> {
                 if (!time.matches("[0-9]{1,18}")) {
-                    throw new WrongToolUsageException("--time " + time + " is none of latest (-1), earliest (-2),"
+                    throw new WrongToolUsageException("--time " + time + " is not one of latest (-1), earliest (-2),"
                             + " max-timestamp (-3), and milliseconds since 1970");
                 }
                 yield search(line, asked, Long.parseLong(time));
@@ -84,7 +84,7 @@ final class OffsetTool {
     /** Reads {@code 0,3}. */
     static List<Integer> numbers(String list) {
         if (!list.matches(" *[0-9]{1,9} *(, *[0-9]{1,9} *)*+")) {
-            throw new WrongToolUsageException("'" + list + "' is no list of numbers like 0,3");
+            throw new WrongToolUsageException("'" + list + "' is not a list of numbers like 0,3");
         }
         return Pattern.compile(",")
                 .splitAsStream(list)

@@ -67,7 +67,7 @@ final class PartitionFile {
         for (JsonElement element : partitions(file, surroundings.read(file))) {
             String place = file + ": entry " + (items.size() + 1);
             if (!element.isJsonObject()) {
-                throw new WrongToolUsageException(place + " is no object");
+                throw new WrongToolUsageException(place + " is not an object");
             }
             Item item = new Item(place, element.getAsJsonObject());
             String name = item.topic() + "-" + item.partition();
@@ -86,12 +86,12 @@ final class PartitionFile {
         } catch (JsonParseException e) {
             String place =
                     String.valueOf(e.getMessage()).replaceFirst("(?s).*?( at line [0-9]+ column [0-9]+|$).*", "$1");
-            throw new WrongToolUsageException(file + " is no JSON object with \"partitions\"" + place);
+            throw new WrongToolUsageException(file + " is not a JSON object with \"partitions\"" + place);
         }
         JsonElement partitions =
                 document.isJsonObject() ? document.getAsJsonObject().get("partitions") : null;
         if (partitions == null || !partitions.isJsonArray()) {
-            throw new WrongToolUsageException(file + " is no JSON object with \"partitions\"");
+            throw new WrongToolUsageException(file + " is not a JSON object with \"partitions\"");
         }
         JsonElement version = document.getAsJsonObject().get("version");
         if (version != null && !version.toString().matches("\"?1([.]0*)?\"?")) {

@@ -37,7 +37,7 @@ final class RecordTools {
             .alias("formatter-property", "property")
             .alias("consumer-property", "command-property")
             .ignored("there are no transactions, so both levels are the same", "isolation-level")
-            .ignored("nothing here counts on it", "enable-systest-events", "new-consumer")
+            .ignored("it has no effect here", "enable-systest-events", "new-consumer")
             .alias("consumer.config", "command-config")
             .refused("a record that cannot be read ends the command", "skip-message-on-error");
 
@@ -159,7 +159,7 @@ final class RecordTools {
                 .map(value -> value.toLowerCase(Locale.ROOT))
                 .orElse(line.has("from-beginning") ? "earliest" : "latest");
         if (!reset.equals("earliest") && !reset.equals("latest")) {
-            throw new WrongToolUsageException("auto.offset.reset=" + reset + ": earliest and latest are there;"
+            throw new WrongToolUsageException("auto.offset.reset=" + reset + ": only earliest and latest are supported;"
                     + " \"lograft consume TOPIC --timestamp T\" begins at a time");
         }
         if (line.has("from-beginning") && reset.equals("latest")) {
@@ -172,7 +172,7 @@ final class RecordTools {
         line.one("formatter")
                 .filter(name -> !FORMATTERS.contains(name.substring(name.lastIndexOf('.') + 1)))
                 .ifPresent(name -> {
-                    throw new WrongToolUsageException("--formatter " + name + " is not there: leave it out, or take"
+                    throw new WrongToolUsageException("--formatter " + name + " is not supported: leave it out, or use"
                             + " \"lograft consume TOPIC --format F\"");
                 });
         Map<String, String> properties = properties(line, "formatter-config", surroundings);
@@ -220,7 +220,7 @@ final class RecordTools {
         try {
             return Double.parseDouble(text);
         } catch (NumberFormatException e) {
-            throw new WrongToolUsageException(name + " " + text + " is no number");
+            throw new WrongToolUsageException(name + " " + text + " is not a number");
         }
     }
 }

@@ -13,10 +13,10 @@ final class ReplicaTools {
     private static final ToolSyntax REASSIGNMENT = new ToolSyntax("kafka-reassign-partitions.sh")
             .flags("generate", "execute", "verify", "cancel", "list")
             .values("topics-to-move-json-file", "reassignment-json-file", "broker-list", "throttle")
-            .ignored("what is under way goes on beside it", "additional")
-            .ignored("a limit ends with the move it was for", "preserve-throttles")
-            .ignored("commands end by themselves where nobody answers", "timeout")
-            .ignored("this plan does not look at racks; lograft cluster rebalance does", "disable-rack-aware")
+            .ignored("running reassignments always continue", "additional")
+            .ignored("a throttle ends with its reassignment", "preserve-throttles")
+            .ignored("commands time out by themselves", "timeout")
+            .ignored("this plan ignores racks; lograft cluster rebalance considers them", "disable-rack-aware")
             .refused(
                     "replica.alter.log.dirs.io.max.bytes.per.second in the broker's file limits moves between directories",
                     "replica-alter-log-dirs-throttle")

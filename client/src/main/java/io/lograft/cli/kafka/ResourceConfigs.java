@@ -88,7 +88,7 @@ record ResourceConfigs(ConfigEntity entity) {
                 && brokerIds(clients).noneMatch(name::equals)) {
             throw new CliFailure(
                     "UNKNOWN_BROKER",
-                    "'" + name + "' is none of the live brokers "
+                    "'" + name + "' is not one of the live brokers "
                             + brokerIds(clients).toList());
         }
         return new ConfigResource(type(), name);

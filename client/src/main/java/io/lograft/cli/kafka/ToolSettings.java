@@ -23,7 +23,7 @@ final class ToolSettings {
         try {
             properties.load(new StringReader(text));
         } catch (IOException | IllegalArgumentException e) {
-            throw new WrongToolUsageException(file + " is no properties file: " + e.getMessage());
+            throw new WrongToolUsageException(file + " is not a properties file: " + e.getMessage());
         }
         Map<String, String> settings = new TreeMap<>();
         properties.stringPropertyNames().forEach(name -> settings.put(name, properties.getProperty(name)));

@@ -143,7 +143,7 @@ final class ToolSyntax {
         if (values.containsKey(wordsOption)) {
             values.get(wordsOption).addAll(plain);
         } else if (!takesWords && !plain.isEmpty()) {
-            throw new WrongToolUsageException("'" + plain.get(0) + "' belongs to no option of " + tool);
+            throw new WrongToolUsageException("'" + plain.get(0) + "' is not the value of any option of " + tool);
         }
         ToolLine line = new ToolLine(tool, values, plain, new TreeMap<>(), new ArrayList<>());
         line.one("command-config").ifPresent(file -> line.settings().putAll(ToolSettings.ofFile(file, surroundings)));
@@ -176,7 +176,7 @@ final class ToolSyntax {
                 .filter(name -> name.startsWith(written))
                 .toList();
         if (begun.size() != 1 || written.isEmpty()) {
-            throw new WrongToolUsageException("--" + written + " is no option of " + tool + "; "
+            throw new WrongToolUsageException("--" + written + " is not an option of " + tool + "; "
                     + (begun.isEmpty() ? usage() : "it may be one of " + names(begun)));
         }
         return begun.get(0);

@@ -21,7 +21,7 @@ final class TopicTools {
             .flags("under-replicated-partitions", "unavailable-partitions", "under-min-isr-partitions")
             .flags("at-min-isr-partitions", "topics-with-overrides")
             .values("topic", "partitions", "replication-factor", "replica-assignment", "config", "delete-config")
-            .ignored("nothing asks before it deletes", "force")
+            .ignored("there is no confirmation before deleting", "force")
             .ignored("all topics come in one answer", "partition-size-limit-per-response")
             .refused("topics are named here, by --topic", "topic-id", "topic-id-type");
 

@@ -40,8 +40,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "import",
         description = {
-            "Take over topics, records and committed offsets from the log directories of a stopped Kafka.",
-            "May be repeated: it goes on where it was interrupted."
+            "Import topics, records and committed offsets from the log directories of a stopped Kafka.",
+            "If it is interrupted, run it again: it continues where it stopped."
         },
         footer = {"", "Example:", "  lograft kafka import /var/lib/kafka"})
 final class ImportCommand implements Callable<Integer> {
@@ -55,7 +55,7 @@ final class ImportCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "DIR",
             arity = "1..*",
-            description = "What log.dirs of Kafka's server.properties names; of all brokers where there are several.")
+            description = "The log.dirs of Kafka's server.properties, of all brokers.")
     private List<Path> directories;
 
     @Option(names = "--topic", paramLabel = "NAME", description = "Only this topic; may be given more than once.")
@@ -79,8 +79,7 @@ final class ImportCommand implements Callable<Integer> {
 
     @Option(
             names = "--incomplete",
-            description =
-                    "Take what there is where files are damaged or missing. Default: say what is, and take nothing.")
+            description = "Import the rest if files are damaged or missing. Default: report them, and import nothing.")
     private boolean isIncomplete;
 
     @Option(
@@ -89,7 +88,7 @@ final class ImportCommand implements Callable<Integer> {
                     + " --config gives that retention.")
     private boolean isDeletionAllowed;
 
-    @Option(names = "--dry-run", description = "Show what there is to take, and change nothing.")
+    @Option(names = "--dry-run", description = "Show what would be imported, and change nothing.")
     private boolean isDryRun;
 
     @Spec
@@ -112,7 +111,7 @@ final class ImportCommand implements Callable<Integer> {
                 throw new CliFailure(
                         "STORAGE_ERROR",
                         "this Kafka is not complete, see above; nothing was written. Give the log directories of all its"
-                                + " brokers; let one that crashed start and stop once; or take what there is with"
+                                + " brokers; let one that crashed start and stop once; or import the rest with"
                                 + " --incomplete");
             }
             if (!isDryRun) {
@@ -153,7 +152,7 @@ final class ImportCommand implements Callable<Integer> {
             if (System.nanoTime() > deadlineNs) {
                 throw new LograftException(
                         ErrorCode.UNSUPPORTED_VERSION,
-                        "the cluster's metadata version has no import: upgrade all brokers, then run lograft metadata"
+                        "the cluster's metadata version does not support imports: upgrade all brokers, then run lograft metadata"
                                 + " upgrade. Nothing was written");
             }
             Thread.sleep(VERSION_POLL_MS);

@@ -7,7 +7,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code kafka …}. */
-@Command(name = "kafka", description = "Come over from Kafka.", subcommands = ImportCommand.class)
+@Command(name = "kafka", description = "Migrate from Kafka.", subcommands = ImportCommand.class)
 public final class KafkaCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;

@@ -161,7 +161,7 @@ final class KafkaSource implements AutoCloseable {
             if (ids.size() > 1) {
                 throw new CliFailure(
                         CliFailure.USAGE,
-                        all.get(0).partition() + " is of different topics with one name in "
+                        all.get(0).partition() + " belongs to different topics with the same name in "
                                 + all.get(0).directory() + " and " + all.get(1).directory()
                                 + "; remove the one that was deleted");
             }
@@ -172,7 +172,7 @@ final class KafkaSource implements AutoCloseable {
             if (known != null && (copy.topicId().isEmpty() || copy.topicId().equals(known.id()))) {
                 live.add(copy);
             } else {
-                notes.add(copy.directory() + " is of a topic that was deleted, and stays behind");
+                notes.add(copy.directory() + " belongs to a deleted topic, and is not imported");
             }
         }
         return live;

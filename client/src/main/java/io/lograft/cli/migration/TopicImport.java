@@ -228,7 +228,7 @@ final class TopicImport {
             }
         });
         if (!ignored.isEmpty()) {
-            report.note("topic " + source.name() + " goes without settings that do not exist here: "
+            report.note("topic " + source.name() + " is imported without settings that do not exist here: "
                     + String.join(", ", ignored));
         }
     }

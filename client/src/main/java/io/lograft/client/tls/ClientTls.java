@@ -24,7 +24,7 @@ public record ClientTls(Supplier<TlsFiles.Content> content, boolean checksHost) 
         try {
             files.reload();
         } catch (IOException unusable) {
-            LOG.warn("going on with the former certificates: {}", unusable.getMessage());
+            LOG.warn("keeping the previous certificates: {}", unusable.getMessage());
         }
         return files.content();
     }

@@ -299,7 +299,7 @@ class ToolOutputTest {
     void whatGoesWrongIsOneLineAndStatusOne() {
         assertThat(run("kafka-topics.sh", "--lst")).isEqualTo(1);
         assertThat(err)
-                .startsWith("error: USAGE: --lst is no option of kafka-topics.sh")
+                .startsWith("error: USAGE: --lst is not an option of kafka-topics.sh")
                 .hasLineCount(1);
         assertThat(run("kafka-topics.sh", "--describe", "--topic", "x.*")).isEqualTo(1);
         assertThat(err).isEqualTo("error: USAGE: no topic matches 'x.*'\n");

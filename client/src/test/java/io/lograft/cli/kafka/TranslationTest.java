@@ -167,7 +167,7 @@ class TranslationTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "kafka-topics --list --foo | --foo is no option of kafka-topics.sh",
+                "kafka-topics --list --foo | --foo is not an option of kafka-topics.sh",
                 "kafka-topics --describe --un | it may be one of --unavailable-partitions, --under-min-isr-partitions",
                 "kafka-topics --list --topic | --topic needs a value",
                 "kafka-topics --topic orders | needs exactly one of --create",
@@ -177,7 +177,7 @@ class TranslationTest {
                 "kafka-topics --delete --topic orders --partitions 1 | does not take --partitions with --delete",
                 "kafka-topics --delete --topic '.*' --unavailable-partitions | does not take --unavailable-partitions",
                 "kafka-topics --delete --topic orders --topic payments | takes --topic only once",
-                "kafka-topics --delete --topic orders payments | belongs to no option",
+                "kafka-topics --delete --topic orders payments | is not the value of any option",
                 "kafka-topics --alter --topic orders --partitions 3 --replication-factor 2 | does not take --replication-factor",
                 "kafka-configs --alter --entity-type users --entity-name '' --add-config a=1 | --entity-name is empty",
                 "kafka-configs --alter --topic orders --user alice --add-config a=1 | takes one entity",
@@ -203,16 +203,16 @@ class TranslationTest {
                 "kafka-reassign-partitions --execute --reassignment-json-file p --broker-list 1 | does not take --broker-list",
                 "kafka-console-producer --topic t --producer-property partitioner.class=my.Own | partitioner.class=my.Own",
                 "kafka-console-consumer --topic t --group g --consumer.config client | name different groups",
-                "kafka-console-consumer --topic t --consumer-property auto.offset.reset=none | earliest and latest are there",
+                "kafka-console-consumer --topic t --consumer-property auto.offset.reset=none | only earliest and latest are supported",
                 "kafka-configs --alter --topic orders --add-config retention.ms | is not KEY=VALUE",
                 "kafka-console-producer --topic orders --producer-property transactional.id=x | there are no transactions",
                 "kafka-console-consumer --topic orders --property print.colour=true | property print.colour is not known",
-                "kafka-console-consumer --topic orders --value-deserializer my.Avro | deserializer my.Avro is not there",
+                "kafka-console-consumer --topic orders --value-deserializer my.Avro | deserializer my.Avro is not supported",
                 "kafka-console-consumer --from-beginning | needs --topic or --include",
                 "kafka-consumer-groups --describe | needs exactly one of --group, --all-groups",
                 "kafka-consumer-groups --delete-offsets --group g | needs --topic",
-                "kafka-get-offsets --topic orders --time yesterday | is none of latest",
-                "kafka-delete-records --offset-json-file other | other is no JSON object with \"partitions\"",
+                "kafka-get-offsets --topic orders --time yesterday | is not one of latest",
+                "kafka-delete-records --offset-json-file other | other is not a JSON object with \"partitions\"",
                 "kafka-features describe | there is no kafka-features here, but kafka-acls",
             })
     void whatHasNoMeaningHereIsNamedWithWhatToDo(String typed, String message) {

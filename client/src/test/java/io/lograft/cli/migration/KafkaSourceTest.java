@@ -153,6 +153,6 @@ class KafkaSourceTest {
                 .hasMessageContaining("different Kafka clusters (one, two)");
         Files.createDirectories(root.resolve("c/photos"));
         assertThatThrownBy(() -> KafkaSource.open(List.of(root.resolve("c"))))
-                .hasMessageContaining("is no log directory of a Kafka");
+                .hasMessageContaining("is not a Kafka log directory");
     }
 }

@@ -82,7 +82,7 @@ class KafkaImportTest {
         try (FileChannel held = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             assertThat(held.tryLock()).isNotNull();
             assertThat(run(kafka)).isOne();
-            assertThat(said()).contains("a Kafka is running on");
+            assertThat(said()).contains("Kafka is running on");
         }
     }
 

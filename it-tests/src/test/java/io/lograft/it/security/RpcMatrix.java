@@ -167,15 +167,15 @@ abstract class RpcMatrix {
         Channel second = channel(cluster.brokers.address(1), cluster.files.broker(2));
 
         assertThat(call(user, AdminServiceGrpc.getDescribeQuorumMethod(), "", asAdmin))
-                .contains("only brokers call on behalf");
+                .contains("only brokers may call on behalf");
         assertThat(call(user, ControllerServiceGrpc.getProbeMethod(), "", asBroker))
-                .contains("for brokers alone");
+                .contains("only for brokers");
         assertThat(call(
                         channel(cluster.brokers.address(1), null),
                         ControllerServiceGrpc.getProbeMethod(),
                         "",
                         asBroker))
-                .contains("takes no plaintext from broker 2");
+                .contains("accepts no plaintext from broker 2");
         assertThat(call(second, ReplicationServiceGrpc.getReplicateMethod(), "hello { broker_id: 3 }", new Metadata()))
                 .contains("speaks for broker 3");
         assertThat(call(second, ControllerServiceGrpc.getSessionMethod(), "register { broker_id: 3 }", new Metadata()))

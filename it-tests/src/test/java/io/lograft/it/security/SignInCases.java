@@ -196,7 +196,7 @@ abstract class SignInCases {
                         "-H",
                         bearer,
                         "http://" + cluster.brokers.httpAddress(1) + "/metrics"))
-                .contains("over TLS only");
+                .contains("only over TLS");
         assertThat(cluster.operator.runs("security explain scraper describe cluster"))
                 .startsWith("denied")
                 .contains("is for another host than 127.0.0.1");

@@ -111,7 +111,7 @@ public final class QuorumFormation {
 
     /** The operator's instructions for a voter whose directory is damaged. */
     static String restart(BrokerId broker, Path metadataDir) {
-        return "Move " + metadataDir + " away and start the broker again; it goes on without a vote. "
+        return "Move " + metadataDir + " away and start the broker again; it continues without a vote. "
                 + replacement(broker);
     }
 

@@ -184,7 +184,7 @@ public interface AllowedValues<T> {
 
         @Override
         public String describe(SettingUnit unit) {
-            return String.join(", ", words) + ", several of them with commas between, or an empty value";
+            return String.join(", ", words) + ", several of them separated by commas, or an empty value";
         }
 
         @Override

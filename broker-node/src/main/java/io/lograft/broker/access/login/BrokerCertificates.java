@@ -155,7 +155,7 @@ public final class BrokerCertificates {
                     new Judged(now, chain.isEmpty() ? Instant.MAX : Certificates.expiry(chain), holder));
             return Optional.of(holder);
         } catch (CertificateException lapsed) {
-            LOG.debug("a connection counts no longer: {}", lapsed.getMessage());
+            LOG.debug("a connection is no longer authenticated: {}", lapsed.getMessage());
             return Optional.empty();
         }
     }

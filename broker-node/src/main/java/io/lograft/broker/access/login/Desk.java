@@ -37,7 +37,7 @@ final class Desk {
                                     .filter(each -> each.host().equals(host))
                                     .count()
                             >= OF_HOST_MAX) {
-                throw new RefusedException(new Refusal(ErrorCode.BUSY, "too many sign-ins wait at this broker"));
+                throw new RefusedException(new Refusal(ErrorCode.BUSY, "too many sign-ins are waiting at this broker"));
             }
             waiting.put(key, new Waiting(host, CompletableFuture.supplyAsync(slowly, worker)));
         }

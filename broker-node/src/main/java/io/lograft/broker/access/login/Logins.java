@@ -109,7 +109,7 @@ public final class Logins {
     /** By that header. */
     public CompletableFuture<Identity> byHeader(String header, boolean isEncrypted, String host) {
         if (!isEncrypted) {
-            throw RefusedException.unauthenticated("passwords and tokens are taken over TLS only");
+            throw RefusedException.unauthenticated("passwords and tokens are accepted only over TLS");
         }
         String[] words = header.strip().split(" +", 2);
         if (words.length == 2 && words[0].equalsIgnoreCase("Bearer")) {
@@ -152,7 +152,7 @@ public final class Logins {
 
     CompletableFuture<Identity> byToken(String token, String host) {
         Tokens issuer = tokens.orElseThrow(() -> RefusedException.unauthenticated(
-                "this broker takes no tokens: sasl.oauthbearer.jwks.endpoint.url is not set"));
+                "this broker accepts no tokens: sasl.oauthbearer.jwks.endpoint.url is not set"));
         return check(forTokens, "token " + token, host, () -> issuer.identify(token, host));
     }
 

@@ -39,7 +39,7 @@ final class ScramExchange implements SaslExchange {
     private Step challenge(String message) {
         first = match(FIRST, message);
         if (first.group("as") != null && !first.group("as").equals(first.group("user"))) {
-            throw RefusedException.unauthenticated("nobody can sign in to act as another user");
+            throw RefusedException.unauthenticated("signing in on behalf of another user is not supported");
         }
         password = passwords.apply(user());
         challenge = "r=" + first.group("nonce") + ownNonce + ",s=" + password.salt() + ",i=" + password.iterations();

@@ -95,7 +95,7 @@ public final class Tokens {
                     ErrorCode.UNAVAILABLE,
                     "the keys of the token's issuer cannot be fetched: " + outOfReach.getMessage()));
         } catch (ParseException malformed) {
-            throw RefusedException.unauthenticated("the token is no JSON Web Token with a text in " + userClaim);
+            throw RefusedException.unauthenticated("the token is not a JSON Web Token with a string in " + userClaim);
         } catch (BadJOSEException | JOSEException | IllegalArgumentException refused) {
             throw RefusedException.unauthenticated("the token is refused: " + refused.getMessage());
         }

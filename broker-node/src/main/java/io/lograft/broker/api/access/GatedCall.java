@@ -273,7 +273,7 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
             if (isServed() && !isFinished) {
                 Optional<String> lapse = isWayOpen.getAsBoolean()
                         ? judging.lapse().map(Refusal::message)
-                        : Optional.of("plaintext is served no longer");
+                        : Optional.of("plaintext is no longer accepted");
                 lapse.ifPresent(why -> end(new Refusal(ErrorCode.UNAVAILABLE, "the call was ended: " + why)));
             }
         });

@@ -110,7 +110,7 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
         if (!isWayOpen.getAsBoolean()) {
             gated.end(new Refusal(
                     ErrorCode.UNAVAILABLE,
-                    "this broker has security.mode=required, and takes no plaintext from broker "
+                    "this broker has security.mode=required, and accepts no plaintext from broker "
                             + claimed.getAsInt()));
             return gated.listener();
         }
@@ -171,7 +171,7 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
         String other = headers.get(CallHeaders.ON_BEHALF_OF);
         if (other != null && !who.isBroker()) {
             throw RefusedException.unauthenticated(
-                    "only brokers call on behalf of others, and " + who.principal() + " is none");
+                    "only brokers may call on behalf of others, and " + who.principal() + " is not a broker");
         }
         return other == null ? who : Identity.parse(other);
     }

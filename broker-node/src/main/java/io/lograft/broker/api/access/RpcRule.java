@@ -128,9 +128,7 @@ final class RpcRule<Q, R> {
             refuse(caller, "has no rule that says who may call it");
         }
         if (audience == Audience.BROKERS && !caller.identity().isBroker()) {
-            refuse(
-                    caller,
-                    "is for brokers alone, and " + caller.identity().principal() + " has no broker's certificate");
+            refuse(caller, "is only for brokers, and " + caller.identity().principal() + " has no broker certificate");
         }
     }
 

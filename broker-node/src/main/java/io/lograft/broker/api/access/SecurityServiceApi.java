@@ -122,8 +122,8 @@ public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServic
     /** A rule for a host's name would match no client, and one that denies would do so in vain. */
     private static String address(String host) {
         return Rights.address(host)
-                .orElseThrow(
-                        () -> invalid("the host '" + host + "' is no IP address; names and ranges are not matched"));
+                .orElseThrow(() ->
+                        invalid("the host '" + host + "' is not an IP address; names and ranges are not matched"));
     }
 
     private static <T> T valid(Supplier<T> reading) {

@@ -182,7 +182,7 @@ public final class RecordDeletions implements AdminServiceApi.Deletion {
         long before = asked.deletion().getBeforeOffset();
         LOG.info("deleting the records of {} below {} on request", asked.name(), before < 0 ? "its end" : before);
         if (!partition.get().deleteRecords(before, timeoutMs, done -> completed(asked, done))) {
-            asked.refuse(ErrorCode.BUSY, "the loop of " + asked.name() + " has too much to do");
+            asked.refuse(ErrorCode.BUSY, "the loop of " + asked.name() + " is overloaded");
         }
     }
 

@@ -52,7 +52,7 @@ public final class MetadataWatches {
             }
         });
         if (!isTaken) {
-            client.onError(GrpcErrors.exception(ErrorCode.BUSY, "the metadata loop has too much to do"));
+            client.onError(GrpcErrors.exception(ErrorCode.BUSY, "the metadata loop is overloaded"));
         }
     }
 

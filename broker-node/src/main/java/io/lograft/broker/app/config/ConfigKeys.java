@@ -88,7 +88,7 @@ final class ConfigKeys {
     private static List<Path> paths(String text) {
         List<Path> paths = split(text).stream().map(ConfigKeys::path).toList();
         if (paths.stream().distinct().count() < paths.size()) {
-            throw new IllegalArgumentException("a directory stands there twice");
+            throw new IllegalArgumentException("a directory is listed twice");
         }
         return paths;
     }

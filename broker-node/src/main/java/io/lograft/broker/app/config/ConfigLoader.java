@@ -116,7 +116,7 @@ public final class ConfigLoader {
         found.settings().forEach((name, text) -> put(name, name, text, file.toString()));
         for (String name : found.repeated()) {
             if (KEYS.containsKey(name)) {
-                notes.add(name + " stands in " + file + " more than once; the last one counts, "
+                notes.add(name + " appears in " + file + " more than once; the last one counts, "
                         + found.settings().get(name));
             }
         }
@@ -207,7 +207,7 @@ public final class ConfigLoader {
                 Object value = ConfigValues.read(key, new SettingValue(text, setting.origin()));
                 if (key.isAdjusted(text)) {
                     notes.add(key.key() + "=" + text + " from " + setting.origin() + " is changed to " + key.plain(text)
-                            + ", the nearest value that a Lograft broker can keep to");
+                            + ", the nearest value that Lograft supports");
                     text = key.plain(text);
                 }
                 settings.put(key.key(), new SettingValue(text, setting.origin()));
@@ -222,12 +222,11 @@ public final class ConfigLoader {
             throw new ConfigException(
                     faults,
                     unusableKafkaCount > 1
-                            ? "bin/kafka-server-start.sh takes the file of a Kafka broker as it is"
+                            ? "bin/kafka-server-start.sh accepts the file of a Kafka broker unchanged"
                             : "");
         }
         if (!passedOver.isEmpty()) {
-            notes.add("passed over, as a Lograft broker does without these settings of Kafka: "
-                    + String.join(", ", passedOver));
+            notes.add("ignored, because Lograft does not need these Kafka settings: " + String.join(", ", passedOver));
         }
         BrokerConfig config = new ConfigAssembly(new ConfigValues(settings), isPlaintextMeant).build();
         if (config.metadata().voters().size() % 2 == 0) {

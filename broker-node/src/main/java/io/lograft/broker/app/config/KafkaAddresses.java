@@ -231,9 +231,10 @@ final class KafkaAddresses {
                         .findFirst()
                         .orElse(isController || name.equals("KAFKA") ? "PLAINTEXT" : name);
         if (!protocol.equalsIgnoreCase("PLAINTEXT")) {
-            throw new IllegalArgumentException("listeners: " + name + " asks for " + protocol
-                    + ", which is not set by listener here: write PLAINTEXT, and set security.dir,"
-                    + " with which every listener takes SSL and SASL_SSL alone (docs/operations/security.md)");
+            throw new IllegalArgumentException(
+                    "listeners: " + name + " asks for " + protocol
+                            + ", but Lograft does not set security per listener: write PLAINTEXT and set"
+                            + " security.dir, so that every listener accepts only SSL and SASL_SSL (docs/operations/security.md)");
         }
     }
 
@@ -328,8 +329,8 @@ final class KafkaAddresses {
         String host = first.contains(":") ? HostPort.parse(first).host() : first;
         if (!machine.isHere(host)) {
             throw new IllegalArgumentException(
-                    "zookeeper.connect names another machine, and there is no ZooKeeper by which"
-                            + " brokers find each other; write controller.quorum.voters=" + self
+                    "zookeeper.connect names another machine, but Lograft does not use ZooKeeper"
+                            + " to find brokers; write controller.quorum.voters=" + self
                             + "@HOST:9093 instead, with one, three"
                             + " or five brokers, the same line in each file");
         }

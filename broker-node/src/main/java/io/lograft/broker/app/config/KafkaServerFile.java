@@ -259,11 +259,10 @@ public record KafkaServerFile(
             List<String> notes = new ArrayList<>(remarks);
             byReason.forEach((reason, names) -> notes.add("passed over " + String.join(", ", names) + ": " + reason));
             if (!unknown.isEmpty()) {
-                notes.add("passed over, as neither Kafka nor Lograft knows them: " + String.join(", ", unknown));
+                notes.add("ignored, because neither Kafka nor Lograft knows them: " + String.join(", ", unknown));
             }
             if (!tuning.isEmpty()) {
-                notes.add("passed over, as a Lograft broker does without these settings of Kafka: "
-                        + String.join(", ", tuning));
+                notes.add("ignored, because Lograft does not need these Kafka settings: " + String.join(", ", tuning));
             }
             return notes;
         }

@@ -23,7 +23,7 @@ final class KafkaSettings {
                     + " means all interfaces, and without this line only this machine can connect";
 
     private static final String NO_SECURITY =
-            "security.dir turns on TLS, SASL and rules at all listeners; see docs/operations/security.md";
+            "security.dir turns on TLS, SASL and ACLs for all listeners; see docs/operations/security.md";
 
     /** Stands in an advice for the number that the setting has. */
     private static final String NUMBER = "<N>";
@@ -73,7 +73,7 @@ final class KafkaSettings {
                     "controller.quorum.bootstrap.servers"),
             replaced(
                     SettingTable.BROKER_ID.key(),
-                    "broker.id=" + NUMBER + ", another number in each broker",
+                    "broker.id=" + NUMBER + ", a different number for each broker",
                     SettingTable.BROKER_ID.keys().kafka()),
             replaced(SettingTable.LISTENERS.key(), LISTENERS, "host.name", "port"),
             replaced(
@@ -93,7 +93,7 @@ final class KafkaSettings {
                     Set.of("false"),
                     "unclean.leader.election.enable"),
             missing(
-                    "broker.id is always given, another number in each broker",
+                    "broker.id is always given, a different number for each broker",
                     Set.of("false"),
                     "broker.id.generation.enable"),
             missing(

@@ -32,7 +32,7 @@ record Listeners(HostPort grpc, HostPort raft, HostPort http, List<HostPort> kaf
             if (scheme.equals(KAFKA)) {
                 kafka.add(address);
             } else if (single.put(scheme, address) != null) {
-                throw new IllegalArgumentException(scheme + " stands there twice");
+                throw new IllegalArgumentException(scheme + " is listed twice");
             }
         }
         if (single.size() < 3) {

@@ -103,7 +103,7 @@ final class WrittenValue {
             throw new IllegalArgumentException("directories are separated by commas");
         }
         if (path.chars().anyMatch(character -> "\"“”„".indexOf(character) >= 0)) {
-            throw new IllegalArgumentException("a quotation mark stands within it");
+            throw new IllegalArgumentException("it contains a quotation mark");
         }
         return path;
     }

@@ -169,7 +169,7 @@ final class ClassicMember {
     /** Its client has sent a newer request; the older one is answered, so that each gets one answer. */
     void giveUpWaiting(GroupContext context) {
         if (wait != Wait.NONE) {
-            refuseWaiting(ErrorCode.REBALANCE_IN_PROGRESS, "a newer request of the member took its place", context);
+            refuseWaiting(ErrorCode.REBALANCE_IN_PROGRESS, "a newer request of the member replaced it", context);
         }
     }
 
@@ -185,7 +185,7 @@ final class ClassicMember {
         if (wait == Wait.SYNC) {
             owesSync = true;
         }
-        refuseWaiting(ErrorCode.UNAVAILABLE, "the connection is gone by which the request came", context);
+        refuseWaiting(ErrorCode.UNAVAILABLE, "the connection of the request is closed", context);
         if (!isStatic()) {
             sessionDueMs = Math.min(sessionDueMs, context.nowMs() + CONNECTION_GRACE_MS);
         }

@@ -44,7 +44,7 @@ final class GenerationCheck {
                 : Optional.of(new Refused(
                         ErrorCode.ILLEGAL_GENERATION,
                         "group '" + groupId + "' is in generation " + rebalance.generationId() + ", member '"
-                                + member.memberId() + "' spoke of generation " + member.generation()));
+                                + member.memberId() + "' sent generation " + member.generation()));
     }
 
     /** A member that has not joined this generation knows its number from an attempt of an earlier coordinator. */
@@ -61,7 +61,8 @@ final class GenerationCheck {
     Refused isEnding() {
         return new Refused(
                 ErrorCode.REBALANCE_IN_PROGRESS,
-                "group '" + groupId + "' rebalances, its generation " + rebalance.generationId() + " ends");
+                "group '" + groupId + "' is rebalancing, and its generation " + rebalance.generationId()
+                        + " is ending");
     }
 
     /** The members have joined the generation, but its leader has not assigned yet. */

@@ -224,7 +224,7 @@ public final class ConsumerGroup implements Group {
 
     private static Optional<String> reasonToRemove(Member member, long nowMs) {
         if (member.session().isExpired(nowMs)) {
-            return Optional.of("member '" + member.id() + "' was not heard of for "
+            return Optional.of("member '" + member.id() + "' sent no heartbeat for "
                     + member.state().timeouts().sessionMs() + " ms");
         }
         if (member.session().classic().dueMs() <= nowMs) {

@@ -32,7 +32,7 @@ final class HeartbeatChecks {
         }
         if (epoch == ConsumerHeartbeat.LEAVING_FOR_A_WHILE
                 && !request.identity().isStatic()) {
-            return invalid("only a member with an instance id can leave for a while; '"
+            return invalid("only a member with an instance id can leave temporarily; '"
                     + request.identity().memberId() + "' has none");
         }
         if (epoch < 0) {

@@ -160,7 +160,7 @@ final class HeartbeatHandler {
         Refused undecided = new Refused(
                 ErrorCode.BUSY,
                 "instance id '" + successor.identity().instanceId() + "' belongs to member '" + member.id()
-                        + "', which has a moment to show that it lives: try again");
+                        + "', which may still be alive: try again");
         // Kafka's clients expect a final answer at once if the member has not missed a heartbeat.
         boolean isPunctual = session.wasHeardSince(
                 context.nowMs() - MemberAssignments.heartbeatIntervalMs(member) - ConsumerGroup.CONNECTION_GRACE_MS);
@@ -250,8 +250,7 @@ final class HeartbeatHandler {
         int current = member.state().memberEpoch();
         if (member.state().isAway()) {
             return Optional.of(new Refused(
-                    ErrorCode.ILLEGAL_GENERATION,
-                    "member '" + member.id() + "' left for a while, and has to join to come back"));
+                    ErrorCode.ILLEGAL_GENERATION, "member '" + member.id() + "' left temporarily, and has to rejoin"));
         }
         if (request.memberEpoch() > current) {
             return Optional.of(new Refused(

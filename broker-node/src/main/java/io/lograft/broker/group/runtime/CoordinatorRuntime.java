@@ -189,7 +189,7 @@ public final class CoordinatorRuntime implements PartitionRegistry.Watcher {
                     "group '" + request.groupId() + "' belongs to " + OFFSETS_TOPIC + "-" + partition
                             + ", of which this broker has no replica"));
         } else if (!hosted.loop().tryExecute(() -> delivery.to(hosted.shard(), reply, epoch))) {
-            reply.complete(new GroupReply.Refused(ErrorCode.BUSY, "the loop of the group has too much to do"));
+            reply.complete(new GroupReply.Refused(ErrorCode.BUSY, "the loop of the group is overloaded"));
         }
         return reply;
     }
@@ -205,8 +205,7 @@ public final class CoordinatorRuntime implements PartitionRegistry.Watcher {
             CompletableFuture<Collection<GroupOverview>> part = new CompletableFuture<>();
             parts.add(part);
             if (!hosted.loop().tryExecute(() -> hosted.shard().list(part::complete))) {
-                part.completeExceptionally(
-                        new RejectedExecutionException("the loop of some groups has too much to do"));
+                part.completeExceptionally(new RejectedExecutionException("the loop of some groups is overloaded"));
             }
         }
         return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))

@@ -176,7 +176,8 @@ final class CoordinatorShard {
         }
         if (state == State.FOLLOWING) {
             reply.accept(new GroupReply.Refused(
-                    ErrorCode.NOT_COORDINATOR, partition.name() + " is not led here, so its groups are elsewhere"));
+                    ErrorCode.NOT_COORDINATOR,
+                    partition.name() + " is not led here, so another broker coordinates its groups"));
             return;
         }
         if (requests.size() >= REQUESTS_MAX) {
@@ -307,14 +308,14 @@ final class CoordinatorShard {
     private void refuseWaiting(ErrorCode code, String message) {
         GroupReply refused = new GroupReply.Refused(
                 ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                partition.name() + " cannot be written now, where the group is kept: " + code + ": " + message);
+                partition.name() + " , which stores the group, cannot be written now: " + code + ": " + message);
         List<Waiting> late = List.copyOf(waiting);
         waiting.clear();
         late.forEach(next -> requests.remove(next.requestId()).accept(refused));
     }
 
     private void batchInDoubt(ErrorCode code, String message) {
-        LOG.warn("{}: what was decided about groups may be lost, loading anew: {}", partition.name(), message);
+        LOG.warn("{}: recent changes of groups may be lost, reloading: {}", partition.name(), message);
         boolean hasMoved = code == ErrorCode.NOT_LEADER || !partition.view().isLeader();
         stop(
                 hasMoved ? ErrorCode.NOT_COORDINATOR : ErrorCode.COORDINATOR_NOT_AVAILABLE,

@@ -93,7 +93,7 @@ final class GroupLogReader {
             GroupRecordCodec.decode(key, value).ifPresent(sink);
         } catch (IOException | IllegalArgumentException malformed) {
             throw new IOException(
-                    partition.name() + ": the record at offset " + record.offset() + " is no record of a group",
+                    partition.name() + ": the record at offset " + record.offset() + " is not a group record",
                     malformed);
         }
         recordCount++;

@@ -29,7 +29,7 @@ final class EpochEnds {
             told.complete(new Found(end, OffsetFinding.NONE, committed.leaderEpoch(), ended, 0, 0));
         });
         if (!isAsked) {
-            told.complete(Refused.of(ErrorCode.BUSY, "the loop of " + partition.name() + " has too much to do"));
+            told.complete(Refused.of(ErrorCode.BUSY, "the loop of " + partition.name() + " is overloaded"));
         }
         return told;
     }

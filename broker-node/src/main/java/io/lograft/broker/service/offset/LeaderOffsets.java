@@ -96,7 +96,7 @@ public final class LeaderOffsets {
     private static CompletableFuture<FetchVerdict> judged(PartitionRuntime partition, Judge judge) {
         CompletableFuture<FetchVerdict> verdict = new CompletableFuture<>();
         if (!judge.ask(verdict::complete)) {
-            verdict.complete(refused(ErrorCode.BUSY, "the loop of " + partition.name() + " has too much to do"));
+            verdict.complete(refused(ErrorCode.BUSY, "the loop of " + partition.name() + " is overloaded"));
         }
         return verdict;
     }

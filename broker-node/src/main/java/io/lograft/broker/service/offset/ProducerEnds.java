@@ -29,7 +29,7 @@ final class ProducerEnds {
         CompletableFuture<OffsetFinding> told = new CompletableFuture<>();
         boolean isAsked = partition.lastOf(ids, last -> told.complete(finding(name, partition, committed, last)));
         if (!isAsked) {
-            told.complete(Refused.of(ErrorCode.BUSY, "the loop of " + partition.name() + " has too much to do"));
+            told.complete(Refused.of(ErrorCode.BUSY, "the loop of " + partition.name() + " is overloaded"));
         }
         return told;
     }

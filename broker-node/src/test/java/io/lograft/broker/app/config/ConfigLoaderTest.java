@@ -124,7 +124,7 @@ class ConfigLoaderTest {
                 "flush.mode=never; flush.mode=never; commit or os",
                 "message.timestamp.type=now; =now; CreateTime or LogAppendTime",
                 "listeners=grpc://a:1; one of the three is missing; grpc://HOST:PORT",
-                "listeners=grpc://a:1,grpc://b:2,raft://c:3; grpc stands there twice; each once",
+                "listeners=grpc://a:1,grpc://b:2,raft://c:3; grpc is listed twice; each once",
                 "listeners=kafka://a:9092; one of the three is missing; grpc://HOST:PORT",
                 "listeners=plaintext://a:9092; is no grpc://; kafka://HOST:PORT",
                 "advertised.listeners=kafka://a:9092,kafka://b:9093; which are 1; advertised.listeners",
@@ -139,7 +139,7 @@ class ConfigLoaderTest {
                 "log.cleaner.threads=0; log.cleaner.threads; write log.cleaner.enable=false",
                 "metadata.voters=a:1; metadata.voters=a:1 from --set; ID@HOST:PORT",
                 "metadata.voters=1@a:2,1@b:2,2@c:2; named twice; ID@HOST:PORT",
-                "log.dirs=/a,/a; stands there twice; directories",
+                "log.dirs=/a,/a; is listed twice; directories",
                 "broker.session.timeout.ms=900; =900; at least twice broker.heartbeat.interval.ms (500)",
                 "metadata.election.timeout.max.ms=150; =150; above metadata.election.timeout.min.ms (400)",
                 "metadata.voters=1@a:7500; 1@a:7500; the port of its raft:// listener, 7401",
@@ -214,11 +214,10 @@ class ConfigLoaderTest {
         ConfigReading corrected = read(old);
         assertThat(corrected.config().brokerId()).isEqualTo(new BrokerId(0));
         assertThat(corrected.notes())
-                .containsExactly(
-                        "passed over, as a Lograft broker does without these settings of Kafka: num.io.threads,"
-                                + " num.network.threads, socket.receive.buffer.bytes, socket.request.max.bytes,"
-                                + " socket.send.buffer.bytes, transaction.state.log.min.isr,"
-                                + " transaction.state.log.replication.factor, zookeeper.connection.timeout.ms");
+                .containsExactly("ignored, because Lograft does not need these Kafka settings: num.io.threads,"
+                        + " num.network.threads, socket.receive.buffer.bytes, socket.request.max.bytes,"
+                        + " socket.send.buffer.bytes, transaction.state.log.min.isr,"
+                        + " transaction.state.log.replication.factor, zookeeper.connection.timeout.ms");
 
         Path recent = file("""
             process.roles=broker,controller
@@ -237,9 +236,9 @@ class ConfigLoaderTest {
         assertThatThrownBy(() -> read(recent))
                 .hasMessageStartingWith("4 settings cannot be used: controller.quorum.bootstrap.servers,"
                         + " node.id, listeners, advertised.listeners\n")
-                .hasMessageContaining("\n  node.id: write broker.id=1, another number in each broker\n")
+                .hasMessageContaining("\n  node.id: write broker.id=1, a different number for each broker\n")
                 .hasMessageContaining("\n  listeners: \"PLAINTEXT://:9092,CONTROLLER://:9093\" is not allowed")
-                .hasMessageEndingWith("\nbin/kafka-server-start.sh takes the file of a Kafka broker as it is")
+                .hasMessageEndingWith("\nbin/kafka-server-start.sh accepts the file of a Kafka broker unchanged")
                 .extracting(failure -> failure.getMessage().lines().count())
                 .isEqualTo(6L);
         replace(recent, "(?m)^(advertised.listeners|controller.quorum.*|node.id|listeners)=.*\n", "");
@@ -343,7 +342,7 @@ class ConfigLoaderTest {
                 .containsOnlyKeys("broker.id", "num.partitions", "log.retention.ms", "log.dirs", "metadata.dir");
         assertThat(reading.notes())
                 .containsExactly(
-                        "broker.id stands in " + file + " more than once; the last one counts, 7",
+                        "broker.id appears in " + file + " more than once; the last one counts, 7",
                         "metadata.dir from " + file + " is read as /home/ops/meta",
                         "num.partitions from " + file + " is read as 4",
                         "log.dirs from " + file + " is read as /no/such/log",

@@ -193,10 +193,10 @@ class KafkaServerFileTest {
                 .containsEntry("message.timestamp.after.max.ms", "5");
         assertThat(file.notes())
                 .hasSize(5)
-                .anyMatch(note -> note.startsWith("passed over replica.selector.class: consumers read from leaders"))
-                .anyMatch(note -> note.startsWith("passed over unclean.leader.election.enable: "))
-                .anyMatch(note -> note.startsWith("passed over ssl.keystore.location: security.dir turns on TLS"))
-                .contains("passed over, as neither Kafka nor Lograft knows them: my.plugin")
+                .anyMatch(note -> note.startsWith("ignored replica.selector.class: consumers read from leaders"))
+                .anyMatch(note -> note.startsWith("ignored unclean.leader.election.enable: "))
+                .anyMatch(note -> note.startsWith("ignored ssl.keystore.location: security.dir turns on TLS"))
+                .contains("ignored, because neither Kafka nor Lograft knows them: my.plugin")
                 .anyMatch(note -> note.endsWith(": num.io.threads"));
         assertThat(ConfigLoader.read(file, Map.of())
                         .config()
@@ -214,7 +214,7 @@ class KafkaServerFileTest {
             value = {
                 "log.retention.hours=week | log.retention.hours=week from FILE is not allowed",
                 "node.id=one | broker.id=one from FILE is not allowed",
-                "listeners=SSL://:9093 | listeners: SSL asks for SSL, which is not set by listener here",
+                "listeners=SSL://:9093 | listeners: SSL asks for SSL, but Lograft does not set security per listener",
                 "listeners=PLAINTEXT | listeners: \"PLAINTEXT\" is not like PLAINTEXT://HOST:PORT",
                 "authorizer.class.name=A | authorizer.class.name from FILE cannot be kept; leave it out: security.dir",
                 "security.inter.broker.protocol=SSL | security.inter.broker.protocol from FILE cannot be kept",

@@ -51,7 +51,7 @@ class WrittenValueTest {
                 "~kafka/log | another user",
                 "$NOWHERE/log | no NOWHERE",
                 "$EMPTY/log | no EMPTY",
-                "\"/data/log | a quotation mark stands within it",
+                "\"/data/log | it contains a quotation mark",
             })
     void whatCannotBeToldIsRefused(String written, String why) {
         assertThatThrownBy(() -> values.paths(written))

@@ -207,7 +207,7 @@ final class MistakenGroup implements Group {
         private boolean isMistakenForFenced(Refused refused) {
             return switch (mutation) {
                 case NEWER_STATIC_MEMBER_FENCED -> refused.message().contains("at its new coordinator");
-                case SUCCESSOR_FENCED -> refused.message().contains("has a moment to show that it lives");
+                case SUCCESSOR_FENCED -> refused.message().contains("which may still be alive");
                 default -> false;
             };
         }

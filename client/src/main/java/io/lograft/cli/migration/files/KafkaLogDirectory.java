@@ -63,7 +63,7 @@ public final class KafkaLogDirectory implements AutoCloseable {
         FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
         if (!isFree(channel)) {
             channel.close();
-            throw new IOException("a Kafka is running on " + path + "; stop it first (kafka-server-stop.sh)");
+            throw new IOException("Kafka is running on " + path + "; stop it first (kafka-server-stop.sh)");
         }
         return channel;
     }
@@ -101,7 +101,7 @@ public final class KafkaLogDirectory implements AutoCloseable {
             }
         }
         if (copies.isEmpty() && !Files.exists(path.resolve("meta.properties"))) {
-            throw new IOException(path + " is no log directory of a Kafka: it has neither partitions such as orders-0"
+            throw new IOException(path + " is not a Kafka log directory: it has neither partitions such as orders-0"
                     + " nor meta.properties (log.dirs in server.properties names them)");
         }
     }
