@@ -157,7 +157,7 @@ class RightsTest {
         "Role:shop, read, orders, a role that alice does not have",
         "alice, write, orders, does not include read",
         "alice, read, order, is not a prefix",
-        "alice, read, group:orders, another type",
+        "alice, read, group:orders, another resource type",
         "alice, read, Orders, upper and lower case"
     })
     void aNearMissNamesItsOneDifference(String who, String operation, String resource, String difference) {

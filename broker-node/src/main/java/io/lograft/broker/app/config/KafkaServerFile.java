@@ -257,7 +257,7 @@ public record KafkaServerFile(
 
         private List<String> notes() {
             List<String> notes = new ArrayList<>(remarks);
-            byReason.forEach((reason, names) -> notes.add("passed over " + String.join(", ", names) + ": " + reason));
+            byReason.forEach((reason, names) -> notes.add("ignored " + String.join(", ", names) + ": " + reason));
             if (!unknown.isEmpty()) {
                 notes.add("ignored, because neither Kafka nor Lograft knows them: " + String.join(", ", unknown));
             }

@@ -89,7 +89,7 @@ final class KafkaSettings {
                     "log.message.timestamp.difference.max.ms",
                     "message.timestamp.difference.max.ms"),
             missing(
-                    "\"lograft topic elect-leader NAME --partition P --unclean\" does it where nothing else is left",
+                    "\"lograft topic elect-leader NAME --partition P --unclean\" does that as a last resort",
                     Set.of("false"),
                     "unclean.leader.election.enable"),
             missing(
