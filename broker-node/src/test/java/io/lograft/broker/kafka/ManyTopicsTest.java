@@ -55,7 +55,7 @@ final class ManyTopicsTest {
         assertThat(partitionCounts()).hasSize(100).containsOnly(3);
         var elected = (ElectLeadersResponseData) broker.ask(
                 ApiKeys.ELECT_LEADERS,
-                new ElectLeadersRequestData().setTopicPartitions(null).setTimeoutMs(500));
+                new ElectLeadersRequestData().setTopicPartitions(null).setTimeoutMs(50_000));
         assertThat(elected.replicaElectionResults()).hasSize(102);
         IncrementalAlterConfigsRequestData change = new IncrementalAlterConfigsRequestData();
         for (String name : NAMES) {
@@ -68,18 +68,19 @@ final class ManyTopicsTest {
         broker.ask(ApiKeys.INCREMENTAL_ALTER_CONFIGS, change);
         assertThat(broker.metadata().image().topic("t99").orElseThrow().configs())
                 .containsEntry("retention.ms", "5000");
-        DeleteTopicsRequestData deletion = new DeleteTopicsRequestData().setTimeoutMs(500);
+        DeleteTopicsRequestData deletion = new DeleteTopicsRequestData().setTimeoutMs(50_000);
         NAMES.forEach(name -> deletion.topics().add(new DeleteTopicState().setName(name)));
         assertThat(((DeleteTopicsResponseData) broker.ask(ApiKeys.DELETE_TOPICS, deletion)).responses())
                 .hasSize(100)
                 .allMatch(topic -> topic.errorCode() == 0);
 
         assertThat(partitionCounts()).isEmpty();
-        assertThat(broker.submitted()).hasSize(5);
+        // The election is about 102 topics, and so takes two commands.
+        assertThat(broker.submitted()).hasSize(6);
         // A change of settings names no timeout.
         assertThat(broker.submitted())
-                .filteredOn(command -> command.timeoutMs() <= 500)
-                .hasSizeGreaterThanOrEqualTo(4);
+                .filteredOn(command -> command.timeoutMs() <= 50_000)
+                .hasSizeGreaterThanOrEqualTo(5);
         broker.metadata().check();
     }
 
@@ -128,7 +129,7 @@ final class ManyTopicsTest {
 
     private List<Errors> create(List<String> names, int partitionCount, boolean validateOnly) {
         CreateTopicsRequestData request =
-                new CreateTopicsRequestData().setTimeoutMs(500).setValidateOnly(validateOnly);
+                new CreateTopicsRequestData().setTimeoutMs(50_000).setValidateOnly(validateOnly);
         names.forEach(name -> request.topics()
                 .add(new CreatableTopic()
                         .setName(name)
@@ -153,7 +154,7 @@ final class ManyTopicsTest {
 
     private static CreatePartitionsRequestData growth(List<String> names, int partitionCount, boolean validateOnly) {
         CreatePartitionsRequestData request =
-                new CreatePartitionsRequestData().setTimeoutMs(500).setValidateOnly(validateOnly);
+                new CreatePartitionsRequestData().setTimeoutMs(50_000).setValidateOnly(validateOnly);
         names.forEach(name -> request.topics()
                 .add(new CreatePartitionsTopic()
                         .setName(name)

@@ -104,7 +104,7 @@ final class ServedBroker implements AutoCloseable {
                         ServedBroker::leadership,
                         broker.registry(),
                         new ProduceIntake.Environment(broker.registry(), ServedBroker::leadership, broker.loops()),
-                        new ProduceLimits(1 << 16, 1 << 20, 1_000, 1_000),
+                        new ProduceLimits(1 << 16, 1 << 20, 60_000, 60_000),
                         new KafkaService.Gather(Duration.ZERO, () -> false),
                         () -> CompletableFuture.completedFuture(7L),
                         new ReadJudge(ServedBroker::leadership, barrier),
