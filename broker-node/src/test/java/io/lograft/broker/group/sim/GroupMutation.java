@@ -47,6 +47,9 @@ enum GroupMutation implements SimGroupPartition.Defects {
     /** Who takes the place of a static member that died without a word is fenced at once. */
     SUCCESSOR_FENCED(40, Members.CONSUMER),
 
+    /** A group that changes its protocol forgets which partitions its members read. */
+    ASSIGNMENTS_NOT_MIGRATED(20, Members.MIGRATING),
+
     // ---- the members
 
     /** Where a group begins in a partition is known to its reader alone. */
@@ -64,7 +67,8 @@ enum GroupMutation implements SimGroupPartition.Defects {
     private enum Members {
         CLASSIC,
         CONSUMER,
-        SDK
+        SDK,
+        MIGRATING
     }
 
     private final int seedsMax;
@@ -84,6 +88,7 @@ enum GroupMutation implements SimGroupPartition.Defects {
             case CLASSIC -> List.of(SimClassicKind.INSTANCE);
             case CONSUMER -> List.of(SimConsumerKind.INSTANCE);
             case SDK -> List.of(SimSdkKind.CONSUMER, SimSdkKind.EAGER, SimSdkKind.COOPERATIVE);
+            case MIGRATING -> SimMigratingKind.ALL;
         };
     }
 
@@ -132,7 +137,8 @@ enum GroupMutation implements SimGroupPartition.Defects {
                     OLDER_REQUEST_FORGOTTEN,
                     ANSWERED_TWICE,
                     NEWER_STATIC_MEMBER_FENCED,
-                    SUCCESSOR_FENCED -> new MistakenGroup(group, this);
+                    SUCCESSOR_FENCED,
+                    ASSIGNMENTS_NOT_MIGRATED -> new MistakenGroup(group, this);
         };
     }
 }

@@ -6,6 +6,8 @@ import io.lograft.broker.group.GroupContext;
 import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
+import io.lograft.broker.group.GroupRecord.ClassicGeneration;
+import io.lograft.broker.group.GroupRecord.ClassicMemberState;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Joined;
 import io.lograft.broker.group.GroupReply.JoinedMember;
@@ -125,7 +127,25 @@ final class MistakenGroup implements Group {
 
     @Override
     public List<GroupRecord> snapshot(GroupContext context) {
-        return group.snapshot(context);
+        List<GroupRecord> records = group.snapshot(context);
+        return mutation == GroupMutation.ASSIGNMENTS_NOT_MIGRATED
+                        && records.getFirst() instanceof GroupRecord.ClassicGroup classic
+                ? List.of(new GroupRecord.ClassicGroup(classic.groupId(), withoutAssignments(classic.generation())))
+                : records;
+    }
+
+    private static ClassicGeneration withoutAssignments(ClassicGeneration generation) {
+        List<ClassicMemberState> members = generation.members().stream()
+                .map(member -> new ClassicMemberState(
+                        member.identity(), member.timeouts(), member.protocols(), Bytes.EMPTY, member.joinedAtMs()))
+                .toList();
+        return new ClassicGeneration(
+                generation.protocolType(),
+                generation.generationId(),
+                generation.protocolName(),
+                generation.leaderId(),
+                members,
+                generation.writtenAtMs());
     }
 
     @Override
