@@ -192,8 +192,13 @@ final class BrokerArchitectureTest {
             LOGGER);
 
     @ArchTest
+    static final ArchRule BUDGETS = mayUseOnly("budget", ROOT + "access", "io.lograft.access", LOGGER);
+
+    @ArchTest
     static final ArchRule TRANSPORT = mayUseOnly(
             "transport",
+            ROOT + "budget",
+            PROTOBUF,
             ROOT + "access",
             ROOT + "access.login",
             "io.lograft.client.tls",
@@ -328,6 +333,7 @@ final class BrokerArchitectureTest {
     static final ArchRule CONFIGURATION = mayUseOnly(
             "app.config",
             ROOT + "kafka",
+            ROOT + "budget",
             ROOT + "access",
             ROOT + "access.login",
             ROOT + "controller",

@@ -183,6 +183,7 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule KAFKAS_PROTOCOL = mayUseOnly(
             "kafka",
+            ROOT + "budget",
             ROOT + "access",
             ROOT + "access.login",
             ROOT + "transport",
@@ -227,6 +228,7 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule THE_GATEWAY_IS_A_CLIENT = mayUseOnly(
             "gateway",
+            ROOT + "budget",
             ROOT + "access",
             ROOT + "transport",
             ROOT + "concurrent",
@@ -272,6 +274,7 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule THE_CONSOLE_IS_A_CLIENT = mayUseOnly(
             "console",
+            ROOT + "budget",
             ROOT + "access",
             ROOT + "gateway",
             ROOT + "http",

@@ -14,7 +14,7 @@ import io.lograft.broker.app.config.NetworkConfig;
 import io.lograft.broker.concurrent.ThreadPerTask;
 import io.lograft.broker.http.HttpEndpoints;
 import io.lograft.broker.metrics.MicrometerMetrics;
-import io.lograft.broker.transport.BrokerTls;
+import io.lograft.broker.transport.CallBudgets;
 import io.lograft.broker.transport.HttpFront;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.broker.transport.RelayRegistry;
@@ -23,7 +23,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -74,10 +73,14 @@ final class Endpoints implements AutoCloseable {
     /** Opens both ports; fails with a {@link PortTakenException} that names the listener. */
     void start(Function<HttpEndpoints.Detail, String> scrape, HttpHandler console) throws IOException {
         GrpcGate gate = security.newGate();
+        CallBudgets budgets = new CallBudgets(security.transport().doors());
+        BudgetMeters.register(metrics, security.transport().doors());
         NettyServerBuilder builder = security.transport()
                 .server(address(network.grpc()))
                 .addTransportFilter(gate)
+                .addTransportFilter(budgets)
                 .intercept(gate)
+                .intercept(budgets)
                 .intercept(metrics.grpcInterceptor())
                 .fallbackHandlerRegistry(new RelayRegistry(peers::channelTo))
                 .addService(health.getHealthService())
@@ -117,23 +120,20 @@ final class Endpoints implements AutoCloseable {
     }
 
     private void startHttp(Function<HttpEndpoints.Detail, String> scrape, HttpHandler console) throws IOException {
-        Optional<BrokerTls> tls = security.tls();
         InetAddress loopback = InetAddress.getLoopbackAddress();
         http = new HttpEndpoints(
-                tls.isPresent() ? new InetSocketAddress(loopback, 0) : address(network.http()),
+                new InetSocketAddress(loopback, 0),
                 httpThreads,
                 readiness::health,
                 readiness::readiness,
                 scrape,
                 security.visitors()::admitToMetrics,
                 console);
-        if (tls.isPresent()) {
-            front = new HttpFront(
-                    security.transport(),
-                    tls.get(),
-                    address(network.http()),
-                    new InetSocketAddress(loopback, http.port()));
-        }
+        front = new HttpFront(
+                security.transport(),
+                security.tls(),
+                address(network.http()),
+                new InetSocketAddress(loopback, http.port()));
     }
 
     /** Version v1alpha of reflection, the only one that many tools know, Python's client among them. */
@@ -161,7 +161,7 @@ final class Endpoints implements AutoCloseable {
     }
 
     int httpPort() {
-        return front == null ? http.port() : front.port();
+        return front.port();
     }
 
     /** Health checks fail from now on, so that balancers send no client here; calls are still served. */

@@ -99,7 +99,7 @@ final class KafkaEndpoints implements AutoCloseable {
         for (KafkaConfig.Listener listener : kafka.listeners()) {
             try {
                 KafkaListener opened = new KafkaListener(
-                        transport.plainServer(),
+                        transport,
                         Endpoints.address(listener.address()),
                         listeners.size(),
                         service,

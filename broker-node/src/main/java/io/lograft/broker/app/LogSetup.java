@@ -39,6 +39,11 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
             java.util.logging.Logger.getLogger("io.grpc.internal.ManagedChannelImpl"),
             java.util.logging.Logger.getLogger("org.apache.ratis.thirdparty.io.grpc.internal.ManagedChannelImpl"));
 
+    /** The same of their servers. */
+    private static final List<java.util.logging.Logger> JUL_SERVERS = List.of(
+            java.util.logging.Logger.getLogger("io.grpc.netty.NettyServerHandler"),
+            java.util.logging.Logger.getLogger("org.apache.ratis.thirdparty.io.grpc.netty.NettyServerHandler"));
+
     /** Libraries that tell more than an operator wants to know. */
     private static final List<String> QUIET = List.of("org.apache.ratis", "io.netty", "io.grpc", "org.rocksdb");
 
@@ -67,6 +72,9 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         UnresolvedNames names = new UnresolvedNames(
                 line -> LoggerFactory.getLogger(UnresolvedNames.class).warn(line));
         JUL_CHANNELS.forEach(logger -> logger.setFilter(names));
+        StreamErrors streams = new StreamErrors(
+                line -> LoggerFactory.getLogger(StreamErrors.class).debug(line));
+        JUL_SERVERS.forEach(logger -> logger.setFilter(streams));
     }
 
     @Override

@@ -17,6 +17,8 @@ import io.lograft.broker.api.access.SecurityServiceApi;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.SecurityConfig;
+import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.budget.ConnectionConfig;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.Workers;
@@ -27,6 +29,7 @@ import io.lograft.broker.metrics.MetricNames;
 import io.lograft.broker.service.AccessChanges;
 import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.transport.BrokerTls;
+import io.lograft.broker.transport.Doors;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.client.Credentials;
 import io.lograft.client.tls.LiveKeys;
@@ -42,6 +45,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -96,15 +101,23 @@ final class NodeSecurity implements AutoCloseable {
         passwordWorker = new Workers("passwords", 1, fatal);
         tokenWorker = new Workers("tokens", 1, fatal);
         fileWorker = new Workers("certificates", 1, fatal);
+        ConnectionConfig connections = ConnectionConfig.DEFAULT;
         logins = new Logins(
                 gatekeeper,
                 security.tokens().isPresent()
                         ? Optional.of(new Tokens(security.tokens().get()))
                         : Optional.empty(),
                 passwordWorker,
-                tokenWorker);
+                tokenWorker,
+                CompletableFuture.delayedExecutor(
+                        connections.failedSignInDelay().toMillis(), TimeUnit.MILLISECONDS, Runnable::run));
         tls = certificates.isPresent() ? Optional.of(new BrokerTls(certificates.get(), logins)) : Optional.empty();
-        transport = GrpcTransport.of(networkThreads, config.brokerId(), mode, tls);
+        Doors doors = new Doors(
+                connections,
+                OpenFileLimit.connectionRoom(config.storage().openFilesMax(), connections.clientsMax()),
+                Budgets.ofThisProcess(),
+                gatekeeper.isEnforcing() ? Optional.of(Doors.SIGN_IN_TIME) : Optional.empty());
+        transport = GrpcTransport.of(networkThreads, config.brokerId(), mode, tls, doors);
         visitors = new Visitors(config.brokerId(), logins, certificates, transport.origins());
         survey = new ProtectionSurvey(config, image, transport);
     }

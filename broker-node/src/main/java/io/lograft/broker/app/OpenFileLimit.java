@@ -3,6 +3,8 @@ package io.lograft.broker.app;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.StorageConfig;
+import io.lograft.broker.budget.ConnectionConfig;
+import io.lograft.broker.budget.ConnectionRoom;
 import io.lograft.broker.log.io.OpenFiles;
 import java.lang.management.ManagementFactory;
 import java.util.Optional;
@@ -11,14 +13,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How many files of logs this process may have open at a time. The limit of the process ({@code ulimit -n}, which the
- * JVM raises to what it may have at most) is for connections and the metadata, too.
+ * Divides the files that this process may have open ({@code ulimit -n}, which the JVM raises to what it may have at
+ * most) between logs and connections.
  */
 final class OpenFileLimit {
     private static final Logger LOG = LoggerFactory.getLogger(OpenFileLimit.class);
 
     /** Descriptors for connections, metadata and jars. */
     static final int OTHERS = 512;
+
+    /** Of these, for all but the connections of clients: jars, threads' selectors, the metadata and their port. */
+    private static final int OWN = 288;
 
     /** With fewer a broker would open files most of the time. */
     static final int LOG_FILES_MIN = 128;
@@ -38,6 +43,25 @@ final class OpenFileLimit {
                 StorageConfig.OPEN_FILES_KEY,
                 limit.isPresent() ? limit.getAsLong() : "an unknown number of");
         return new OpenFiles(files);
+    }
+
+    /** The room that the files of logs leave to connections. */
+    static ConnectionRoom connectionRoom(Optional<Integer> configuredFiles, int clientsMax) throws ConfigException {
+        long sockets = socketsMax(configuredFiles, limit());
+        ConnectionRoom room = ConnectionRoom.of(sockets, Runtime.getRuntime().maxMemory(), clientsMax);
+        if (clientsMax != ConnectionConfig.UNLIMITED && room.clientsMax() < clientsMax) {
+            LOG.warn(
+                    "max.connections={} does not fit the limit on open files; clients may have {} connections until you raise ulimit -n",
+                    clientsMax,
+                    room.clientsMax());
+        } else {
+            LOG.info("clients may have up to {} connections (max.connections)", room.clientsMax());
+        }
+        return room;
+    }
+
+    static long socketsMax(Optional<Integer> configuredFiles, OptionalLong limit) throws ConfigException {
+        return limit.orElse(Integer.MAX_VALUE) - filesMax(configuredFiles, limit) - OWN;
     }
 
     /** The limit of the process; empty where the platform does not tell. */

@@ -1,6 +1,7 @@
 package io.lograft.broker.host;
 
 import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.Ports;
@@ -112,15 +113,14 @@ final class HostCheckpoints {
             asked.forEach((runtime, point) -> runtime.checkpointed(point.join()));
             isCheckpointWaiting = false;
             done.complete(null);
-        } catch (DiskFullException full) {
-            // The old ones only make the next recovery longer.
-            if (!isCheckpointWaiting) {
-                isCheckpointWaiting = true;
-                LOG.warn("checkpoints cannot be written until there is room on the disk: {}", full.getMessage());
-            }
-            done.completeExceptionally(full);
         } catch (IOException failed) {
-            ports.failures().failed("checkpoints", failed);
+            if (!(failed instanceof DiskFullException || DiskFault.isLackOfDescriptors(failed))) {
+                ports.failures().failed("checkpoints", failed);
+            } else if (!isCheckpointWaiting) {
+                // The old ones only make the next recovery longer.
+                isCheckpointWaiting = true;
+                LOG.warn("checkpoints cannot be written for now: {}", DiskFault.inWords(failed));
+            }
             done.completeExceptionally(failed);
         }
     }

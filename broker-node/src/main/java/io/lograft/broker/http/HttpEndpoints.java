@@ -36,6 +36,9 @@ public final class HttpEndpoints implements AutoCloseable {
      */
     private static final String REQUEST_SECONDS_MAX = "5";
 
+    /** As many connections as the front lets in may be carried here at once. */
+    private static final int BACKLOG = 128;
+
     static {
         // Read once by the JDK's server, when its first one is made.
         System.setProperty(
@@ -43,6 +46,8 @@ public final class HttpEndpoints implements AutoCloseable {
                 System.getProperty("sun.net.httpserver.maxReqTime", REQUEST_SECONDS_MAX));
         // A client that does not read its answer would keep it in memory for ever.
         System.getProperties().putIfAbsent("sun.net.httpserver.maxRspTime", "60");
+        // As much as gRPC takes; the default is six times that for each connection.
+        System.getProperties().putIfAbsent("sun.net.httpserver.maxReqHeaderSize", Integer.toString(64 << 10));
         // Head and body of an answer are written one by one; the body would wait 40 ms for an acknowledgement.
         System.setProperty("sun.net.httpserver.nodelay", "true");
     }
@@ -59,7 +64,7 @@ public final class HttpEndpoints implements AutoCloseable {
             Consumer<HttpExchange> admitToMetrics,
             HttpHandler console)
             throws IOException {
-        server = HttpServer.create(address, 16);
+        server = HttpServer.create(address, BACKLOG);
         server.setExecutor(threads);
         server.createContext("/healthz", exchange -> answer(exchange, "/healthz", health.get()));
         server.createContext("/readyz", exchange -> answer(exchange, "/readyz", readiness.get()));

@@ -1,5 +1,7 @@
 package io.lograft.broker.kafka;
 
+import io.lograft.broker.transport.Doors;
+import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.broker.transport.ServerPort;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelHandler;
@@ -16,11 +18,6 @@ import java.util.function.Supplier;
 
 /** A port for clients that speak Kafka's protocol. Made, and closed, once. */
 public final class KafkaListener implements AutoCloseable {
-    /**
-     * Kafka's Java clients close idle connections after 9 minutes, and do better if the broker does not do it first.
-     */
-    private static final int IDLE_SECONDS_MAX = 600;
-
     private static final WriteBufferWaterMark UNSENT_BYTES = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
@@ -29,25 +26,29 @@ public final class KafkaListener implements AutoCloseable {
     /**
      * Opens the port.
      *
-     * @param bootstrap with the threads that serve
+     * @param transport with the threads that serve, and the limits on connections
      * @param number of the listener, from 0
      * @param detours makes what takes clients of another protocol elsewhere, for each connection
      */
     public KafkaListener(
-            ServerBootstrap bootstrap,
+            GrpcTransport transport,
             InetSocketAddress address,
             int number,
             KafkaService service,
             Supplier<ChannelHandler> detours)
             throws IOException {
-        port = new ServerPort(
-                bootstrap.childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT_BYTES), address, connection -> {
-                    connections.add(connection);
-                    connection
-                            .pipeline()
-                            .addLast(new IdleStateHandler(0, 0, IDLE_SECONDS_MAX, TimeUnit.SECONDS), detours.get());
-                    service.serve(connection, number);
-                });
+        Doors doors = transport.doors();
+        long idleMs = doors.config().idleMax().toMillis();
+        ServerBootstrap bootstrap = transport
+                .plainServer()
+                .handler(doors.pacing())
+                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT_BYTES);
+        port = new ServerPort(bootstrap, address, connection -> {
+            connections.add(connection);
+            connection.pipeline().addLast(new IdleStateHandler(0, 0, idleMs, TimeUnit.MILLISECONDS), detours.get());
+            service.serve(connection, number);
+            doors.enterKafka(connection);
+        });
     }
 
     /** The port that it listens at. */

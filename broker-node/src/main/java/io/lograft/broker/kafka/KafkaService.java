@@ -231,12 +231,16 @@ public final class KafkaService {
         if (handler == null) {
             throw new UnreadableRequestException("a request " + call.api().name + ", which is not served here");
         }
+        SignIn signIn = call.connection().signIn();
+        if (!signIn.isAwaited() && !signIn.takeSeat()) {
+            return;
+        }
         if (cluster.image().index() == 0) {
             // Any answer would say that topics do not exist, and librdkafka would drop its queued records.
             call.connection().turnAway();
         } else if (RequestRules.BEFORE_SIGN_IN.contains(call.api())) {
             handler.handle(call);
-        } else if (call.connection().signIn().admits()) {
+        } else if (signIn.admits()) {
             handleAllowed(call, handler);
         }
     }

@@ -8,6 +8,7 @@ import io.lograft.broker.access.Refusal;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.access.login.Logins;
 import io.lograft.broker.access.login.SaslExchange;
+import io.lograft.broker.transport.Seat;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
@@ -41,6 +42,7 @@ final class SignIn {
     private boolean isEncrypted;
     private boolean hasUsedSasl;
     private boolean hasFailed;
+    private boolean isSeated;
     private boolean takesToken;
     private boolean takesBareMessages;
     /** Null while none is under way, and while a message of it is checked. */
@@ -81,10 +83,23 @@ final class SignIn {
             identity = certified.apply(host);
             if (!identity.isAnonymous() && gatekeeper.refusalOf(identity).isEmpty()) {
                 gatekeeper.audit().write(Audit.Event.LOGIN, identity, "protocol", PROTOCOL);
+                takeSeat();
             }
         } catch (RefusedException refused) {
             shutOut(refused.refusal());
         }
+    }
+
+    /** Makes the connection count as a client's. False if the broker has no room for it, which ends the connection. */
+    boolean takeSeat() {
+        if (!isSeated && connection.isOpen()) {
+            isSeated =
+                    Seat.of(connection).flatMap(seat -> seat.signIn(identity)).isEmpty();
+            if (!isSeated) {
+                connection.close();
+            }
+        }
+        return isSeated;
     }
 
     /** False where the client is not served, which ends the connection: Kafka's protocol has no answer for that. */
@@ -178,10 +193,10 @@ final class SignIn {
     private CompletableFuture<byte[]> step(byte[] message) {
         Optional<SaslExchange> current = Optional.ofNullable(exchange);
         exchange = null;
-        return CompletableFuture.completedFuture(new String(message, StandardCharsets.UTF_8))
-                .thenCompose(text -> current.orElseThrow(
-                                () -> RefusedException.unauthenticated("a SASL message arrived out of order"))
-                        .next(text))
+        return logins.slowToFail(CompletableFuture.completedFuture(new String(message, StandardCharsets.UTF_8))
+                        .thenCompose(text -> current.orElseThrow(
+                                        () -> RefusedException.unauthenticated("a SASL message arrived out of order"))
+                                .next(text)))
                 .thenApplyAsync(
                         step -> {
                             step.identity().ifPresentOrElse(this::become, () -> exchange = current.orElseThrow());
@@ -207,5 +222,6 @@ final class SignIn {
         identity = proven;
         hasUsedSasl = true;
         takesBareMessages = false;
+        takeSeat();
     }
 }

@@ -14,13 +14,9 @@ import java.util.concurrent.TimeUnit;
  * loop.
  */
 final class SignInWatch extends ChannelInboundHandlerAdapter {
-    /** A stranger holds memory and a socket no longer than this. */
-    private static final long SIGN_IN_MS_MAX = 30_000;
-
     private final KafkaConnection connection;
     private final BrokerCertificates certificates;
     private Future<?> looks;
-    private long ageMs;
 
     SignInWatch(KafkaConnection connection, BrokerCertificates certificates) {
         this.connection = connection;
@@ -30,16 +26,11 @@ final class SignInWatch extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         looks = context.executor()
-                .scheduleWithFixedDelay(
-                        () -> look(context), Gatekeeper.LOOK_MS, Gatekeeper.LOOK_MS, TimeUnit.MILLISECONDS);
+                .scheduleWithFixedDelay(this::look, Gatekeeper.LOOK_MS, Gatekeeper.LOOK_MS, TimeUnit.MILLISECONDS);
     }
 
-    private void look(ChannelHandlerContext context) {
-        ageMs += Gatekeeper.LOOK_MS;
+    private void look() {
         connection.signIn().judgeAgain(connection.isServing());
-        if (ageMs >= SIGN_IN_MS_MAX && connection.signIn().isAwaited()) {
-            context.close();
-        }
     }
 
     @Override

@@ -60,6 +60,9 @@ public final class MetricNames {
     public static final String TOPIC_PRODUCED = "lograft_topic_produced_bytes";
     public static final String TOPIC_FETCHED = "lograft_topic_fetched_bytes";
     public static final String TOPIC_BYTES = "lograft_topic_size_bytes";
+    public static final String CONNECTIONS = "lograft_connections";
+    public static final String CONNECTIONS_LIMIT = "lograft_connections_limit";
+    public static final String LIMIT_REFUSALS = "lograft_limit_refusals";
     public static final String FAILED_LOGINS = "lograft_failed_logins";
     public static final String DENIALS = "lograft_denials";
     public static final String THROTTLED_TIME = "lograft_throttled_seconds";

@@ -155,6 +155,15 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
         counted.add(value);
     }
 
+    /** Registers one count of several that have the same name. */
+    public void counter(String name, String description, Label label, DoubleSupplier value) {
+        FunctionCounter.builder(name, value, DoubleSupplier::getAsDouble)
+                .description(description)
+                .tag(label.name(), label.value())
+                .register(registry);
+        counted.add(value);
+    }
+
     @Override
     public void close() {
         gcMetrics.close();

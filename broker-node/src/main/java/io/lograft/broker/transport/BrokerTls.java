@@ -46,8 +46,6 @@ public final class BrokerTls {
     private static final int TLS_HANDSHAKE = 0x16;
     private static final long FIRST_LOOK_MS = 3_000;
     private static final long LOOK_MS = 1_000;
-    /** A call under way has so long to end, while brokers reconnect to each other as well. */
-    private static final long CLOSING_MS = 5_000;
 
     static {
         // A resumed session has the certificate of the first one, which may have been renewed since. Read once by
@@ -207,22 +205,12 @@ public final class BrokerTls {
                 .scheduleWithFixedDelay(
                         () -> {
                             if (certificates.holder(session).isEmpty()) {
-                                closeSoon(connection);
+                                Closings.soon(connection);
                             }
                         },
                         FIRST_LOOK_MS,
                         LOOK_MS,
                         TimeUnit.MILLISECONDS);
         connection.closeFuture().addListener(closed -> looks.cancel(false));
-    }
-
-    /**
-     * gRPC sends new calls elsewhere and lets those under way end. It would wait for streams for ever, so they are cut
-     * below it.
-     */
-    private static void closeSoon(Channel connection) {
-        ChannelHandlerContext below = connection.pipeline().firstContext();
-        connection.close();
-        connection.eventLoop().schedule(() -> below.close(), CLOSING_MS, TimeUnit.MILLISECONDS);
     }
 }

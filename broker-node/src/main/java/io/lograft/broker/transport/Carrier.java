@@ -8,6 +8,8 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.util.ReferenceCountUtil;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -22,6 +24,7 @@ final class Carrier extends ChannelInboundHandlerAdapter {
     private final Origins origins;
     private final InetSocketAddress target;
     private final List<Object> early = new ArrayList<>();
+    private boolean hasInputEnded;
 
     Carrier(Origins origins, InetSocketAddress target) {
         this.origins = origins;
@@ -57,6 +60,23 @@ final class Carrier extends ChannelInboundHandlerAdapter {
         client.pipeline().replace(this, null, new Pipe(carrying));
         client.config().setAutoRead(true);
         early.forEach(carrying::writeAndFlush);
+        if (hasInputEnded) {
+            endOutput(carrying);
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        hasInputEnded |= event instanceof ChannelInputShutdownEvent;
+        if (hasInputEnded && early.isEmpty()) {
+            context.close();
+        }
+    }
+
+    private static void endOutput(Channel connection) {
+        connection
+                .writeAndFlush(Unpooled.EMPTY_BUFFER)
+                .addListener(written -> ((DuplexChannel) connection).shutdownOutput());
     }
 
     @Override
@@ -79,6 +99,13 @@ final class Carrier extends ChannelInboundHandlerAdapter {
         @Override
         public void channelWritabilityChanged(ChannelHandlerContext own) {
             other.config().setAutoRead(own.channel().isWritable());
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (event instanceof ChannelInputShutdownEvent) {
+                endOutput(other);
+            }
         }
 
         @Override

@@ -35,6 +35,7 @@ final class GrpcDetour extends ChannelInboundHandlerAdapter {
             for (ChannelHandler handler = pipeline.last(); handler != null; handler = pipeline.last()) {
                 pipeline.remove(handler);
             }
+            Seat.of(context.channel()).ifPresent(Seat::carried);
             pipeline.addLast(toGrpc).fireChannelRead(message);
         } else {
             pipeline.remove(this);

@@ -2,6 +2,9 @@ package io.lograft.broker.transport;
 
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.grpc.netty.InternalProtocolNegotiator;
+import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.MetadataUtils;
@@ -15,6 +18,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -26,7 +30,9 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.AsciiString;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -60,6 +66,8 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
 
     private final Optional<BrokerTls> tls;
     private final UnaryOperator<NettyChannelBuilder> dialling;
+    private final Doors doors;
+    private final Duration lookInterval;
     private final Origins origins = new Origins();
     private final EventLoopGroup eventLoops;
     private final ChannelFactory<ServerChannel> serverSockets;
@@ -67,11 +75,16 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
 
     /** Starts {@code threads} network threads: epoll where the platform has it. */
     public GrpcTransport(int threads) {
-        this(threads, Optional.empty(), NettyChannelBuilder::usePlaintext);
+        this(threads, Doors.unconfigured(), ArrivingRequests.LOOK_INTERVAL);
+    }
+
+    GrpcTransport(int threads, Doors doors, Duration lookInterval) {
+        this(threads, Optional.empty(), NettyChannelBuilder::usePlaintext, doors, lookInterval);
     }
 
     /** The same for a broker that says who it is: by TLS where it demands that of others, else by a header. */
-    public static GrpcTransport of(int threads, BrokerId self, SecurityMode mode, Optional<BrokerTls> tls) {
+    public static GrpcTransport of(
+            int threads, BrokerId self, SecurityMode mode, Optional<BrokerTls> tls, Doors doors) {
         Metadata word = new Metadata();
         word.put(CallHeaders.PLAINTEXT_BROKER, self.toString());
         return new GrpcTransport(
@@ -79,10 +92,19 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
                 tls,
                 channel -> mode == SecurityMode.REQUIRED
                         ? channel.sslContext(tls.orElseThrow().dialling())
-                        : channel.usePlaintext().intercept(MetadataUtils.newAttachHeadersInterceptor(word)));
+                        : channel.usePlaintext().intercept(MetadataUtils.newAttachHeadersInterceptor(word)),
+                doors,
+                ArrivingRequests.LOOK_INTERVAL);
     }
 
-    private GrpcTransport(int threads, Optional<BrokerTls> tls, UnaryOperator<NettyChannelBuilder> dialling) {
+    private GrpcTransport(
+            int threads,
+            Optional<BrokerTls> tls,
+            UnaryOperator<NettyChannelBuilder> dialling,
+            Doors doors,
+            Duration lookInterval) {
+        this.doors = doors;
+        this.lookInterval = lookInterval;
         this.tls = tls;
         this.dialling = dialling;
         if (Epoll.isAvailable()) {
@@ -98,9 +120,15 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
 
     /** A builder for a server that listens at the address. */
     public NettyServerBuilder server(InetSocketAddress address) {
-        NettyServerBuilder builder = Http2Tuning.applyTo(NettyServerBuilder.forAddress(address), serverSockets);
-        tls.ifPresent(present -> builder.protocolNegotiator(present.forGrpc()));
-        return builder.bossEventLoopGroup(eventLoops)
+        NettyServerBuilder builder =
+                Http2Tuning.applyTo(NettyServerBuilder.forAddress(address), serverSockets, this::seatOnceRegistered);
+        Duration idleMax = doors.config().idleMax();
+        if (idleMax.isPositive()) {
+            builder.maxConnectionIdle(idleMax.toMillis(), TimeUnit.MILLISECONDS);
+        }
+        return builder.protocolNegotiator(
+                        watching(tls.map(BrokerTls::forGrpc).orElseGet(InternalProtocolNegotiators::serverPlaintext)))
+                .bossEventLoopGroup(eventLoops)
                 .workerEventLoopGroup(eventLoops)
                 .withChildOption(ChannelOption.ALLOCATOR, BUFFERS)
                 .directExecutor()
@@ -108,6 +136,39 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
                 .maxInboundMetadataSize(HEADER_BYTES_MAX)
                 .permitKeepAliveTime(1, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true);
+    }
+
+    private void seatOnceRegistered(Channel accepted) {
+        accepted.pipeline().addLast(new ChannelInitializer<>() {
+            @Override
+            protected void initChannel(Channel connection) {
+                doors.enterGrpc(connection);
+            }
+        });
+    }
+
+    private InternalProtocolNegotiator.ProtocolNegotiator watching(InternalProtocolNegotiator.ProtocolNegotiator next) {
+        return new InternalProtocolNegotiator.ProtocolNegotiator() {
+            @Override
+            public AsciiString scheme() {
+                return next.scheme();
+            }
+
+            @Override
+            public ChannelHandler newHandler(GrpcHttp2ConnectionHandler calls) {
+                ArrivingRequests.watch(calls, doors, lookInterval);
+                return next.newHandler(calls);
+            }
+
+            @Override
+            public void close() {
+                next.close();
+            }
+        };
+    }
+
+    public Doors doors() {
+        return doors;
     }
 
     /** For a server that speaks another protocol than gRPC, on the same threads. */

@@ -1,12 +1,14 @@
 package io.lograft.broker.transport;
 
+import io.netty.channel.ChannelOption;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 
 /**
- * The HTTP port of a broker with TLS. The JDK's server speaks either TLS or plaintext, so it stands behind this, at
- * loopback.
+ * The HTTP port of a broker. The JDK's server speaks either TLS or plaintext and cannot limit connections by address,
+ * so it stands behind this, at loopback.
  */
 public final class HttpFront implements AutoCloseable {
     /** Longer than the server behind waits, which never learns of a client that says nothing. */
@@ -14,15 +16,16 @@ public final class HttpFront implements AutoCloseable {
 
     private final ServerPort port;
 
-    public HttpFront(GrpcTransport transport, BrokerTls tls, InetSocketAddress address, InetSocketAddress server)
+    public HttpFront(
+            GrpcTransport transport, Optional<BrokerTls> tls, InetSocketAddress address, InetSocketAddress server)
             throws IOException {
         port = new ServerPort(transport.plainServer(), address, connection -> {
-            connection
-                    .pipeline()
-                    .addLast(
-                            new ReadTimeoutHandler(SILENT_SECONDS_MAX),
-                            tls.forHttp(),
-                            new Carrier(transport.origins(), server));
+            // A client such as netcat ends its half of the connection, and then waits for the answer.
+            connection.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+            connection.pipeline().addLast(new ReadTimeoutHandler(SILENT_SECONDS_MAX));
+            tls.ifPresent(present -> connection.pipeline().addLast(present.forHttp()));
+            connection.pipeline().addLast(new Carrier(transport.origins(), server));
+            transport.doors().enterHttp(connection);
         });
     }
 

@@ -1,6 +1,8 @@
 package io.lograft.broker.transport;
 
+import com.google.protobuf.Message;
 import io.grpc.Attributes;
+import io.grpc.KnownLength;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.SecurityLevel;
@@ -12,6 +14,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.lograft.model.ErrorCode;
 import io.lograft.wire.GrpcErrors;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +29,8 @@ import java.util.List;
  * end the call a second time, which gRPC takes for a fault of ours. Safe for use by several threads.
  */
 public final class RequestGuard {
+    /** A request of this size cannot have too many fields. */
+    private static final int UNCOUNTED_BYTES_MAX = RequestFields.FIELDS_MAX / 2;
 
     /** In place of a message that could not be decoded. */
     private record Malformed(String why) {}
@@ -67,10 +73,29 @@ public final class RequestGuard {
         @Override
         public Object parse(InputStream stream) {
             try {
-                return original.parse(stream);
+                return original.parse(checked(stream));
+            } catch (IOException tooMany) {
+                return new Malformed(tooMany.getMessage());
             } catch (StatusRuntimeException undecodable) {
                 return new Malformed(String.valueOf(undecodable.getStatus().getDescription()));
             }
+        }
+
+        /** The same bytes, once their fields are counted. */
+        private InputStream checked(InputStream stream) throws IOException {
+            if ((stream instanceof KnownLength && stream.available() <= UNCOUNTED_BYTES_MAX)
+                    || !(original instanceof MethodDescriptor.PrototypeMarshaller<Q> proto
+                            && proto.getMessagePrototype() instanceof Message prototype)) {
+                return stream;
+            }
+            // Only a compressed request cannot be read twice.
+            InputStream request = stream instanceof KnownLength && stream.markSupported()
+                    ? stream
+                    : new ByteArrayInputStream(stream.readAllBytes());
+            request.mark(Integer.MAX_VALUE);
+            RequestFields.check(request, prototype.getDescriptorForType());
+            request.reset();
+            return request;
         }
     }
 

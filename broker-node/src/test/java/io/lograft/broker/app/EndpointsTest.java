@@ -110,6 +110,16 @@ class EndpointsTest {
     }
 
     @Test
+    void aProbeThatEndsItsHalfOfTheConnectionIsAnswered() throws Exception {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), endpoints.httpPort())) {
+            socket.setSoTimeout(20_000);
+            socket.getOutputStream().write("GET /healthz HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            socket.shutdownOutput();
+            assertThat(socket.getInputStream().readAllBytes()).asString().startsWith("HTTP/1.1 200");
+        }
+    }
+
+    @Test
     void aTakenPortIsNamedWithItsListener() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             HostPort port = new HostPort("127.0.0.1", taken.getLocalPort());

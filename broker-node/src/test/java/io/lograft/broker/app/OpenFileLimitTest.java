@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.app.config.ConfigException;
+import io.lograft.broker.budget.ConnectionRoom;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,16 @@ final class OpenFileLimitTest {
         assertThat(usual(1L << 20)).isEqualTo(4_096);
         assertThat(OpenFileLimit.filesMax(Optional.empty(), OptionalLong.empty()))
                 .isEqualTo(4_096);
+    }
+
+    @Test
+    void logsAndConnectionsTogetherStayBelowTheLimit() throws ConfigException {
+        for (long limit : new long[] {640, 1_024, 2_048, 20_000, 1 << 20}) {
+            ConnectionRoom room = ConnectionRoom.of(
+                    OpenFileLimit.socketsMax(Optional.empty(), OptionalLong.of(limit)), 8L << 30, 1_000_000);
+            assertThat(usual(limit) + room.descriptors() + 3L * room.httpMax()).isLessThan(limit - 256);
+            assertThat(room.clientsMax()).isBetween(128, room.descriptors() - 32);
+        }
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.lograft.broker.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -27,6 +28,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -84,6 +86,47 @@ class RequestGuardTest {
         assertThat(io.grpc.protobuf.StatusProto.fromThrowable(failure).getDetailsCount())
                 .isEqualTo(1);
         assertThat(events).isEmpty();
+    }
+
+    @Test
+    void aRequestOfMillionsOfEmptyItemsIsRefusedBeforeItIsDecoded() throws Exception {
+        byte[] item = ProduceRequest.newBuilder()
+                .addBatches(ProduceBatch.getDefaultInstance())
+                .build()
+                .toByteArray();
+        byte[] request = new byte[item.length * (RequestFields.FIELDS_MAX + 1)];
+        for (int i = 0; i < request.length; i++) {
+            request[i] = item[i % item.length];
+        }
+
+        RemoteError error =
+                GrpcErrors.of(call(ProduceServiceGrpc.getProduceMethod().getFullMethodName(), request));
+
+        assertThat(error.code()).isEqualTo(ErrorCode.INVALID_REQUEST);
+        assertThat(error.message()).contains("more than 1000000 fields");
+    }
+
+    @Test
+    void aLargeRequestIsWholeAfterItsFieldsWereCounted() throws Exception {
+        ProduceRequest request = ProduceRequest.newBuilder()
+                .addBatches(ProduceBatch.newBuilder()
+                        .setCorrelationId(1)
+                        .setRecords(ByteString.copyFrom(new byte[3 << 20])))
+                .addBatches(ProduceBatch.newBuilder().setCorrelationId(2))
+                .build();
+        for (String compression : List.of("identity", "gzip")) {
+            ClientCalls.asyncBidiStreamingCall(
+                            channel.newCall(
+                                    raw(
+                                            ProduceServiceGrpc.getProduceMethod()
+                                                    .getFullMethodName(),
+                                            MethodDescriptor.MethodType.BIDI_STREAMING),
+                                    CallOptions.DEFAULT.withCompression(compression)),
+                            new Ending(new CompletableFuture<>()))
+                    .onNext(request.toByteArray());
+            assertThat(events.poll(20, TimeUnit.SECONDS)).isEqualTo("batch 1");
+            assertThat(events.poll(20, TimeUnit.SECONDS)).isEqualTo("batch 2");
+        }
     }
 
     @Test

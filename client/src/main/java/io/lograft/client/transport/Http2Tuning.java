@@ -15,6 +15,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Settings;
+import java.util.function.Consumer;
 
 /**
  * Fits gRPC's connections to batches of records, at clients and brokers alike. HTTP/2 and Netty work in pieces of 16 to
@@ -35,14 +36,23 @@ public final class Http2Tuning {
 
     /** For a client whose sockets come from the factory. */
     public static NettyChannelBuilder applyTo(NettyChannelBuilder client, ChannelFactory<Channel> sockets) {
-        return client.flowControlWindow(FLOW_CONTROL_WINDOW_BYTES).channelFactory(() -> tuned(sockets.newChannel()));
+        return client.flowControlWindow(FLOW_CONTROL_WINDOW_BYTES).channelFactory(() -> {
+            Channel connection = tuned(sockets.newChannel());
+            allowLargeFrames(connection);
+            return connection;
+        });
     }
 
-    /** For a server whose listening sockets come from the factory. */
-    public static NettyServerBuilder applyTo(NettyServerBuilder server, ChannelFactory<ServerChannel> sockets) {
+    /**
+     * For a server whose listening sockets come from the factory.
+     *
+     * @param accepted gets each connection before it is registered with its loop
+     */
+    public static NettyServerBuilder applyTo(
+            NettyServerBuilder server, ChannelFactory<ServerChannel> sockets, Consumer<Channel> accepted) {
         return server.flowControlWindow(FLOW_CONTROL_WINDOW_BYTES).channelFactory(() -> {
             ServerChannel listening = sockets.newChannel();
-            listening.pipeline().addLast(new Acceptor());
+            listening.pipeline().addLast(new Acceptor(accepted));
             return listening;
         });
     }
@@ -53,8 +63,12 @@ public final class Http2Tuning {
                 .setWriteBufferWaterMark(UNSENT_BYTES)
                 .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(64, 2 << 10, FRAME_BYTES_MAX)
                         .maxMessagesPerRead(READS_PER_TURN));
-        connection.pipeline().addLast(new LargeFrames());
         return connection;
+    }
+
+    /** Lets the peer send large frames after the next read. Each is buffered until it is complete. */
+    public static void allowLargeFrames(Channel connection) {
+        connection.pipeline().addFirst(new LargeFrames());
     }
 
     /** Joins the reads of a frame by reference; Netty would copy each read that follows an unfinished frame. */
@@ -71,9 +85,16 @@ public final class Http2Tuning {
     }
 
     private static final class Acceptor extends ChannelInboundHandlerAdapter {
+        private final Consumer<Channel> accepted;
+
+        private Acceptor(Consumer<Channel> accepted) {
+            this.accepted = accepted;
+        }
+
         @Override
-        public void channelRead(ChannelHandlerContext context, Object accepted) {
-            context.fireChannelRead(tuned((Channel) accepted));
+        public void channelRead(ChannelHandlerContext context, Object connection) {
+            accepted.accept(tuned((Channel) connection));
+            context.fireChannelRead(connection);
         }
     }
 

@@ -47,7 +47,7 @@ class Http2TuningTest {
     @Test
     void aServerAsksForLargeFrames() throws IOException {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(LOOPBACK, 0));
-        Server server = Http2Tuning.applyTo(builder, NioServerSocketChannel::new)
+        Server server = Http2Tuning.applyTo(builder, NioServerSocketChannel::new, Http2Tuning::allowLargeFrames)
                 .bossEventLoopGroup(loops)
                 .workerEventLoopGroup(loops)
                 .build()

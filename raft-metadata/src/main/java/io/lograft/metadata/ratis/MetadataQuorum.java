@@ -26,6 +26,7 @@ import java.util.function.Consumer;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -38,6 +39,7 @@ import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiators;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -101,8 +103,12 @@ public final class MetadataQuorum implements AutoCloseable {
                 directory.storeDir(), listeners.committed(), leadership::checkSoon, new Failures());
         RaftProperties properties = QuorumProperties.of(config, directory.raftDir());
         Parameters parameters = new Parameters();
-        GrpcConfigKeys.Server.setServicesCustomizer(parameters, requests);
-        config.tls().ifPresent(tls -> new VoterGate(tls).install(parameters, requests));
+        VoterLobby lobby = new VoterLobby();
+        GrpcServices.Customizer port = (builder, types) -> requests.customize(builder, types)
+                .protocolNegotiator(lobby.before(InternalProtocolNegotiators.serverPlaintext()))
+                .intercept(lobby);
+        GrpcConfigKeys.Server.setServicesCustomizer(parameters, port);
+        config.tls().ifPresent(tls -> new VoterGate(tls).install(parameters, port, lobby));
         this.server = RaftServer.newBuilder()
                 .setServerId(QuorumGroup.peerId(self))
                 .setGroup(group)

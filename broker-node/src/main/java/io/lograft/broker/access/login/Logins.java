@@ -38,12 +38,28 @@ public final class Logins {
     private final Optional<Tokens> tokens;
     private final Desk forPasswords;
     private final Desk forTokens;
+    private final Executor afterFailure;
     private final byte[] secret = randomText().getBytes(StandardCharsets.UTF_8);
     /** By a keyed hash, so that the heap keeps no password. */
     private final Map<String, Passed> passed = new ConcurrentHashMap<>();
 
-    /** Tokens have a worker of their own, since their issuer may not answer. */
+    /** Refuses without a delay. */
     public Logins(Gatekeeper gatekeeper, Optional<Tokens> tokens, Executor passwordWorker, Executor tokenWorker) {
+        this(gatekeeper, tokens, passwordWorker, tokenWorker, Runnable::run);
+    }
+
+    /**
+     * Tokens have a worker of their own, since their issuer may not answer.
+     *
+     * @param afterFailure runs the refusal of a wrong password or token, after a delay
+     */
+    public Logins(
+            Gatekeeper gatekeeper,
+            Optional<Tokens> tokens,
+            Executor passwordWorker,
+            Executor tokenWorker,
+            Executor afterFailure) {
+        this.afterFailure = afterFailure;
         this.gatekeeper = gatekeeper;
         this.tokens = tokens;
         this.forPasswords = new Desk(passwordWorker);
@@ -113,7 +129,7 @@ public final class Logins {
         }
         String[] words = header.strip().split(" +", 2);
         if (words.length == 2 && words[0].equalsIgnoreCase("Bearer")) {
-            return byToken(words[1], host);
+            return slowToFail(byToken(words[1], host));
         }
         String[] basic = words.length == 2 && words[0].equalsIgnoreCase("Basic")
                 ? new String(base64(words[1]), StandardCharsets.UTF_8).split(":", 2)
@@ -122,7 +138,12 @@ public final class Logins {
             throw RefusedException.unauthenticated(
                     "authorization is \"Basic\" with USER:PASSWORD in Base64, or \"Bearer\" with a token");
         }
-        return byPassword(basic[0], basic[1], host);
+        return slowToFail(byPassword(basic[0], basic[1], host));
+    }
+
+    /** The same outcome, but a failure comes after the delay, which slows guessing down. No thread waits meanwhile. */
+    public <T> CompletableFuture<T> slowToFail(CompletableFuture<T> signIn) {
+        return signIn.exceptionallyComposeAsync(CompletableFuture::failedFuture, afterFailure);
     }
 
     static byte[] base64(String text) {

@@ -19,7 +19,9 @@ import io.lograft.broker.access.login.BrokerCertificates;
 import io.lograft.broker.access.login.Logins;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.Lazy;
+import io.lograft.broker.transport.CallBudgets;
 import io.lograft.broker.transport.Origins;
+import io.lograft.broker.transport.Seat;
 import io.lograft.model.ErrorCode;
 import io.lograft.wire.CallHeaders;
 import java.io.InputStream;
@@ -100,6 +102,7 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
             return gatekeeper.isEnforcing() ? answerUnread(call, headers, next) : next.startCall(call, headers);
         }
         if (rule.audience() == RpcRule.Audience.BROKERS && !gatekeeper.isEnforcing()) {
+            CallBudgets.seatOf(call).ifPresent(Seat::signInBroker);
             return next.startCall(call, headers);
         }
         Peer peer = call.getAttributes().get(PEER);
@@ -118,6 +121,7 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
                         "grpc",
                         peer.host(),
                         () -> identify(peer, claimed, headers).thenApply(who -> actedFor(who, headers)))
+                .thenApply(who -> seated(call, who, headers))
                 .whenComplete((who, failure) -> {
                     if (failure != null) {
                         gated.end(RefusedException.in(failure));
@@ -148,6 +152,20 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
         service.onMessage(call.getMethodDescriptor().parseRequest(InputStream.nullInputStream()));
         service.onHalfClose();
         return new ServerCall.Listener<>() {};
+    }
+
+    /** Throws {@link RefusedException} if the broker has no room for another client's connection. */
+    private static Identity seated(ServerCall<?, ?> call, Identity who, Metadata headers) {
+        CallBudgets.seatOf(call).ifPresent(seat -> {
+            if (headers.containsKey(CallHeaders.ON_BEHALF_OF)) {
+                seat.signInBroker();
+            }
+            seat.signIn(who).ifPresent(why -> {
+                seat.close();
+                new Refusal(ErrorCode.BUSY, why).raise();
+            });
+        });
+        return who;
     }
 
     private static OptionalInt claimedBroker(Metadata headers) {

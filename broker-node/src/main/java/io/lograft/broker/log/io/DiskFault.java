@@ -51,7 +51,7 @@ public enum DiskFault {
             case EOFException cut -> FILE;
             case FileSystemException named when !isOfAllFiles(named.getReason()) -> FILE;
             // One log was being changed when the disk got full, and cannot be used before that is finished.
-            default -> failed.getCause() instanceof DiskFullException ? FILE : DIRECTORY;
+            default -> failed.getCause() instanceof DiskFullException || isLackOfDescriptors(failed) ? FILE : DIRECTORY;
         };
     }
 
@@ -69,6 +69,11 @@ public enum DiskFault {
             when other.getReason() != null -> other.getReason().toLowerCase(Locale.ROOT) + ": " + other.getFile();
             default -> failed.getMessage() == null ? failed.toString() : failed.getMessage();
         };
+    }
+
+    /** True if the process or the system has no file descriptor left, which says nothing about the disk. */
+    public static boolean isLackOfDescriptors(IOException failed) {
+        return String.valueOf(failed.getMessage()).toLowerCase(Locale.ROOT).contains("too many open files");
     }
 
     /** True for a lacking permission, which casts no doubt on earlier writes. */

@@ -82,7 +82,7 @@ public final class NioFileStore implements FileStore {
         Lock lock = lockAgainstRenames();
         try {
             if (mode == OpenMode.REPLACE) {
-                file.opened(emptied(path));
+                file.opened(openFiles.makingRoom(() -> emptied(path)));
             } else if (!exists(path)) {
                 throw new NoSuchFileException(path);
             }
@@ -171,9 +171,10 @@ public final class NioFileStore implements FileStore {
     }
 
     @Override
+    @SuppressWarnings("StreamResourceLeak") // the stream that makingRoom returns is closed
     public List<String> list(String directory) throws IOException {
         List<String> names = new ArrayList<>();
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(resolve(directory))) {
+        try (DirectoryStream<Path> entries = openFiles.makingRoom(() -> Files.newDirectoryStream(resolve(directory)))) {
             for (Path entry : entries) {
                 names.add(entry.getFileName().toString());
             }
@@ -239,7 +240,8 @@ public final class NioFileStore implements FileStore {
 
     @Override
     public void syncDirectory(String directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(resolve(directory), StandardOpenOption.READ)) {
+        try (FileChannel channel =
+                openFiles.makingRoom(() -> FileChannel.open(resolve(directory), StandardOpenOption.READ))) {
             channel.force(true);
         }
     }

@@ -83,7 +83,7 @@ final class NioLogFile implements LogFile {
         FileHandle open = handle.get();
         boolean isOpen = open != null && open.retain();
         if (!isOpen) {
-            open = reopen();
+            open = store.openFiles().makingRoom(this::reopen);
         }
         try {
             return use.of(open.channel());

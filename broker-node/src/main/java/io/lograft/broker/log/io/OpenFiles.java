@@ -1,5 +1,6 @@
 package io.lograft.broker.log.io;
 
+import java.io.IOException;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 
@@ -47,15 +48,35 @@ public final class OpenFiles {
         handles.add(handle);
     }
 
+    /** Opens a file or a directory. */
+    interface Opening<T> {
+        T open() throws IOException;
+    }
+
+    /** Closes idle files for as long as the opening fails for lack of descriptors. Not with a file's monitor held. */
+    <T> T makingRoom(Opening<T> opening) throws IOException {
+        while (true) {
+            try {
+                return opening.open();
+            } catch (IOException failed) {
+                FileHandle retired = DiskFault.isLackOfDescriptors(failed) ? retireAbove(0) : null;
+                if (retired == null) {
+                    throw failed;
+                }
+                retired.file().closeRetired(retired);
+            }
+        }
+    }
+
     /** Closes the least recently used handles above the limit. Not to be called with a file's monitor held. */
     void closeSurplus() {
-        for (FileHandle retired = retireSurplus(); retired != null; retired = retireSurplus()) {
+        for (FileHandle retired = retireAbove(filesMax); retired != null; retired = retireAbove(filesMax)) {
             retired.file().closeRetired(retired);
         }
     }
 
-    private synchronized FileHandle retireSurplus() {
-        boolean isSurplus = handles.size() + kept.size() > filesMax;
+    private synchronized FileHandle retireAbove(int count) {
+        boolean isSurplus = handles.size() + kept.size() > count;
         for (int looks = isSurplus ? 2 * handles.size() : 0; looks > 0; looks--) {
             Iterator<FileHandle> first = handles.iterator();
             FileHandle handle = first.next();

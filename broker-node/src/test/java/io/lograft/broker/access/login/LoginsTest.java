@@ -3,6 +3,7 @@ package io.lograft.broker.access.login;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.access.BlockedUser;
 import io.lograft.access.Scram;
 import io.lograft.access.StoredPassword;
 import io.lograft.broker.access.Identity;
@@ -33,6 +34,21 @@ class LoginsTest {
     private final TestAccess access = new TestAccess(SecurityMode.REQUIRED);
     private final Queue<Runnable> work = new ArrayDeque<>();
     private final Logins logins = new Logins(access.gatekeeper, Optional.empty(), work::add, work::add);
+
+    @Test
+    void aWrongPasswordIsRefusedOnlyAfterTheDelay() {
+        access.put(new BlockedUser("somebody"));
+        Queue<Runnable> delayed = new ArrayDeque<>();
+        Logins slow = new Logins(access.gatekeeper, Optional.empty(), Runnable::run, Runnable::run, delayed::add);
+
+        CompletableFuture<Identity> refused = slow.byHeader("Basic YTpi", true, "10.0.0.1");
+
+        assertThat(refused).isNotDone();
+        delayed.remove().run();
+        assertThat(RefusedException.in(refused.exceptionNow()).message()).contains(Logins.WRONG);
+        assertThat(slow.slowToFail(CompletableFuture.completedFuture("right"))).isCompletedWithValue("right");
+        assertThat(delayed).isEmpty();
+    }
 
     @Test
     void scramProvesBothSides() {

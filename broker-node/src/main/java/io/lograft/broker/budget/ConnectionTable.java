@@ -1,0 +1,167 @@
+package io.lograft.broker.budget;
+
+import io.lograft.access.Lobby;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.Set;
+
+/**
+ * Decides which connections a broker keeps. Clients, brokers and probes come to the same port and cannot be told apart
+ * when they connect, so every connection is accepted into a {@link Lobby}. The limits for clients apply when it signs
+ * in. Brokers' connections are not subject to them.
+ *
+ * <p>If all places are taken and one tenant has more than half of them, its newest connection gives way to another
+ * tenant's. So a single user can use the whole limit, but cannot lock others out.
+ *
+ * <p>Pure; not for use by several threads at once.
+ *
+ * @param <C> a connection
+ */
+public final class ConnectionTable<C> {
+    /** An address may have so many new connections whatever its limit is, because a broker may share the address. */
+    static final int NEW_OF_ADDRESS_MIN = 16;
+
+    /** A connection that has to be closed. */
+    public record Closing<C>(C connection, Limit limit, String why) {}
+
+    private record Client(String address, Tenant tenant) {}
+
+    private final ConnectionConfig config;
+    private final ConnectionRoom room;
+    private final Lobby<C> lobby = new Lobby<>();
+    private final Lobby<C> http = new Lobby<>();
+    private final Map<C, Client> clients = new HashMap<>();
+    private final Map<String, Integer> countByAddress = new HashMap<>();
+    private final Map<Tenant, SequencedSet<C>> byTenant = new HashMap<>();
+    private final Set<C> brokers = new HashSet<>();
+    private final Set<C> carried = new HashSet<>();
+
+    public ConnectionTable(ConnectionConfig config, ConnectionRoom room) {
+        this.config = config;
+        this.room = room;
+    }
+
+    /** A connection to a port that brokers use too. Returns the connections that make room for it. */
+    public List<Closing<C>> arrive(C connection, String address) {
+        List<Closing<C>> closings = new ArrayList<>();
+        lobby.add(connection, address);
+        if (lobby.sizeOf(address) > Math.max(NEW_OF_ADDRESS_MIN, config.maxOf(address))) {
+            closings.add(tooManyOf(address, lobby.evictOf(address)));
+        }
+        while (lobby.size() > Math.clamp(room.descriptors() - settledDescriptors(), 1, room.newMax())) {
+            closings.add(new Closing<>(
+                    lobby.evict(),
+                    Limit.NEW_CONNECTIONS,
+                    "closed the oldest of " + (lobby.size() + 1) + " connections that have not signed in"));
+        }
+        return closings;
+    }
+
+    /** A connection to a port for clients only, where an address at its limit is refused at once, as by Kafka. */
+    public List<Closing<C>> arriveAsClient(C connection, String address) {
+        return countByAddress.getOrDefault(address, 0) + lobby.sizeOf(address) >= config.maxOf(address)
+                ? List.of(tooManyOf(address, connection))
+                : arrive(connection, address);
+    }
+
+    /** A connection to the HTTP port, where requests are short and connections never sign in. */
+    public List<Closing<C>> arriveForHttp(C connection, String address) {
+        http.add(connection, address);
+        if (http.sizeOf(address) > Math.max(NEW_OF_ADDRESS_MIN, config.maxOf(address))) {
+            return List.of(tooManyOf(address, http.evictOf(address)));
+        }
+        return http.size() > room.httpMax()
+                ? List.of(new Closing<>(
+                        http.evict(),
+                        Limit.HTTP_CONNECTIONS,
+                        "closed the oldest of more than " + room.httpMax() + " HTTP connections"))
+                : List.of();
+    }
+
+    /** A client has signed in. Returns its own connection if that is refused, or another that gives way to it. */
+    public Optional<Closing<C>> signIn(C connection, String address, Tenant tenant) {
+        if (!lobby.contains(connection)) {
+            return Optional.empty();
+        }
+        if (countByAddress.getOrDefault(address, 0) >= config.maxOf(address)) {
+            return Optional.of(tooManyOf(address, connection));
+        }
+        boolean isFull =
+                clients.size() >= room.clientsMax() || settledDescriptors() >= room.descriptors() - room.reserve();
+        Optional<C> displaced = isFull ? newestOfMajority(tenant) : Optional.empty();
+        String full = "this broker has " + clients.size() + " connections of clients and takes no more";
+        if (isFull && displaced.isEmpty()) {
+            return Optional.of(new Closing<>(connection, Limit.CONNECTIONS, full));
+        }
+        lobby.remove(connection);
+        displaced.ifPresent(this::remove);
+        clients.put(connection, new Client(address, tenant));
+        countByAddress.merge(address, 1, Integer::sum);
+        byTenant.computeIfAbsent(tenant, first -> new LinkedHashSet<>()).add(connection);
+        return displaced.map(
+                other -> new Closing<>(other, Limit.CONNECTIONS, full + "; closed one to let " + tenant + " in"));
+    }
+
+    private Optional<C> newestOfMajority(Tenant newcomer) {
+        int own = byTenant.containsKey(newcomer) ? byTenant.get(newcomer).size() : 0;
+        return byTenant.values().stream()
+                .max(Comparator.comparingInt(Set::size))
+                .filter(most -> most.size() > clients.size() / 2 && most.size() > own + 1)
+                .map(SequencedSet::getLast);
+    }
+
+    /** The connection is a broker's. False if it is gone, or if even the reserve is used up. */
+    public boolean signInBroker(C connection) {
+        if (settledDescriptors() < room.descriptors() - NEW_OF_ADDRESS_MIN && remove(connection)) {
+            brokers.add(connection);
+        }
+        return brokers.contains(connection);
+    }
+
+    /** The connection is carried to the gRPC port. It arrives there again, and is judged as that connection. */
+    public void carry(C connection) {
+        if (lobby.remove(connection)) {
+            carried.add(connection);
+        }
+    }
+
+    /** Forgets a connection; false if it is not known. */
+    public boolean remove(C connection) {
+        Client client = clients.remove(connection);
+        if (client == null) {
+            return lobby.remove(connection)
+                    || http.remove(connection)
+                    || brokers.remove(connection)
+                    || carried.remove(connection);
+        }
+        countByAddress.computeIfPresent(client.address(), (address, count) -> count == 1 ? null : count - 1);
+        byTenant.get(client.tenant()).remove(connection);
+        byTenant.remove(client.tenant(), Set.of());
+        return true;
+    }
+
+    private long settledDescriptors() {
+        return clients.size() + brokers.size() + (ConnectionRoom.CARRIED_DESCRIPTORS - 1L) * carried.size();
+    }
+
+    private Closing<C> tooManyOf(String address, C connection) {
+        return new Closing<>(
+                connection,
+                Limit.CONNECTIONS_OF_ADDRESS,
+                "address " + address + " may have " + config.maxOf(address) + " connections to this broker");
+    }
+
+    /** The open connections by their kind. */
+    public record Census(int clients, int brokers, int notSignedIn, int http) {}
+
+    public Census census() {
+        return new Census(clients.size(), brokers.size(), lobby.size(), http.size());
+    }
+}

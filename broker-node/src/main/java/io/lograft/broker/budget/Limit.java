@@ -1,0 +1,37 @@
+package io.lograft.broker.budget;
+
+/** A reason for which a broker refuses or ends a connection or a call. */
+public enum Limit {
+    CONNECTIONS("max.connections"),
+    CONNECTIONS_OF_ADDRESS("max.connections.per.ip"),
+    NEW_CONNECTIONS("new-connections"),
+    HTTP_CONNECTIONS("http-connections"),
+    SIGN_IN_TIME("sign-in-time"),
+    OPEN_CALLS("open-calls"),
+    REQUEST_TIME("request-time"),
+    REQUEST_MEMORY("request-memory"),
+    QUEUED_REQUESTS("queued-requests"),
+    RESPONSE_MEMORY("response-memory"),
+    METADATA_WATCHES("metadata-watches"),
+    PUBLISH_CALLS("publish-calls"),
+    PUBLISH_STREAMS("publish-streams"),
+    FETCH_CALLS("fetch-calls"),
+    SUBSCRIBE_STREAMS("subscribe-streams"),
+    READ_MEMORY("read-memory");
+
+    private final String label;
+
+    Limit(String label) {
+        this.label = label;
+    }
+
+    /** The name in messages, in metrics and in the manual: that of the setting, if there is one. */
+    public String label() {
+        return label;
+    }
+
+    /** The message of a refusal. */
+    public String explain(String why) {
+        return why + " (limit " + label + ")";
+    }
+}

@@ -1,0 +1,27 @@
+package io.lograft.broker.budget;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Counts refusals by their limit, and logs a few of them. Safe for use by several threads. */
+public final class LimitCounts {
+    private static final Logger LOG = LoggerFactory.getLogger(LimitCounts.class);
+
+    private final Map<Limit, Long> counts = new ConcurrentHashMap<>();
+
+    /** Counts a refusal, and returns its message. Logs the 1st, 2nd, 4th and so on, so a flood cannot fill the log. */
+    public String refuse(Limit limit, String why) {
+        String message = limit.explain(why);
+        long count = counts.merge(limit, 1L, Long::sum);
+        if (Long.bitCount(count) == 1) {
+            LOG.warn("{}; refusals by this limit so far: {}", message, count);
+        }
+        return message;
+    }
+
+    public long of(Limit limit) {
+        return counts.getOrDefault(limit, 0L);
+    }
+}

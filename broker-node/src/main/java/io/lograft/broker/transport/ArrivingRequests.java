@@ -1,0 +1,257 @@
+package io.lograft.broker.transport;
+
+import io.grpc.Status;
+import io.lograft.broker.budget.Limit;
+import io.lograft.broker.budget.Pool;
+import io.lograft.client.transport.Http2Tuning;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionAdapter;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Stream;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Bounds the memory and the time that the calls of one gRPC connection take before their service sees a request. gRPC
+ * buffers a request until it is complete and tells no interceptor of it, so this listens to HTTP/2's frames. A call
+ * beyond a limit is cancelled in gRPC, and its client gets a status that names the limit.
+ *
+ * <p>Owned by: the connection's network loop.
+ */
+final class ArrivingRequests extends Http2FrameListenerDecorator {
+    /** A client has so many looks, one in each second, to send its first request, and to finish each later one. */
+    static final int LOOKS_MAX = 30;
+
+    static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
+
+    /** About what a call takes beside its headers and requests. */
+    private static final int CALL_BYTES = 4 << 10;
+
+    private static final int HEADER_COST_BYTES = 64;
+
+    /** A call, and what it holds of each lease. */
+    private static final class Call {
+        private final RequestProgress progress = new RequestProgress();
+        private long callBytes;
+        private long ordinaryBytes;
+        private long largeBytes;
+        private boolean isOver;
+    }
+
+    private final Http2ConnectionHandler http2;
+    private final Http2Connection.PropertyKey key;
+    private final Doors doors;
+    private final Duration lookInterval;
+    /** These five are set by the first call. */
+    private ChannelHandlerContext context;
+
+    private Seat seat;
+    private Pool.Lease calls;
+    private Pool.Lease ordinary;
+    private Pool.Lease large;
+    private boolean isLookDue;
+    private boolean hasLargeFrames;
+
+    private ArrivingRequests(Http2ConnectionHandler http2, Doors doors, Duration lookInterval) {
+        super(http2.decoder().frameListener());
+        this.http2 = http2;
+        this.key = http2.connection().newKey();
+        this.doors = doors;
+        this.lookInterval = lookInterval;
+    }
+
+    /** Puts a listener in front of gRPC's own. */
+    static void watch(Http2ConnectionHandler http2, Doors doors, Duration lookInterval) {
+        ArrivingRequests requests = new ArrivingRequests(http2, doors, lookInterval);
+        http2.decoder().frameListener(requests);
+        http2.connection().addListener(new Http2ConnectionAdapter() {
+            @Override
+            public void onStreamClosed(Http2Stream stream) {
+                requests.release(stream.getProperty(requests.key));
+            }
+        });
+    }
+
+    @Override
+    public void onHeadersRead(
+            ChannelHandlerContext reading,
+            int streamId,
+            Http2Headers headers,
+            int dependency,
+            short weight,
+            boolean isExclusive,
+            int padding,
+            boolean isEnd)
+            throws Http2Exception {
+        if (context == null) {
+            begin(reading);
+        }
+        Http2Stream stream = http2.connection().stream(streamId);
+        if (stream.getProperty(key) != null || admits(stream, headers)) {
+            super.onHeadersRead(reading, streamId, headers, dependency, weight, isExclusive, padding, isEnd);
+        }
+    }
+
+    private void begin(ChannelHandlerContext first) {
+        context = first;
+        seat = Seat.of(first.channel()).orElseThrow();
+        calls = seat.lease(doors.budgets().openCalls());
+        ordinary = seat.lease(doors.budgets().ordinaryRequests());
+        large = seat.lease(doors.budgets().largeRequests());
+    }
+
+    private boolean admits(Http2Stream stream, Http2Headers headers) throws Http2Exception {
+        Call call = new Call();
+        stream.setProperty(key, call);
+        long bytes = CALL_BYTES;
+        for (Map.Entry<CharSequence, CharSequence> header : headers) {
+            bytes += HEADER_COST_BYTES
+                    + header.getValue().length()
+                    + header.getKey().length();
+        }
+        if (!calls.tryTake(bytes)) {
+            refuse(stream, Limit.OPEN_CALLS, seat.tenant() + " has too many calls open at this broker");
+            return false;
+        }
+        call.callBytes = bytes;
+        lookSoon();
+        return true;
+    }
+
+    @Override
+    public int onDataRead(ChannelHandlerContext reading, int streamId, ByteBuf data, int padding, boolean isEnd)
+            throws Http2Exception {
+        if (!hasLargeFrames && data.readableBytes() >= Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE) {
+            offerLargeFrames();
+        }
+        Http2Stream stream = http2.connection().stream(streamId);
+        Call call = stream.getProperty(key);
+        if (call == null || call.isOver) {
+            return data.readableBytes() + padding;
+        }
+        if (seat.isBroker()) {
+            return super.onDataRead(reading, streamId, data, padding, isEnd);
+        }
+        call.progress.read(data);
+        if (isEnd) {
+            call.progress.end();
+        }
+        int processed = super.onDataRead(reading, streamId, data, padding, isEnd);
+        call.progress.unread(unreadBytes(stream) - processed);
+        charge(stream, call);
+        return processed;
+    }
+
+    private void offerLargeFrames() {
+        if (seat.isBroker()) {
+            hasLargeFrames = true;
+        } else if (seat.isSettled() && doors.largeFrames().tryAcquire()) {
+            hasLargeFrames = true;
+            context.channel()
+                    .closeFuture()
+                    .addListener(closed -> doors.largeFrames().release());
+        }
+        if (hasLargeFrames) {
+            Http2Tuning.allowLargeFrames(context.channel());
+        }
+    }
+
+    private int unreadBytes(Http2Stream stream) {
+        return http2.decoder().flowController().unconsumedBytes(stream);
+    }
+
+    /** Brings the leases up to date. A request that is read as it comes changes nothing, and takes no lock. */
+    private void charge(Http2Stream stream, Call call) throws Http2Exception {
+        long ordinaryBytes = call.progress.ordinaryBytes();
+        long largeBytes = call.progress.largeBytes();
+        if (call.isOver || (ordinaryBytes == call.ordinaryBytes && largeBytes == call.largeBytes)) {
+            return;
+        }
+        if (ordinary.tryTake(ordinaryBytes - call.ordinaryBytes)) {
+            call.ordinaryBytes = ordinaryBytes;
+            if (largeBytes == call.largeBytes || large.tryTake(largeBytes - call.largeBytes)) {
+                call.largeBytes = largeBytes;
+                lookSoon();
+                return;
+            }
+        }
+        refuse(stream, Limit.REQUEST_MEMORY, "this broker has no memory for more requests of " + seat.tenant());
+    }
+
+    private void lookSoon() {
+        if (!isLookDue && !seat.isBroker()) {
+            isLookDue = true;
+            context.executor().schedule(this::lookAtAll, lookInterval.toNanos(), TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void lookAtAll() {
+        isLookDue = false;
+        try {
+            http2.connection().forEachActiveStream(stream -> {
+                lookAt(stream, stream.getProperty(key));
+                return true;
+            });
+        } catch (Http2Exception broken) {
+            http2.onError(context, false, broken);
+        }
+        context.channel().flush();
+    }
+
+    private void lookAt(Http2Stream stream, Call call) throws Http2Exception {
+        if (call == null || call.isOver || seat.isBroker()) {
+            return;
+        }
+        if (call.progress.look(unreadBytes(stream)) > LOOKS_MAX && !stream.isTrailersSent()) {
+            refuse(
+                    stream,
+                    Limit.REQUEST_TIME,
+                    "a request of " + seat.tenant() + " did not arrive within " + LOOKS_MAX + " s");
+            return;
+        }
+        charge(stream, call);
+        if (call.ordinaryBytes > 0 || (call.progress.isOwed() && !stream.isTrailersSent())) {
+            lookSoon();
+        }
+    }
+
+    private void refuse(Http2Stream stream, Limit limit, String why) throws Http2Exception {
+        release(stream.getProperty(key));
+        String message = doors.budgets().refusals().refuse(limit, why);
+        // Trailers would wait behind responses that the client does not read.
+        boolean canTell =
+                !stream.isTrailersSent() && !http2.encoder().flowController().hasFlowControlled(stream);
+        listener.onRstStreamRead(context, stream.id(), Http2Error.CANCEL.code());
+        if (canTell) {
+            Status.Code code =
+                    limit == Limit.REQUEST_TIME ? Status.Code.DEADLINE_EXCEEDED : Status.Code.RESOURCE_EXHAUSTED;
+            Http2Headers trailers = new DefaultHttp2Headers();
+            if (!stream.isHeadersSent()) {
+                trailers.status("200").set("content-type", "application/grpc");
+            }
+            trailers.setInt("grpc-status", code.value()).set("grpc-message", message.replaceAll("[^ -$&-~]", "?"));
+            http2.encoder().writeHeaders(context, stream.id(), trailers, 0, true, context.newPromise());
+        }
+        // gRPC's clients read ENHANCE_YOUR_CALM as RESOURCE_EXHAUSTED.
+        Http2Error error = canTell ? Http2Error.NO_ERROR : Http2Error.ENHANCE_YOUR_CALM;
+        http2.resetStream(context, stream.id(), error.code(), context.newPromise());
+    }
+
+    private void release(Call call) {
+        if (call != null && !call.isOver) {
+            call.isOver = true;
+            calls.release(call.callBytes);
+            ordinary.release(call.ordinaryBytes);
+            large.release(call.largeBytes);
+        }
+    }
+}

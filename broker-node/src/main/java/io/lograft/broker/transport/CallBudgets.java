@@ -1,0 +1,239 @@
+package io.lograft.broker.transport;
+
+import com.google.protobuf.MessageLite;
+import io.grpc.Attributes;
+import io.grpc.ForwardingServerCall;
+import io.grpc.ForwardingServerCallListener;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerTransportFilter;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.budget.Limit;
+import io.lograft.broker.budget.Pool;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.LogServiceGrpc;
+import io.lograft.wire.GrpcErrors;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Bounds what open gRPC calls hold for their clients: requests that are not answered yet, responses that are not read
+ * yet, and watches of the metadata. A tenant whose unread responses exceed its share gets no more records until it reads. If its other responses take it
+ * far beyond that, its new calls are refused.
+ *
+ * <p>Stands outside the gate, whose listener takes events from any thread. Safe for use by several threads.
+ */
+public final class CallBudgets extends ServerTransportFilter implements ServerInterceptor {
+    private static final Attributes.Key<Place> PLACE = Attributes.Key.create("place");
+    private static final long RETRY_MS = 100;
+    /** Smaller messages are covered by what each open call is charged, and by gRPC's own flow control. */
+    private static final int COUNTED_BYTES_MIN = 4 << 10;
+    /** Streams of records overshoot a share by one message each, which must not stop the tenant's heartbeats. */
+    private static final int TOLERANCE_PARTS = 16;
+
+    private record Place(Seat seat, Pool.Lease requests, Pool.Lease responses, Pool.Lease watches) {}
+
+    private final Doors doors;
+    private final Budgets budgets;
+
+    public CallBudgets(Doors doors) {
+        this.doors = doors;
+        this.budgets = doors.budgets();
+    }
+
+    /** The seat of a call's connection; empty if the server has no budgets. */
+    public static Optional<Seat> seatOf(ServerCall<?, ?> call) {
+        return Optional.ofNullable(call.getAttributes().get(PLACE)).map(Place::seat);
+    }
+
+    @Override
+    public Attributes transportReady(Attributes connection) {
+        return doors.seatAt(
+                        connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), connection.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR))
+                .map(seat -> new Place(
+                        seat,
+                        seat.lease(budgets.queuedRequests()),
+                        seat.lease(budgets.responses()),
+                        seat.lease(budgets.metadataWatches())))
+                .map(place -> connection.toBuilder().set(PLACE, place).build())
+                .orElse(connection);
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        Place place = call.getAttributes().get(PLACE);
+        if (place == null || place.seat().isBroker()) {
+            return next.startCall(call, headers);
+        }
+        String method = call.getMethodDescriptor().getFullMethodName();
+        boolean isWatch = method.endsWith("/WatchMetadata");
+        // A client that is not known yet may be a broker at the same address.
+        if (place.seat().isSettled()
+                && !place.responses().hasRoom(-budgets.responses().shareMax() / TOLERANCE_PARTS)) {
+            return refuse(call, Limit.RESPONSE_MEMORY, place.seat().tenant() + " leaves too many responses unread");
+        }
+        if (isWatch && !place.watches().tryTake(1)) {
+            return refuse(call, Limit.METADATA_WATCHES, place.seat().tenant() + " has too many clients at this broker");
+        }
+        Counted<Q, R> counted = new Counted<>(call, place, method);
+        return counted.listenWith(next.startCall(counted, headers), isWatch ? 1 : 0);
+    }
+
+    private <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Limit limit, String why) {
+        StatusRuntimeException busy =
+                GrpcErrors.exception(ErrorCode.BUSY, budgets.refusals().refuse(limit, why));
+        call.close(busy.getStatus(), busy.getTrailers());
+        return new ServerCall.Listener<>() {};
+    }
+
+    private static int countedBytes(Object message) {
+        int bytes = switch (message) {
+            case MessageLite proto -> proto.getSerializedSize();
+            case byte[] relayed -> relayed.length;
+            default -> 0;
+        };
+        return bytes < COUNTED_BYTES_MIN ? 0 : bytes;
+    }
+
+    /**
+     * Counts the request of a unary call until the call is over. Counts a response from when it backs the call up until
+     * the call is ready again, or over. Sending and closing exclude each other in the gate.
+     */
+    private final class Counted<Q, R> extends ForwardingServerCall.SimpleForwardingServerCall<Q, R> {
+        private final Place place;
+        private final boolean isUnary;
+        private final boolean givesRecords;
+        /** The simple API counts its requests itself, because its work outlives a cancelled call. */
+        private final boolean countsRequest;
+
+        private final AtomicLong unreadBytes = new AtomicLong();
+        private final AtomicBoolean isRetryDue = new AtomicBoolean();
+        private final AtomicBoolean isClosed = new AtomicBoolean();
+        private volatile ServerCall.Listener<Q> listener;
+        private volatile boolean isOver;
+
+        private Counted(ServerCall<Q, R> call, Place place, String method) {
+            super(call);
+            this.place = place;
+            this.isUnary = call.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY;
+            this.givesRecords =
+                    method.endsWith("/Fetch") || method.endsWith("/Subscribe") || method.endsWith("/FetchOne");
+            this.countsRequest = isUnary && !method.startsWith(LogServiceGrpc.SERVICE_NAME);
+        }
+
+        @Override
+        public void sendMessage(R message) {
+            int bytes = countedBytes(message);
+            if (isUnary && givesRecords && bytes > 0 && !place.responses().hasRoom(bytes)) {
+                refuse(this, Limit.RESPONSE_MEMORY, place.seat().tenant() + " leaves too many responses unread");
+                return;
+            }
+            super.sendMessage(message);
+            if (bytes > 0 && (isUnary || !super.isReady())) {
+                place.responses().take(bytes);
+                unreadBytes.addAndGet(bytes);
+                // The event that releases the bytes may have come meanwhile.
+                if (isOver || (!isUnary && super.isReady())) {
+                    release();
+                }
+            }
+        }
+
+        @Override
+        public void close(Status status, Metadata trailers) {
+            if (isClosed.compareAndSet(false, true)) {
+                super.close(status, trailers);
+            }
+        }
+
+        private void release() {
+            long bytes = unreadBytes.getAndSet(0);
+            if (bytes > 0) {
+                place.responses().release(bytes);
+            }
+        }
+
+        @Override
+        public boolean isReady() {
+            if (!super.isReady()) {
+                return false;
+            }
+            if (!givesRecords || place.responses().hasRoom(0)) {
+                return true;
+            }
+            if (isRetryDue.compareAndSet(false, true)) {
+                place.seat().channel().eventLoop().schedule(this::retry, RETRY_MS, TimeUnit.MILLISECONDS);
+            }
+            return false;
+        }
+
+        private void retry() {
+            isRetryDue.set(false);
+            if (!isOver && isReady()) {
+                listener.onReady();
+            }
+        }
+
+        private ServerCall.Listener<Q> listenWith(ServerCall.Listener<Q> service, int watches) {
+            listener = service;
+            return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(service) {
+                private int requestBytes;
+
+                @Override
+                public void onMessage(Q message) {
+                    int bytes = countsRequest ? countedBytes(message) : 0;
+                    if (bytes == 0 || place.requests().tryTake(bytes)) {
+                        requestBytes += bytes;
+                        super.onMessage(message);
+                    } else {
+                        refuse(
+                                Counted.this,
+                                Limit.QUEUED_REQUESTS,
+                                "too many requests of " + place.seat().tenant() + " wait at this broker");
+                    }
+                }
+
+                @Override
+                public void onHalfClose() {
+                    if (!isClosed.get()) {
+                        super.onHalfClose();
+                    }
+                }
+
+                @Override
+                public void onReady() {
+                    release();
+                    super.onReady();
+                }
+
+                @Override
+                public void onCancel() {
+                    end();
+                    super.onCancel();
+                }
+
+                @Override
+                public void onComplete() {
+                    end();
+                    super.onComplete();
+                }
+
+                private void end() {
+                    isOver = true;
+                    release();
+                    place.watches().release(watches);
+                    place.requests().release(requestBytes);
+                }
+            };
+        }
+    }
+}

@@ -1,0 +1,230 @@
+package io.lograft.broker.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.Server;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientResponseObserver;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.budget.ConnectionConfig;
+import io.lograft.broker.budget.ConnectionRoom;
+import io.lograft.broker.budget.Limit;
+import io.lograft.broker.budget.LimitCounts;
+import io.lograft.broker.budget.Pool;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.LogRecord;
+import io.lograft.proto.v1.LogServiceGrpc;
+import io.lograft.proto.v1.NewRecord;
+import io.lograft.proto.v1.PublishRequest;
+import io.lograft.proto.v1.PublishResponse;
+import io.lograft.proto.v1.SubscribeRequest;
+import io.lograft.proto.v1.SubscribeResponse;
+import io.lograft.wire.GrpcErrors;
+import io.lograft.wire.RemoteError;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A gRPC port with very small budgets, on loopback. */
+@Timeout(60)
+final class DoorsTest {
+    private static final Duration NEVER = Duration.ofDays(1);
+
+    private final Budgets budgets = new Budgets(
+            new Pool(20 << 10),
+            new Pool(1 << 20),
+            new Pool(4 << 20),
+            new Pool(2 << 20),
+            new Pool(1),
+            new Pool(1),
+            new Pool(1),
+            new LimitCounts());
+    private final BlockingQueue<ServerCallStreamObserver<?>> begun = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+    private GrpcTransport transport;
+    private Server server;
+    private ManagedChannel channel;
+
+    private void start(Duration lookInterval) throws IOException {
+        Doors doors =
+                new Doors(ConnectionConfig.DEFAULT, new ConnectionRoom(100, 40, 10, 1, 1), budgets, Optional.empty());
+        CallBudgets calls = new CallBudgets(doors);
+        transport = new GrpcTransport(1, doors, lookInterval);
+        server = transport
+                .server(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .addTransportFilter(calls)
+                .intercept(calls)
+                .addService(new Unhurried())
+                .build()
+                .start();
+        channel = transport.channel("127.0.0.1", server.getPort());
+    }
+
+    @AfterEach
+    void stop() {
+        channel.shutdownNow();
+        server.shutdownNow();
+        transport.close();
+    }
+
+    @Test
+    void aSilentConnectionMakesRoomForTheNextOne() throws Exception {
+        start(NEVER);
+        try (Socket silent = new Socket(InetAddress.getLoopbackAddress(), server.getPort())) {
+            publish(new Client<>());
+            begun.take();
+            silent.getInputStream().readAllBytes();
+            assertThat(budgets.refusals().of(Limit.NEW_CONNECTIONS)).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aCallWithoutAFirstRequestEnds() throws Exception {
+        start(Duration.ofMillis(1));
+        Client<PublishRequest, PublishResponse> client = new Client<>();
+        publish(client);
+        assertEnded(client, ErrorCode.REQUEST_TIMED_OUT, "(limit request-time)");
+        assertThat(events.take()).isEqualTo("cancelled");
+        assertThat(budgets.openCalls().held()).isZero();
+    }
+
+    @Test
+    void oneCallTooManyIsRefusedAndTheConnectionGoesOn() throws Exception {
+        start(NEVER);
+        StreamObserver<PublishRequest> first = publish(new Client<>());
+        publish(new Client<>());
+        publish(new Client<>());
+        Client<PublishRequest, PublishResponse> fourth = new Client<>();
+        publish(fourth).onNext(record(100));
+        assertEnded(
+                fourth, ErrorCode.BUSY, "address 127.0.0.1 has too many calls open at this broker (limit open-calls)");
+
+        begun.take().request(1);
+        first.onNext(record(7));
+        assertThat(events.take()).isEqualTo("record of 7");
+    }
+
+    @Test
+    void requestsThatAreNotReadCountAgainstTheShare() throws Exception {
+        start(NEVER);
+        Client<PublishRequest, PublishResponse> client = new Client<>();
+        publish(client).onNext(record(900 << 10));
+        assertEnded(client, ErrorCode.BUSY, "(limit request-memory)");
+        assertThat(budgets.ordinaryRequests().held()).isZero();
+    }
+
+    @Test
+    void largeRequestsAreLetInWholeOrNotAtAll() throws Exception {
+        start(NEVER);
+        Client<PublishRequest, PublishResponse> client = new Client<>();
+        StreamObserver<PublishRequest> requests = publish(client);
+        begun.take().request(3);
+        for (int i = 0; i < 2; i++) {
+            requests.onNext(record(2_500_000));
+            assertThat(events.take()).isEqualTo("record of 2500000");
+        }
+        requests.onNext(record(4 << 20));
+        assertEnded(client, ErrorCode.BUSY, "(limit request-memory)");
+        assertThat(budgets.largeRequests().held()).isZero();
+    }
+
+    @Test
+    void aTenantThatReadsNothingGetsNoMoreRecordsUntilItDoes() throws Exception {
+        start(NEVER);
+        Client<SubscribeRequest, SubscribeResponse> frozen = new Client<>();
+        LogServiceGrpc.newStub(channel).subscribe(frozen);
+        @SuppressWarnings("unchecked")
+        var toFrozen = (ServerCallStreamObserver<SubscribeResponse>) begun.take();
+        LogServiceGrpc.newStub(channel).subscribe(new Client<>());
+        ServerCallStreamObserver<?> toOther = begun.take();
+
+        toFrozen.onNext(SubscribeResponse.newBuilder()
+                .addRecords(LogRecord.newBuilder().setValue(ByteString.copyFrom(new byte[3 << 20])))
+                .build());
+        events.clear();
+        assertThat(toOther.isReady()).isFalse();
+
+        frozen.requests.request(1);
+        do {
+            assertThat(events.take()).isEqualTo("ready");
+        } while (!toOther.isReady());
+        assertThat(budgets.responses().held()).isZero();
+    }
+
+    private StreamObserver<PublishRequest> publish(Client<PublishRequest, PublishResponse> client) {
+        return LogServiceGrpc.newStub(channel).publish(client);
+    }
+
+    private static PublishRequest record(int bytes) {
+        return PublishRequest.newBuilder()
+                .setRecord(NewRecord.newBuilder().setValue(ByteString.copyFrom(new byte[bytes])))
+                .build();
+    }
+
+    private static void assertEnded(Client<?, ?> client, ErrorCode code, String part) {
+        RemoteError error = GrpcErrors.of(client.failure.join());
+        assertThat(error.message()).contains(part);
+        assertThat(error.code()).isEqualTo(code);
+    }
+
+    /** Reads only when the test says so. */
+    private static class Client<Q, R> implements ClientResponseObserver<Q, R> {
+        private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+        private ClientCallStreamObserver<Q> requests;
+
+        @Override
+        public void beforeStart(ClientCallStreamObserver<Q> call) {
+            requests = call;
+            call.disableAutoRequestWithInitial(0);
+        }
+
+        @Override
+        public void onNext(R message) {}
+
+        @Override
+        public void onError(Throwable cause) {
+            failure.complete(cause);
+        }
+
+        @Override
+        public void onCompleted() {}
+    }
+
+    /** The same of a service. */
+    private final class Unhurried extends LogServiceGrpc.LogServiceImplBase {
+        @Override
+        public StreamObserver<PublishRequest> publish(StreamObserver<PublishResponse> responses) {
+            ServerCallStreamObserver<?> call = (ServerCallStreamObserver<?>) responses;
+            call.disableAutoRequest();
+            call.setOnCancelHandler(() -> events.add("cancelled"));
+            begun.add(call);
+            return new Client<PublishRequest, PublishRequest>() {
+                @Override
+                public void onNext(PublishRequest request) {
+                    events.add("record of " + request.getRecord().getValue().size());
+                }
+            };
+        }
+
+        @Override
+        public StreamObserver<SubscribeRequest> subscribe(StreamObserver<SubscribeResponse> responses) {
+            ServerCallStreamObserver<?> call = (ServerCallStreamObserver<?>) responses;
+            call.setOnReadyHandler(() -> events.add("ready"));
+            begun.add(call);
+            return new Client<SubscribeRequest, SubscribeRequest>();
+        }
+    }
+}

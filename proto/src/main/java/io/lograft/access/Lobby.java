@@ -1,0 +1,70 @@
+package io.lograft.access;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The connections of a broker whose clients have not signed in. If there are too many, one is closed to make room for a
+ * new one: the oldest of the address that has most. Refusing the new one instead would let silent connections lock
+ * everybody out. Not for use by several threads at once.
+ *
+ * @param <C> a connection
+ */
+public final class Lobby<C> {
+    private final Map<C, String> addresses = new HashMap<>();
+    private final Map<String, Set<C>> oldestFirst = new LinkedHashMap<>();
+
+    public void add(C connection, String address) {
+        addresses.put(connection, address);
+        oldestFirst.computeIfAbsent(address, first -> new LinkedHashSet<>()).add(connection);
+    }
+
+    /** False if the connection is not here. */
+    public boolean remove(C connection) {
+        String address = addresses.remove(connection);
+        if (address == null) {
+            return false;
+        }
+        Set<C> others = oldestFirst.get(address);
+        others.remove(connection);
+        if (others.isEmpty()) {
+            oldestFirst.remove(address);
+        }
+        return true;
+    }
+
+    public boolean contains(C connection) {
+        return addresses.containsKey(connection);
+    }
+
+    public int size() {
+        return addresses.size();
+    }
+
+    public int sizeOf(String address) {
+        return oldestFirst.getOrDefault(address, Set.of()).size();
+    }
+
+    /** Removes the oldest connection of the address that has most. The lobby must not be empty. */
+    public C evict() {
+        String crowded = null;
+        int most = 0;
+        for (Map.Entry<String, Set<C>> each : oldestFirst.entrySet()) {
+            if (each.getValue().size() > most) {
+                crowded = each.getKey();
+                most = each.getValue().size();
+            }
+        }
+        return evictOf(crowded);
+    }
+
+    /** Removes the oldest connection of an address, which must have one. */
+    public C evictOf(String address) {
+        C oldest = oldestFirst.get(address).iterator().next();
+        remove(oldest);
+        return oldest;
+    }
+}

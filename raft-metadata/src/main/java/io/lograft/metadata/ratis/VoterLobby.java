@@ -1,0 +1,101 @@
+package io.lograft.metadata.ratis;
+
+import io.lograft.access.Lobby;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.thirdparty.io.grpc.Grpc;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.netty.GrpcHttp2ConnectionHandler;
+import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiator;
+import org.apache.ratis.thirdparty.io.netty.channel.Channel;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandler;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
+import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
+
+/**
+ * Bounds the connections to the Raft port that have made no call, or only calls that {@link VoterGate} refused. A voter
+ * calls as soon as it has connected. Safe for use by several threads.
+ */
+final class VoterLobby implements ServerInterceptor {
+    static final int WAITING_MAX = 32;
+
+    private static final long WAIT_SECONDS_MAX = 30;
+
+    private final Lobby<Channel> lobby = new Lobby<>();
+    private final Map<SocketAddress, Channel> byRemoteEnd = new HashMap<>();
+
+    /** The same negotiator, for connections that come through this lobby. */
+    InternalProtocolNegotiator.ProtocolNegotiator before(InternalProtocolNegotiator.ProtocolNegotiator next) {
+        return new InternalProtocolNegotiator.ProtocolNegotiator() {
+            @Override
+            public AsciiString scheme() {
+                return next.scheme();
+            }
+
+            @Override
+            public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
+                return new ChannelInboundHandlerAdapter() {
+                    @Override
+                    public void handlerAdded(ChannelHandlerContext context) {
+                        context.pipeline().replace(this, null, next.newHandler(grpc));
+                        arrive(context.channel());
+                    }
+                };
+            }
+
+            @Override
+            public void close() {
+                next.close();
+            }
+        };
+    }
+
+    private synchronized void arrive(Channel connection) {
+        InetSocketAddress remote = (InetSocketAddress) connection.remoteAddress();
+        lobby.add(connection, remote.getAddress().getHostAddress());
+        byRemoteEnd.put(remote, connection);
+        Runnable expiry = () -> {
+            if (leave(remote, connection)) {
+                cut(connection);
+            }
+        };
+        Future<?> timer = connection.eventLoop().schedule(expiry, WAIT_SECONDS_MAX, TimeUnit.SECONDS);
+        connection.closeFuture().addListener(closed -> {
+            timer.cancel(false);
+            leave(remote, connection);
+        });
+        if (lobby.size() > WAITING_MAX) {
+            cut(lobby.evict());
+        }
+    }
+
+    private synchronized boolean leave(SocketAddress remote, Channel connection) {
+        byRemoteEnd.remove(remote, connection);
+        return lobby.remove(connection);
+    }
+
+    /** Closes below gRPC, which would wait for the client. */
+    private static void cut(Channel connection) {
+        ChannelHandlerContext first = connection.pipeline().firstContext();
+        if (first != null) {
+            first.close();
+        }
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        synchronized (this) {
+            lobby.remove(byRemoteEnd.remove(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
+        }
+        return next.startCall(call, headers);
+    }
+}
