@@ -6,6 +6,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.record.BatchFault;
 import io.lograft.record.BatchReader;
 import io.lograft.record.Compression;
+import io.lograft.record.DecodedRecord;
 import io.lograft.record.RecordBatch;
 import io.lograft.record.RecordCursor;
 import java.util.List;
@@ -15,14 +16,24 @@ import java.util.Optional;
  * Decodes a chunk of batches, as far as there is room for records, and later goes on. Owned by: the consumer's thread.
  */
 final class ChunkReader {
+    /** A batch that expands to more is measured first, and decompressed only if there is memory for it. */
+    private static final int UNMEASURED_BYTES_MAX = 4 << 20;
+
+    /** About what a header takes beside its bytes, once it is made an object and put into a message. */
+    private static final int HEADER_COST_BYTES = 256;
+
+    private final HeldBatches held;
     private final FetchedChunk chunk;
     private final boolean verifiesChecksums;
     private final BatchReader batches;
     private RecordBatch batch;
     private RecordCursor cursor;
     private Failure failure;
+    /** The memory taken for decompressing the batch. */
+    private int plainBytes;
 
-    ChunkReader(FetchedChunk chunk, boolean verifiesChecksums) {
+    ChunkReader(FetchedChunk chunk, boolean verifiesChecksums, HeldBatches held) {
+        this.held = held;
         this.chunk = chunk;
         this.verifiesChecksums = verifiesChecksums;
         this.batches = chunk.records() == null ? null : BatchReader.over(chunk.records());
@@ -43,6 +54,11 @@ final class ChunkReader {
      */
     boolean read(ConsumerPartition partition, List<ConsumerRecord> out, int max) {
         while (failure == null) {
+            if (cursor == null && out.isEmpty()) {
+                held.releaseFinished();
+            } else if (cursor == null && held.isPollFull()) {
+                return false;
+            }
             if (cursor == null && !nextBatch(partition)) {
                 return failure == null;
             }
@@ -59,7 +75,7 @@ final class ChunkReader {
     private void readRecord(ConsumerPartition partition, List<ConsumerRecord> out) {
         if (cursor.advance()) {
             long offset = cursor.record().offset();
-            if (offset >= partition.position()) {
+            if (offset >= partition.position() && takeForHeaders(cursor.record())) {
                 out.add(new ConsumerRecord(chunk.partition(), cursor.record(), batch.header()));
                 partition.advanceTo(offset + 1, batch.leaderEpoch());
             }
@@ -70,7 +86,51 @@ final class ChunkReader {
                 partition.advanceTo(batch.nextOffset(), batch.leaderEpoch());
             }
             cursor = null;
+            held.finished(plainBytes);
+            plainBytes = 0;
         }
+    }
+
+    /** Nothing more is read from the chunk. */
+    void finish() {
+        held.finished((long) plainBytes + chunk.sizeBytes());
+    }
+
+    private boolean takeForHeaders(DecodedRecord record) {
+        if (record.headerCount() == 0 || !held.isBounded()) {
+            return true;
+        }
+        long bytes = (long) record.headerCount() * HEADER_COST_BYTES + 2L * record.headersSizeBytes();
+        boolean isTaken = take(bytes);
+        held.finished(isTaken ? bytes : 0);
+        return isTaken;
+    }
+
+    private boolean openWithinMemory() {
+        RecordCursor ordinary = batch.records(UNMEASURED_BYTES_MAX);
+        boolean isLarge = ordinary.fault()
+                .filter(fault -> fault.code() == ErrorCode.RECORD_TOO_LARGE)
+                .isPresent();
+        int bytes = isLarge ? batch.plainSizeBytes() : ordinary.decompressedBytes();
+        if (bytes > 0 && !take(bytes)) {
+            return false;
+        }
+        plainBytes = bytes;
+        cursor = isLarge ? batch.recordsOfSize(bytes) : ordinary;
+        return true;
+    }
+
+    private boolean take(long bytes) {
+        long neededBytes = bytes + plainBytes + chunk.sizeBytes();
+        if (neededBytes > held.bytesMax()) {
+            failure = new Failure(
+                    ErrorCode.RECORD_TOO_LARGE,
+                    "the batch at offset " + batch.baseOffset() + " of partition " + chunk.partition() + " takes "
+                            + neededBytes + " bytes to read, but the memory for one reader is " + held.bytesMax());
+        } else if (!held.tryTake(bytes)) {
+            failure = FetchedChunk.NO_MEMORY;
+        }
+        return failure == null;
     }
 
     private boolean nextBatch(ConsumerPartition partition) {
@@ -96,6 +156,9 @@ final class ChunkReader {
                 failure = new Failure(
                         ErrorCode.UNSUPPORTED_COMPRESSION, "partition " + chunk.partition() + ": " + unusable.get());
                 return false;
+            }
+            if (held.isBounded()) {
+                return openWithinMemory();
             }
             cursor = batch.records();
             return true;

@@ -73,7 +73,7 @@ public final class Consumer implements AutoCloseable {
      */
     private volatile long observedLag;
 
-    Consumer(Session session, String groupId, ConsumerOptions options, Duration requestTimeout) {
+    Consumer(Session session, String groupId, ConsumerOptions options, Duration requestTimeout, ReadMemory memory) {
         this.session = session;
         this.requestTimeoutMs = requestTimeout.toMillis();
         LogEdge reset = switch (options.offsetReset()) {
@@ -82,8 +82,8 @@ public final class Consumer implements AutoCloseable {
             case ERROR -> null;
         };
         LogEdge outOfRange = options.offsetReset() == OffsetReset.FROM_NOW_ON ? LogEdge.EARLIEST : reset;
-        this.runtime = session.consumer(
-                new ConsumerRuntime.Settings(options.prefetchBytes(), options.partitionBytesMax(), outOfRange));
+        this.runtime = session.consumer(new ConsumerRuntime.Settings(
+                options.prefetchBytes(), options.partitionBytesMax(), outOfRange, memory::tryTake));
         this.warnings = new ConsumerWarnings(session);
         this.questions = new OffsetQuestions(session, requestTimeoutMs);
         this.assigned = new AssignedPartitions(runtime, reset);
@@ -92,7 +92,7 @@ public final class Consumer implements AutoCloseable {
                 : new GroupParticipant(session, assigned, this::signalStep, groupId, options, requestTimeoutMs);
         this.groupName = groupId == null ? "" : groupId;
         this.manual = new ManualAssignment(session, questions, assigned, group);
-        this.feed = new RecordFeed(runtime, options, assigned.byName(), group);
+        this.feed = new RecordFeed(runtime, options, assigned.byName(), group, new HeldBatches(memory));
     }
 
     /** Joins the group, which shares the partitions of these topics among its members. They need not exist yet. */

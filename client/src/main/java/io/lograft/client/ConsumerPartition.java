@@ -162,7 +162,14 @@ final class ConsumerPartition {
         }
     }
 
-    private void restart() {
+    /** Drops what was fetched, and fetches nothing until {@link #restart}. */
+    void interrupt() {
+        generation++;
+        runtime.send(partition, ReaderEvent.Pause.INSTANCE, generation);
+    }
+
+    /** Fetches from the position on, unless the partition is paused. */
+    void restart() {
         generation++;
         if (isPaused || isUnpositioned()) {
             return;

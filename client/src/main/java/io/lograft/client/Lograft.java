@@ -10,6 +10,7 @@ import io.lograft.client.transport.Session;
 import io.lograft.model.TopicPartition;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -120,7 +121,7 @@ public final class Lograft implements AutoCloseable {
 
     /** A consumer without partitions yet; several may be open at once. */
     public Consumer consumer(ConsumerOptions consumerOptions) {
-        return newConsumer(null, consumerOptions);
+        return newConsumer(null, consumerOptions, ReadMemory.UNBOUNDED);
     }
 
     /** A consumer for a group, with defaults; joins it when it subscribes. */
@@ -133,7 +134,7 @@ public final class Lograft implements AutoCloseable {
      * given its partitions by {@link Consumer#assign} commits without being a member, while the group has none.
      */
     public Consumer consumer(String group, ConsumerOptions consumerOptions) {
-        return newConsumer(Objects.requireNonNull(group, "group"), consumerOptions);
+        return newConsumer(Objects.requireNonNull(group, "group"), consumerOptions, ReadMemory.UNBOUNDED);
     }
 
     /** A consumer of objects for a group, with defaults. Others are made by {@link TypedConsumer}'s constructor. */
@@ -141,10 +142,15 @@ public final class Lograft implements AutoCloseable {
         return new TypedConsumer<>(consumer(group), keys, values);
     }
 
-    private Consumer newConsumer(String group, ConsumerOptions consumerOptions) {
+    /** A consumer whose batches stay within the given memory; for a group, if one is given. */
+    public Consumer consumerWithin(ReadMemory memory, Optional<String> group, ConsumerOptions consumerOptions) {
+        return newConsumer(group.orElse(null), consumerOptions, memory);
+    }
+
+    private Consumer newConsumer(String group, ConsumerOptions consumerOptions, ReadMemory memory) {
         checkOpen();
         consumers.removeIf(Consumer::isClosed);
-        Consumer consumer = new Consumer(session, group, consumerOptions, options.requestTimeout());
+        Consumer consumer = new Consumer(session, group, consumerOptions, options.requestTimeout(), memory);
         consumers.add(consumer);
         return consumer;
     }

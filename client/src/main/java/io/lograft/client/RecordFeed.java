@@ -7,8 +7,11 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -33,6 +36,10 @@ final class RecordFeed {
     /** A wake-up waits among the chunks; another one would say no more. */
     private final AtomicBoolean isWakeUpQueued = new AtomicBoolean();
 
+    private final HeldBatches held;
+    /** The partitions that lacked memory in the last poll. */
+    private final Set<TopicPartition> interrupted = new HashSet<>();
+
     private ChunkReader current;
     private long readBytes;
 
@@ -40,7 +47,9 @@ final class RecordFeed {
             ConsumerRuntime runtime,
             ConsumerOptions options,
             Map<TopicPartition, ConsumerPartition> assigned,
-            GroupParticipant group) {
+            GroupParticipant group,
+            HeldBatches held) {
+        this.held = held;
         this.runtime = runtime;
         this.options = options;
         this.assigned = assigned;
@@ -67,9 +76,13 @@ final class RecordFeed {
     List<ConsumerRecord> poll(long deadlineNs, int recordsMax, Runnable duties) throws InterruptedException {
         try {
             duties.run();
+            restartInterrupted();
             int max = Math.min(recordsMax, options.pollRecordsMax());
             List<ConsumerRecord> records = new ArrayList<>();
-            while (records.size() < max) {
+            while (records.size() < max && (records.isEmpty() || !held.isPollFull())) {
+                if (records.isEmpty()) {
+                    held.releaseFinished();
+                }
                 if (current == null && !nextChunk(records.isEmpty(), deadlineNs, duties)) {
                     break;
                 }
@@ -83,6 +96,13 @@ final class RecordFeed {
             return records;
         } finally {
             reportConsumed();
+        }
+    }
+
+    private void restartInterrupted() {
+        if (!interrupted.isEmpty()) {
+            interrupted.stream().map(assigned::get).filter(Objects::nonNull).forEach(ConsumerPartition::restart);
+            interrupted.clear();
         }
     }
 
@@ -109,7 +129,7 @@ final class RecordFeed {
             }
             return false;
         }
-        current = new ChunkReader(chunk, options.verifiesChecksums());
+        current = new ChunkReader(chunk, options.verifiesChecksums(), held);
         return true;
     }
 
@@ -145,6 +165,11 @@ final class RecordFeed {
                 failure != null && failure.code() == ErrorCode.UNKNOWN_TOPIC && group != null && group.isSubscribed();
         if (isStale || isTakenBack) {
             finishChunk();
+        } else if (FetchedChunk.NO_MEMORY.equals(failure) || FetchedChunk.NO_MEMORY.equals(current.failure())) {
+            // Waiting with the chunk in memory could keep the memory from ever being enough.
+            partition.interrupt();
+            interrupted.add(chunk.partition());
+            finishChunk();
         } else if (failure != null) {
             if (failure.code() == ErrorCode.UNKNOWN_TOPIC) {
                 partition.fail(failure);
@@ -163,7 +188,7 @@ final class RecordFeed {
         } else if (current.read(partition, records, max)) {
             readBytes += chunk.sizeBytes();
             finishChunk();
-        } else if (current.failure() != null) {
+        } else if (current.failure() != null && !current.failure().equals(FetchedChunk.NO_MEMORY)) {
             return fail(current.failure(), records, false);
         }
         return true;
@@ -180,6 +205,7 @@ final class RecordFeed {
     }
 
     private void finishChunk() {
+        current.finish();
         if (current.chunk().sizeBytes() > 0) {
             consumedBytes.merge(current.chunk().broker(), (long) current.chunk().sizeBytes(), Long::sum);
         }

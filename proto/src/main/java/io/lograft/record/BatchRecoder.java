@@ -14,6 +14,10 @@ import java.util.Optional;
  * and checksum. Immutable, for any thread.
  */
 public final class BatchRecoder {
+    private static final int ORDINARY_BYTES_MAX = 4 << 20;
+    /** Batches that expand to more take turns, so their memory does not grow with the number of threads. */
+    private static final Object ONE_LARGE_BATCH = new Object();
+
     private final Compression compression;
     private final int level;
 
@@ -50,6 +54,18 @@ public final class BatchRecoder {
      * @param plainBytesMax bound on the decompressed size of the records, all of which are held in memory
      */
     public Recoded recode(RecordBatch batch, int plainBytesMax) {
+        Recoded ordinary = recodeWithin(batch, Math.min(plainBytesMax, ORDINARY_BYTES_MAX));
+        if (ordinary.fault()
+                .filter(fault -> fault.code() == ErrorCode.RECORD_TOO_LARGE)
+                .isEmpty()) {
+            return ordinary;
+        }
+        synchronized (ONE_LARGE_BATCH) {
+            return recodeWithin(batch, plainBytesMax);
+        }
+    }
+
+    private Recoded recodeWithin(RecordBatch batch, int plainBytesMax) {
         BatchHeader header = batch.header();
         Optional<Compression> from = Compression.forBits(header.codecBits());
         if (from.isEmpty()) {

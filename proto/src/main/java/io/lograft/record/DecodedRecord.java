@@ -127,6 +127,11 @@ public final class DecodedRecord {
         return headerCount;
     }
 
+    /** The size of all headers as they are written. */
+    public int headersSizeBytes() {
+        return endPosition - headersPosition;
+    }
+
     /** The headers in the order in which they were written; their values are copies. */
     public List<RecordHeader> headers() {
         if (headerCount == 0) {

@@ -1,6 +1,7 @@
 package io.lograft.record;
 
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
@@ -82,12 +83,33 @@ public final class RecordBatch {
 
     /** The records, read forward; {@code decompressedBytesMax} bounds their decompressed size. */
     public RecordCursor records(int decompressedBytesMax) {
-        return RecordCursor.over(this, decompressedBytesMax);
+        return RecordCursor.over(this, 0, decompressedBytesMax);
     }
 
     /** The records, with the usual bound on decompression. */
     public RecordCursor records() {
         return records(RecordCursor.DECOMPRESSED_BYTES_MAX);
+    }
+
+    /** The records, decompressed into one array of the size that {@link #plainSizeBytes} has told. */
+    public RecordCursor recordsOfSize(int plainSizeBytes) {
+        return RecordCursor.over(this, plainSizeBytes, plainSizeBytes);
+    }
+
+    /** The decompressed size of the records, found in a few kilobytes of memory; for a damaged batch, of its intact part. */
+    public int plainSizeBytes() {
+        RecordWalk walk = new RecordWalk(header(), false, RecordCursor.DECOMPRESSED_BYTES_MAX);
+        walk.run(this);
+        return (int) Math.min(walk.plainBytes(), RecordCursor.DECOMPRESSED_BYTES_MAX);
+    }
+
+    /**
+     * Tells the offset and the time of each record. Unlike {@link #records} this takes a few kilobytes of memory, however
+     * far the batch expands. Returns the damage at which it ended, if any.
+     */
+    public Optional<BatchFault> outline(RecordOutlines outlines) {
+        return Optional.ofNullable(
+                new RecordWalk(header(), false, RecordCursor.DECOMPRESSED_BYTES_MAX).run(this, outlines));
     }
 
     /** True if the checksum in the header is that of the bytes it covers. */

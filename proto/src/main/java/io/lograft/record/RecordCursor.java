@@ -4,6 +4,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.record.codec.Decompressed;
 import io.lograft.record.codec.TooLargeException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
@@ -18,22 +19,34 @@ public final class RecordCursor {
     /** The usual bound on the decompressed size of one batch. */
     public static final int DECOMPRESSED_BYTES_MAX = 64 << 20;
 
+    /**
+     * The bound for a batch that this process writes anew, by compaction or with another codec. That takes up to five
+     * times the size, so the bound is lower if the heap has less than 448 MiB.
+     */
+    public static final int REWRITTEN_BYTES_MAX = (int) Math.max(
+            4 << 20, Math.min(DECOMPRESSED_BYTES_MAX, (Runtime.getRuntime().maxMemory() - (128 << 20)) / 5));
+
     private final BatchHeader header;
+    /** The decompressed size; 0 if it is not known. */
+    private final int knownBytes;
+
     private final DecodedRecord.Layout layout = new DecodedRecord.Layout();
     private byte[] bytes;
     private VarintInput input;
     private int end;
+    private int decompressedBytes;
     private int readCount;
     private int lastDelta = -1;
     private DecodedRecord current;
     private BatchFault fault;
 
-    private RecordCursor(BatchHeader header) {
+    private RecordCursor(BatchHeader header, int knownBytes) {
+        this.knownBytes = knownBytes;
         this.header = header;
     }
 
-    static RecordCursor over(RecordBatch batch, int decompressedBytesMax) {
-        RecordCursor cursor = new RecordCursor(batch.header());
+    static RecordCursor over(RecordBatch batch, int knownBytes, int decompressedBytesMax) {
+        RecordCursor cursor = new RecordCursor(batch.header(), knownBytes);
         cursor.open(batch.bytes(), decompressedBytesMax);
         return cursor;
     }
@@ -59,6 +72,11 @@ public final class RecordCursor {
             throw new IllegalStateException("no record: advance() has not returned true");
         }
         return current;
+    }
+
+    /** The memory that decompressing has taken; 0 for a batch that is read in place. */
+    public int decompressedBytes() {
+        return decompressedBytes;
     }
 
     /** Why {@link #advance} stopped before the end; empty if it did not. */
@@ -89,8 +107,11 @@ public final class RecordCursor {
 
     private int decompress(Compression codec, int start, int decompressedBytesMax) {
         try {
-            Decompressed plain =
-                    Decompressed.of(codec.codec().reader(bytes, start, end - start), end - start, decompressedBytesMax);
+            InputStream stream = codec.codec().reader(bytes, start, end - start);
+            Decompressed plain = knownBytes > 0
+                    ? Decompressed.ofSize(stream, knownBytes)
+                    : Decompressed.of(stream, end - start, decompressedBytesMax);
+            decompressedBytes = plain.bytes().length;
             bytes = plain.bytes();
             end = plain.size();
             return 0;

@@ -29,6 +29,9 @@ final class RecordWalk {
 
     private long recordEnd;
 
+    /** Null if nobody wants to know. */
+    private RecordOutlines outlines;
+
     private int lastDelta = -1;
     private long maxTimestampMs = Long.MIN_VALUE;
     private long minTimestampMs = Long.MAX_VALUE;
@@ -45,6 +48,17 @@ final class RecordWalk {
         this.plainBytesMax = plainBytesMax;
     }
 
+    /** Walks until the outlines want no more; answers with the first fault, or null. */
+    BatchFault run(RecordBatch batch, RecordOutlines wanted) {
+        outlines = wanted;
+        return run(batch);
+    }
+
+    /** The size of the records, after a whole walk. */
+    long plainBytes() {
+        return passedBytes + position;
+    }
+
     /** Walks; answers with the first fault, or null. */
     BatchFault run(RecordBatch batch) {
         Optional<Compression> codec = Compression.forBits(header.codecBits());
@@ -54,7 +68,9 @@ final class RecordWalk {
         try (InputStream opened = open(batch.bytes(), codec.get())) {
             rest = opened;
             for (int i = 0; i < header.recordCount(); i++) {
-                passRecord(i);
+                if (!passRecord(i)) {
+                    return null;
+                }
             }
             if (position < limit || fill()) {
                 throw new LayoutException("has bytes after its last record");
@@ -102,7 +118,8 @@ final class RecordWalk {
         return codec.codec().reader(bytes, start, size);
     }
 
-    private void passRecord(int index) throws IOException {
+    /** False if the walk is to end here. */
+    private boolean passRecord(int index) throws IOException {
         recordEnd = Long.MAX_VALUE;
         long size = varint(index);
         if (size < 0) {
@@ -112,7 +129,8 @@ final class RecordWalk {
         skip(1, index); // Attributes, all bits unused.
         long timestampDelta = varlong(index);
         int offsetDelta = varint(index);
-        skipField(varint(index), -1, index);
+        int keySize = varint(index);
+        skipField(keySize, -1, index);
         skipField(varint(index), -1, index);
         int headerCount = varint(index);
         if (headerCount < 0) {
@@ -127,7 +145,10 @@ final class RecordWalk {
                     + (recordEnd - passedBytes - position) + " are left over");
         }
         checkOffset(index, offsetDelta);
-        passTimestamp(header.baseTimestampMs() + timestampDelta);
+        long timestampMs =
+                header.isLogAppendTime() ? header.maxTimestampMs() : header.baseTimestampMs() + timestampDelta;
+        passTimestamp(timestampMs);
+        return outlines == null || outlines.next(header.baseOffset() + offsetDelta, timestampMs, keySize >= 0);
     }
 
     private void checkOffset(int index, int offsetDelta) throws LayoutException {
@@ -139,8 +160,7 @@ final class RecordWalk {
         lastDelta = offsetDelta;
     }
 
-    private void passTimestamp(long ownMs) {
-        long timestampMs = header.isLogAppendTime() ? header.maxTimestampMs() : ownMs;
+    private void passTimestamp(long timestampMs) {
         maxTimestampMs = Math.max(maxTimestampMs, timestampMs);
         if (timestampMs != TIMESTAMP_NONE) {
             minTimestampMs = Math.min(minTimestampMs, timestampMs);

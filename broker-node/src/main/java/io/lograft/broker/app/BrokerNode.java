@@ -20,6 +20,7 @@ import io.lograft.broker.controller.ControllerSettings;
 import io.lograft.broker.controller.LivenessSettings;
 import io.lograft.broker.gateway.LogServiceApi;
 import io.lograft.broker.gateway.OwnClients;
+import io.lograft.broker.gateway.ReadBudget;
 import io.lograft.broker.group.runtime.CoordinatorRuntime;
 import io.lograft.broker.host.DirectoryAdmin;
 import io.lograft.broker.host.LogStorages;
@@ -147,7 +148,8 @@ public final class BrokerNode implements AutoCloseable {
         gauges.ofStorage(member.registry(), storages, member.hosts(), member.clocks());
         gauges.ofMetadata(controller);
         OwnClients ownClients = new OwnClients(this::ownAddress, security.credentials());
-        logService = new LogServiceApi(ownClients, fatal);
+        ReadBudget readBudget = new ReadBudget(transport.doors().budgets());
+        logService = new LogServiceApi(ownClients, transport.doors().budgets(), readBudget, fatal);
         serviceParts = new NodeServices.Parts(
                 config,
                 new SettingSources(config.brokerId(), reading.settings()),
@@ -166,7 +168,8 @@ public final class BrokerNode implements AutoCloseable {
                         config.operations().hasConsole(),
                         config.network().http().host()),
                 security.visitors(),
-                ownClients);
+                ownClients,
+                readBudget);
         endpoints = new Endpoints(
                 config.network(),
                 security,

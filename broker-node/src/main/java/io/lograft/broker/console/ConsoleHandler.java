@@ -6,7 +6,9 @@ import com.sun.net.httpserver.HttpHandler;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.Identity;
 import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.gateway.OwnClients;
+import io.lograft.broker.gateway.ReadBudget;
 import io.lograft.broker.http.Visitors;
 import io.lograft.broker.transport.Origins;
 import io.lograft.cli.Json;
@@ -58,11 +60,13 @@ public final class ConsoleHandler implements HttpHandler, AutoCloseable {
     private final ConsoleAccess access;
     private final Visitors visitors;
     private final UserClients clients;
+    private final ReadBudget reading;
     private final Semaphore requests = new Semaphore(REQUESTS_MAX, true);
     private final Semaphore scans = new Semaphore(1, true);
 
     /** Connects to its broker's gRPC address at the first request. */
-    public ConsoleHandler(ConsoleAccess access, Visitors visitors, OwnClients own) {
+    public ConsoleHandler(ConsoleAccess access, Visitors visitors, OwnClients own, ReadBudget reading) {
+        this.reading = reading;
         this.access = access;
         this.visitors = visitors;
         this.clients = new UserClients(own);
@@ -209,7 +213,11 @@ public final class ConsoleHandler implements HttpHandler, AutoCloseable {
             case "/api/topics" -> Answer.json(topics.topics());
             case "/api/topic" -> Answer.json(topics.topic());
             case "/api/moves" -> Answer.json(topics.moves());
-            case "/api/records" -> Answer.json(new RecordScan(cluster, query).run());
+            case "/api/records" -> {
+                try (ReadBudget.Reading memory = reading.open(Tenant.of(caller.identity()))) {
+                    yield Answer.json(new RecordScan(cluster, query, memory).run());
+                }
+            }
             case "/api/groups" -> Answer.json(groups.list());
             case "/api/group" -> Answer.json(groups.group());
             case "/api/reset-plan" -> Answer.json(groups.resetPlan());

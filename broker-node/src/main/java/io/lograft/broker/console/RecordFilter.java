@@ -2,6 +2,7 @@ package io.lograft.broker.console;
 
 import io.lograft.client.ConsumerRecord;
 import io.lograft.record.RecordHeader;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -27,11 +28,22 @@ record RecordFilter(String key, String text, String header, long sinceMs, long u
     boolean admits(ConsumerRecord record) {
         return record.timestampMs() >= sinceMs
                 && record.timestampMs() <= untilMs
-                && (key.isEmpty() || (record.hasKey() && key.equals(record.keyText())))
+                && (key.isEmpty() || StandardCharsets.UTF_8.encode(key).equals(record.keyBuffer()))
                 && (header.isEmpty() || record.headers().stream().anyMatch(this::isWanted))
-                && (text.isEmpty()
-                        || (record.hasKey() && record.keyText().contains(text))
-                        || (record.hasValue() && record.valueText().contains(text)));
+                && (text.isEmpty() || hasText(record.keyBuffer()) || hasText(record.valueBuffer()));
+    }
+
+    /** Searches in place: a value may have 64 MiB, and twice that as a string. */
+    private boolean hasText(ByteBuffer bytes) {
+        byte[] wanted = text.getBytes(StandardCharsets.UTF_8);
+        int last = bytes == null ? -1 : bytes.remaining() - wanted.length;
+        for (int start = 0; start <= last; start++) {
+            if (bytes.get(start) == wanted[0]
+                    && bytes.slice(start, wanted.length).equals(ByteBuffer.wrap(wanted))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean isWanted(RecordHeader candidate) {

@@ -7,6 +7,7 @@ import io.lograft.client.ConsumerRecord;
 import io.lograft.client.Lograft;
 import io.lograft.client.OffsetAndTimestamp;
 import io.lograft.client.OffsetReset;
+import io.lograft.client.ReadMemory;
 import io.lograft.client.TopicDescription;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -39,6 +41,7 @@ final class RecordScan {
 
     private final Lograft cluster;
     private final Query query;
+    private final ReadMemory memory;
     private final RecordFilter filter;
     private final Map<TopicPartition, TopicDescription.Log> logs = new TreeMap<>();
     private final Map<TopicPartition, Long> next = new TreeMap<>();
@@ -46,7 +49,8 @@ final class RecordScan {
     private long recordsRead;
     private long bytesRead;
 
-    RecordScan(Lograft cluster, Query query) {
+    RecordScan(Lograft cluster, Query query, ReadMemory memory) {
+        this.memory = memory;
         this.cluster = cluster;
         this.query = query;
         this.filter = RecordFilter.of(query);
@@ -66,7 +70,7 @@ final class RecordScan {
                         .ifPresentOrElse(
                                 log -> logs.put(new TopicPartition(topic.name(), partition.number()), log),
                                 () -> silent.add(partition.number())));
-        try (Consumer consumer = cluster.consumer(READING)) {
+        try (Consumer consumer = cluster.consumerWithin(memory, Optional.empty(), READING)) {
             Map<TopicPartition, Long> reached = cursor(topic.name());
             if (!reached.keySet().containsAll(logs.keySet())) {
                 findStarts(consumer);

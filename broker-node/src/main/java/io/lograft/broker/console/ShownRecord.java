@@ -2,6 +2,7 @@ package io.lograft.broker.console;
 
 import io.lograft.cli.Json;
 import io.lograft.client.ConsumerRecord;
+import io.lograft.record.RecordHeader;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
@@ -21,34 +22,38 @@ final class ShownRecord {
     private ShownRecord() {}
 
     static Map<String, Object> json(ConsumerRecord record) {
-        List<Map<String, Object>> headers = record.headers().stream()
+        List<RecordHeader> all = record.headers();
+        List<Map<String, Object>> headers = all.stream()
                 .limit(HEADERS_MAX)
                 .map(header -> Json.object(
                         "key",
-                        bytes(header.key().getBytes(StandardCharsets.UTF_8), OTHER_BYTES_MAX),
+                        bytes(StandardCharsets.UTF_8.encode(header.key()), OTHER_BYTES_MAX),
                         "value",
-                        bytes(header.value(), OTHER_BYTES_MAX)))
+                        bytes(header.value() == null ? null : ByteBuffer.wrap(header.value()), OTHER_BYTES_MAX)))
                 .toList();
         return Json.object(
                 "partition", record.partition(),
                 "offset", record.offset(),
                 "timestampMs", record.timestampMs(),
-                "key", bytes(record.key(), OTHER_BYTES_MAX),
-                "value", bytes(record.value(), VALUE_BYTES_MAX),
+                "key", bytes(record.keyBuffer(), OTHER_BYTES_MAX),
+                "value", bytes(record.valueBuffer(), VALUE_BYTES_MAX),
                 "headers", headers,
-                "headerCount", record.headers().size());
+                "headerCount", all.size());
     }
 
     /** Null for null. A character that the cut goes through is left out. */
-    static Map<String, Object> bytes(byte[] bytes, int shownMax) {
-        if (bytes == null) {
+    static Map<String, Object> bytes(ByteBuffer whole, int shownMax) {
+        if (whole == null) {
             return null;
         }
-        int shown = Math.min(bytes.length, shownMax);
+        int size = whole.remaining();
+        int shown = Math.min(size, shownMax);
+        byte[] bytes = new byte[shown];
+        whole.get(bytes);
         CharBuffer text = CharBuffer.allocate(shown);
         boolean isBinary = StandardCharsets.UTF_8
                 .newDecoder()
-                .decode(ByteBuffer.wrap(bytes, 0, shown), text, shown == bytes.length)
+                .decode(ByteBuffer.wrap(bytes, 0, shown), text, shown == size)
                 .isError();
         return Json.object(
                 "text",
@@ -58,8 +63,8 @@ final class ShownRecord {
                 "isBinary",
                 isBinary,
                 "isCut",
-                shown < bytes.length,
+                shown < size,
                 "sizeBytes",
-                bytes.length);
+                size);
     }
 }

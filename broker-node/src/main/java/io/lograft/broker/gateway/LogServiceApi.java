@@ -1,11 +1,14 @@
 package io.lograft.broker.gateway;
 
 import com.google.protobuf.Message;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.Identity;
-import io.lograft.broker.concurrent.BoundedTasks;
+import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.budget.Limit;
+import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.transport.Callers;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
@@ -27,14 +30,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Plain records for clients with nothing but generated code: checks a request, has the gateway carry it out on a thread
- * that may wait, and answers. As many calls of each kind as the limits say run at once; one more is answered BUSY. Safe
- * for use by several threads.
+ * that may wait, and answers. A user may have as many calls of each kind as the limits say; one more is answered
+ * BUSY. Safe for use by several threads.
  */
 public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogServiceApi.class);
@@ -50,10 +54,12 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     private static final int RESPONSE_BYTES_MAX = 3 << 20;
 
     private final RecordGateway gateway;
-    private final BoundedTasks publishCalls;
-    private final BoundedTasks publishStreams;
-    private final BoundedTasks fetchCalls;
-    private final BoundedTasks subscribeStreams;
+    private final Budgets budgets;
+    private final ReadBudget reading;
+    private final CallPlaces publishCalls;
+    private final CallPlaces publishStreams;
+    private final CallPlaces fetchCalls;
+    private final CallPlaces subscribeStreams;
     private final Set<SubscribeSession> subscribeSessions = ConcurrentHashMap.newKeySet();
     private final Set<PublishSession> publishSessions = ConcurrentHashMap.newKeySet();
 
@@ -62,16 +68,19 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
      *
      * @param fatal told of a broken invariant
      */
-    public LogServiceApi(OwnClients clients, Consumer<Throwable> fatal) {
-        this(new SdkGateway(clients), fatal);
+    public LogServiceApi(OwnClients clients, Budgets budgets, ReadBudget reading, Consumer<Throwable> fatal) {
+        this(new SdkGateway(clients), budgets, reading, fatal);
     }
 
-    LogServiceApi(RecordGateway gateway, Consumer<Throwable> fatal) {
+    LogServiceApi(RecordGateway gateway, Budgets budgets, ReadBudget reading, Consumer<Throwable> fatal) {
         this.gateway = gateway;
-        this.publishCalls = new BoundedTasks("publish-one", PUBLISH_CALLS_MAX, fatal);
-        this.publishStreams = new BoundedTasks("publish", PUBLISH_STREAMS_MAX, fatal);
-        this.subscribeStreams = new BoundedTasks("subscribe", SUBSCRIBE_STREAMS_MAX, fatal);
-        this.fetchCalls = new BoundedTasks("fetch-one", FETCH_CALLS_MAX, fatal);
+        this.budgets = budgets;
+        this.reading = reading;
+        this.publishCalls = new CallPlaces(Limit.PUBLISH_CALLS, PUBLISH_CALLS_MAX, budgets.refusals(), fatal);
+        this.publishStreams = new CallPlaces(Limit.PUBLISH_STREAMS, PUBLISH_STREAMS_MAX, budgets.refusals(), fatal);
+        this.subscribeStreams =
+                new CallPlaces(Limit.SUBSCRIBE_STREAMS, SUBSCRIBE_STREAMS_MAX, budgets.refusals(), fatal);
+        this.fetchCalls = new CallPlaces(Limit.FETCH_CALLS, FETCH_CALLS_MAX, budgets.refusals(), fatal);
     }
 
     @Override
@@ -81,7 +90,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
             refuse(response, ErrorCode.INVALID_REQUEST, fault);
             return;
         }
-        run(publishCalls, request.getTopic(), response, () -> {
+        run(publishCalls, request, request.getTopic(), response, memory -> {
             RecordGateway.Written written = gateway.write(PlainRecords.toSdk(request));
             return PublishOneResponse.newBuilder()
                     .setPartition(written.partition())
@@ -103,8 +112,8 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
                 RESPONSE_BYTES_MAX,
                 request.getMaxWaitMs());
         TopicPartition partition = new TopicPartition(request.getTopic(), request.getPartition());
-        run(fetchCalls, request.getTopic(), response, () -> {
-            RecordGateway.Read read = gateway.read(partition, request.getOffset(), limits);
+        run(fetchCalls, request, request.getTopic(), response, memory -> {
+            RecordGateway.Read read = gateway.read(partition, request.getOffset(), limits, memory);
             return FetchOneResponse.newBuilder()
                     .addAllRecords(read.records())
                     .setHighWatermark(read.highWatermark())
@@ -122,9 +131,10 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
         Optional<Identity> user = signedInUser();
         run(
                 fetchCalls,
+                request,
                 request.getTopic(),
                 response,
-                () -> LastSequencesResponse.newBuilder()
+                memory -> LastSequencesResponse.newBuilder()
                         .addAllSequences(gateway.lastSequences(request.getProducerName(), request.getTopic(), user))
                         .build());
     }
@@ -151,69 +161,99 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     @Override
     public StreamObserver<PublishRequest> publish(StreamObserver<PublishResponse> responses) {
         Optional<Identity> user = signedInUser();
+        Tenant tenant = tenant();
+        QueuedBytes queued = new QueuedBytes(budgets, tenant);
         PublishSession session = new PublishSession(
-                (ServerCallStreamObserver<PublishResponse>) responses,
-                name -> gateway.writer(name, user),
-                PUBLISH_STREAM);
-        publishSessions.add(session);
-        boolean isTaken = publishStreams.tryExecute(() -> {
-            try {
+                (ServerCallStreamObserver<PublishResponse>) responses, name -> gateway.writer(name, user), PUBLISH_STREAM, queued);
+        Runnable serving = () -> {
+            publishSessions.add(session);
+            try (queued) {
                 session.run();
             } finally {
                 publishSessions.remove(session);
             }
-        });
-        if (!isTaken) {
-            publishSessions.remove(session);
-            session.refuse(ErrorCode.BUSY, PUBLISH_STREAMS_MAX + " Publish streams are open at this broker already");
-        }
-        return session;
+        };
+        return new FirstRequest<>(
+                session, () -> begin(publishStreams, tenant, serving, queued, session::endWith), queued::close);
     }
 
     @Override
     public StreamObserver<SubscribeRequest> subscribe(StreamObserver<SubscribeResponse> responses) {
-        SubscribeSession session = new SubscribeSession((ServerCallStreamObserver<SubscribeResponse>) responses);
+        Tenant tenant = tenant();
+        QueuedBytes queued = new QueuedBytes(budgets, tenant);
+        SubscribeSession session =
+                new SubscribeSession((ServerCallStreamObserver<SubscribeResponse>) responses, queued);
         Optional<Identity> user = Callers.current()
                 .filter(caller -> caller.gatekeeper().isEnforcing())
                 .map(Caller::identity);
-        SubscribeRun run = new SubscribeRun(session, start -> gateway.reader(start, user));
-        subscribeSessions.add(session);
-        boolean isTaken = subscribeStreams.tryExecute(() -> {
-            try {
-                run.run();
+        Runnable serving = () -> {
+            subscribeSessions.add(session);
+            try (queued;
+                    ReadBudget.Reading memory = reading.open(tenant)) {
+                new SubscribeRun(session, start -> gateway.reader(start, user, memory)).run();
             } finally {
                 subscribeSessions.remove(session);
             }
+        };
+        return new FirstRequest<>(session, () -> begin(subscribeStreams, tenant, serving, queued, session::end), () -> {
+            queued.close();
+            session.complete();
         });
-        if (!isTaken) {
-            subscribeSessions.remove(session);
-            session.end(GrpcErrors.exception(
-                    ErrorCode.BUSY, SUBSCRIBE_STREAMS_MAX + " Subscribe streams are open at this broker already"));
-        }
-        return session;
     }
 
-    private static <R extends Message> void run(
-            BoundedTasks tasks, String topic, StreamObserver<R> response, Supplier<R> work) {
-        boolean isTaken = tasks.tryExecute(() -> {
-            R answer;
-            try {
-                answer = work.get();
-            } catch (LograftException e) {
-                refuse(response, e.code(), e.reason(), Map.of("topic", topic));
-                return;
-            } catch (RuntimeException e) {
-                // The embedded client's fault must not end the broker, whose own state it does not touch.
-                LOG.error("a call of LogService about topic {} failed", topic, e);
-                refuse(response, ErrorCode.INTERNAL, "the call failed in the broker: " + e);
-                return;
-            }
-            response.onNext(answer);
-            response.onCompleted();
+    private static Tenant tenant() {
+        return Callers.current().map(Caller::identity).map(Tenant::of).orElseGet(() -> Tenant.at("unknown"));
+    }
+
+    private static void begin(
+            CallPlaces places,
+            Tenant tenant,
+            Runnable serving,
+            QueuedBytes queued,
+            Consumer<StatusRuntimeException> end) {
+        places.run(tenant, serving).ifPresent(refusal -> {
+            queued.close();
+            end.accept(refusal);
         });
-        if (!isTaken) {
-            refuse(response, ErrorCode.BUSY, "too many such calls are under way at this broker");
+    }
+
+    private <R extends Message> void run(
+            CallPlaces places,
+            Message request,
+            String topic,
+            StreamObserver<R> response,
+            Function<ReadBudget.Reading, R> work) {
+        Tenant tenant = tenant();
+        QueuedBytes queued = new QueuedBytes(budgets, tenant);
+        if (!queued.tryTake(request.getSerializedSize())) {
+            queued.close();
+            response.onError(queued.refusal());
+            return;
         }
+        Runnable serving = () -> {
+            try (queued;
+                    ReadBudget.Reading memory = reading.open(tenant)) {
+                answer(topic, response, () -> work.apply(memory));
+            }
+        };
+        begin(places, tenant, serving, queued, response::onError);
+    }
+
+    private static <R> void answer(String topic, StreamObserver<R> response, Supplier<R> work) {
+        R answer;
+        try {
+            answer = work.get();
+        } catch (LograftException e) {
+            refuse(response, e.code(), e.reason(), Map.of("topic", topic));
+            return;
+        } catch (RuntimeException e) {
+            // The embedded client's fault must not end the broker, whose own state it does not touch.
+            LOG.error("a call of LogService about topic {} failed", topic, e);
+            refuse(response, ErrorCode.INTERNAL, "the call failed in the broker: " + e);
+            return;
+        }
+        response.onNext(answer);
+        response.onCompleted();
     }
 
     private static void refuse(StreamObserver<?> response, ErrorCode code, String message) {

@@ -44,6 +44,7 @@ final class PublishSession implements StreamObserver<PublishRequest> {
     private final ServerCallStreamObserver<PublishResponse> observer;
     private final Function<String, RecordWriter> writers;
     private final Limits limits;
+    private final QueuedBytes memory;
     private final PublishOrder order = new PublishOrder();
 
     @GuardedBy("this")
@@ -70,7 +71,11 @@ final class PublishSession implements StreamObserver<PublishRequest> {
      * @param writers makes the stream's writer from the producer's name, which may be empty
      */
     PublishSession(
-            ServerCallStreamObserver<PublishResponse> observer, Function<String, RecordWriter> writers, Limits limits) {
+            ServerCallStreamObserver<PublishResponse> observer,
+            Function<String, RecordWriter> writers,
+            Limits limits,
+            QueuedBytes memory) {
+        this.memory = memory;
         this.observer = observer;
         this.writers = writers;
         this.limits = limits;
@@ -94,6 +99,10 @@ final class PublishSession implements StreamObserver<PublishRequest> {
             hasEnded = true;
         } else if (fault != null) {
             entry.response = failure(entry, ErrorCode.INVALID_REQUEST, fault);
+        } else if (!memory.tryTake(request.getSerializedSize())) {
+            // Refusing only this record would let the next one overtake it.
+            entry.end = memory.refusal();
+            hasEnded = true;
         } else {
             entry.request = request;
             entry.sizeBytes = request.getSerializedSize();
@@ -121,12 +130,8 @@ final class PublishSession implements StreamObserver<PublishRequest> {
                 ErrorCode.UNAVAILABLE, "this broker is stopping; records without an answer may have been written"));
     }
 
-    /** Ends the stream before it began. */
-    void refuse(ErrorCode code, String message) {
-        endWith(GrpcErrors.exception(code, message));
-    }
-
-    private synchronized void endWith(StatusRuntimeException end) {
+    /** Ends the stream, if it has not ended. */
+    synchronized void endWith(StatusRuntimeException end) {
         if (!isClosed) {
             abandon();
             observer.onError(end);
@@ -215,6 +220,7 @@ final class PublishSession implements StreamObserver<PublishRequest> {
     private synchronized void answered(Entry entry, PublishResponse response) {
         entry.response = response;
         sizeBytes -= entry.sizeBytes;
+        memory.release(entry.sizeBytes);
         flush();
     }
 
@@ -246,6 +252,9 @@ final class PublishSession implements StreamObserver<PublishRequest> {
 
     @GuardedBy("this")
     private boolean mayRead() {
-        return !hasEnded && unanswered.size() < limits.recordsMax() && sizeBytes < limits.sizeBytesMax();
+        return !hasEnded
+                && unanswered.size() < limits.recordsMax()
+                && sizeBytes < limits.sizeBytesMax()
+                && (sizeBytes == 0 || !memory.isScarce());
     }
 }

@@ -48,10 +48,10 @@ interface RecordGateway extends AutoCloseable {
     List<Long> lastSequences(String producerName, String topic, Optional<Identity> user);
 
     /** For the partitions of a stream, whose first message has been checked. */
-    RecordReader reader(SubscribeRequest.Start start, Optional<Identity> user);
+    RecordReader reader(SubscribeRequest.Start start, Optional<Identity> user, ReadBudget.Reading memory);
 
     /** Reads committed records from an offset on. */
-    Read read(TopicPartition partition, long offset, Limits limits);
+    Read read(TopicPartition partition, long offset, Limits limits, ReadBudget.Reading memory);
 
     /** Makes blocked calls fail or return soon. */
     @Override

@@ -41,6 +41,12 @@ interface RecordReader extends AutoCloseable {
     /** Goes on with these. */
     void resume(Collection<TopicPartition> partitions);
 
+    /** True if another reader has lacked memory since this was asked last. */
+    boolean isMemoryWanted();
+
+    /** Pauses all partitions and frees their memory. These records were polled but dropped, and come again. */
+    void takeBack(Collection<LogRecord> dropped);
+
     /** Commits for the group; completes with null, or with why nothing was committed. */
     CompletableFuture<Failure> commit(Map<TopicPartition, Long> offsets);
 

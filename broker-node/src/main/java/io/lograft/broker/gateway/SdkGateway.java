@@ -47,7 +47,6 @@ final class SdkGateway implements RecordGateway {
             .build();
 
     private final StreamBytes streamBytes = new StreamBytes(STREAM_BYTES_MAX);
-    private final OwnClients clients;
     private final SharedUserClients userClients;
     private final Lazy<Connection> connection;
     private volatile boolean isClosed;
@@ -57,7 +56,6 @@ final class SdkGateway implements RecordGateway {
 
     /** Will connect to this broker's own address, {@code host:port}. */
     SdkGateway(OwnClients clients) {
-        this.clients = clients;
         this.userClients = new SharedUserClients(user -> clients.charged().onBehalfOf(user, REQUEST_TIMEOUT));
         this.connection = new Lazy<>(() -> connect(clients.asBroker(REQUEST_TIMEOUT)));
     }
@@ -100,15 +98,15 @@ final class SdkGateway implements RecordGateway {
     }
 
     @Override
-    public RecordReader reader(SubscribeRequest.Start start, Optional<Identity> user) {
+    public RecordReader reader(SubscribeRequest.Start start, Optional<Identity> user, ReadBudget.Reading memory) {
         checkOpen();
         if (user.isEmpty() || start.getGroup().isEmpty()) {
-            return new SdkReader(connection.value().cluster(), start, () -> {});
+            return new SdkReader(connection.value().cluster(), start, memory, () -> {});
         }
         // The gate cannot know which topics a group will assign.
-        Lograft theirs = clients.charged().onBehalfOf(user.get(), REQUEST_TIMEOUT);
+        SharedUserClients.Lease theirs = userClients.lease(user.get());
         try {
-            return new SdkReader(theirs, start, theirs::close);
+            return new SdkReader(theirs.cluster(), start, memory, theirs::close);
         } catch (RuntimeException refused) {
             theirs.close();
             throw refused;
@@ -130,14 +128,14 @@ final class SdkGateway implements RecordGateway {
     }
 
     @Override
-    public Read read(TopicPartition partition, long offset, Limits limits) {
+    public Read read(TopicPartition partition, long offset, Limits limits, ReadBudget.Reading memory) {
         checkOpen();
         ConsumerOptions options = ConsumerOptions.builder()
                 .offsetReset(OffsetReset.ERROR)
                 .prefetchBytes(PREFETCH_BYTES)
                 .pollRecordsMax(limits.recordsMax())
                 .build();
-        try (Consumer consumer = connection.value().cluster().consumer(options)) {
+        try (Consumer consumer = connection.value().cluster().consumerWithin(memory, Optional.empty(), options)) {
             List<TopicPartition> only = List.of(partition);
             long logStart = consumer.beginningOffsets(only).get(partition);
             long end = consumer.endOffsets(only).get(partition);
@@ -153,6 +151,9 @@ final class SdkGateway implements RecordGateway {
             consumer.assign(partition);
             consumer.seek(partition, offset);
             List<LogRecord> records = poll(consumer, limits, waitMs);
+            if (records.isEmpty() && memory.refusal().isPresent()) {
+                throw new LograftException(ErrorCode.BUSY, memory.refusal().get());
+            }
             return new Read(records, Math.max(end, consumer.lastKnownHighWatermark(partition)), logStart);
         }
     }

@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +44,7 @@ final class SdkReader implements RecordReader {
 
     private final SubscribeRequest.Start start;
     private final Consumer consumer;
+    private final ReadBudget.Reading memory;
     private final Runnable closed;
     /** The partitions announced to a client without a group. */
     private final Set<TopicPartition> told = new HashSet<>();
@@ -50,12 +52,12 @@ final class SdkReader implements RecordReader {
     private Partitions listener;
 
     /** Takes part in nothing yet; the start message has been checked. */
-    SdkReader(Lograft cluster, SubscribeRequest.Start start, Runnable closed) {
+    SdkReader(Lograft cluster, SubscribeRequest.Start start, ReadBudget.Reading memory, Runnable closed) {
+        this.memory = memory;
         this.closed = closed;
         this.start = start;
-        this.consumer = start.getGroup().isEmpty()
-                ? cluster.consumer(options(start))
-                : cluster.consumer(start.getGroup(), options(start));
+        this.consumer = cluster.consumerWithin(
+                memory, Optional.of(start.getGroup()).filter(group -> !group.isEmpty()), options(start));
     }
 
     private static ConsumerOptions options(SubscribeRequest.Start start) {
@@ -179,12 +181,29 @@ final class SdkReader implements RecordReader {
 
     @Override
     public void pause(Collection<TopicPartition> partitions) {
+        memory.keep();
         consumer.pause(partitions);
     }
 
     @Override
     public void resume(Collection<TopicPartition> partitions) {
+        memory.stopKeeping();
         consumer.resume(partitions);
+    }
+
+    @Override
+    public boolean isMemoryWanted() {
+        return memory.isWanted();
+    }
+
+    @Override
+    public void takeBack(Collection<LogRecord> dropped) {
+        consumer.pause(consumer.assignment());
+        Map<TopicPartition, Long> firsts = new HashMap<>();
+        dropped.forEach(record ->
+                firsts.putIfAbsent(new TopicPartition(record.getTopic(), record.getPartition()), record.getOffset()));
+        firsts.forEach(consumer::seek);
+        memory.stopKeeping();
     }
 
     @Override

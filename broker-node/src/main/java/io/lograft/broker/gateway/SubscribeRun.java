@@ -27,6 +27,8 @@ final class SubscribeRun implements RecordReader.Partitions {
     private static final long POLL_MS = 1_000;
     /** If the client takes nothing for this long the reader is paused, and only keeps up its group membership. */
     private static final long STALL_MS = 200;
+    /** After this long without progress a stream gives its records back if another reader needs the memory. */
+    private static final long YIELD_NS = 1_000_000_000;
 
     private final SubscribeSession session;
     private final Function<SubscribeRequest.Start, RecordReader> readers;
@@ -40,6 +42,7 @@ final class SubscribeRun implements RecordReader.Partitions {
     private long creditBytes;
     private boolean isPaused;
     private boolean isLeaving;
+    private long lastSentNs = System.nanoTime();
 
     SubscribeRun(SubscribeSession session, Function<SubscribeRequest.Start, RecordReader> readers) {
         this.session = session;
@@ -118,6 +121,11 @@ final class SubscribeRun implements RecordReader.Partitions {
                 reader.resume(assigned);
             }
             poll(POLL_MS);
+        } else if (System.nanoTime() - lastSentNs >= YIELD_NS && reader.isMemoryWanted()) {
+            reader.takeBack(pending);
+            pending.clear();
+            isPaused = true;
+            poll(POLL_MS);
         } else if (isPaused) {
             poll(POLL_MS);
         } else if (hasGroup) {
@@ -160,6 +168,7 @@ final class SubscribeRun implements RecordReader.Partitions {
                 creditBytes -= next;
             }
             session.send(response.build());
+            lastSentNs = System.nanoTime();
         }
     }
 

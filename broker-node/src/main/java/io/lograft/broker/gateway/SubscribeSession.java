@@ -20,6 +20,7 @@ final class SubscribeSession implements StreamObserver<SubscribeRequest> {
     private static final long NANOS_PER_MS = 1_000_000;
 
     private final ServerCallStreamObserver<SubscribeResponse> observer;
+    private final QueuedBytes memory;
 
     @GuardedBy("this")
     private final ArrayDeque<SubscribeRequest> inbox = new ArrayDeque<>();
@@ -46,7 +47,8 @@ final class SubscribeSession implements StreamObserver<SubscribeRequest> {
     private boolean isClosed;
 
     /** Begins to read. */
-    SubscribeSession(ServerCallStreamObserver<SubscribeResponse> observer) {
+    SubscribeSession(ServerCallStreamObserver<SubscribeResponse> observer, QueuedBytes memory) {
+        this.memory = memory;
         this.observer = observer;
         observer.disableAutoRequest();
         observer.setOnReadyHandler(this::wake);
@@ -63,6 +65,10 @@ final class SubscribeSession implements StreamObserver<SubscribeRequest> {
                 hasBegun ? SubscribeChecks.faultOfNext(request, hasGroup) : SubscribeChecks.faultOfFirst(request);
         if (fault != null) {
             end(GrpcErrors.exception(ErrorCode.INVALID_REQUEST, fault));
+            return;
+        }
+        if (!memory.tryTake(request.getSerializedSize())) {
+            end(memory.refusal());
             return;
         }
         if (!hasBegun) {
@@ -118,6 +124,10 @@ final class SubscribeSession implements StreamObserver<SubscribeRequest> {
 
     private synchronized SubscribeRequest poll() {
         SubscribeRequest request = inbox.poll();
+        // The first request is kept for as long as the stream is open.
+        if (request != null && !request.hasStart()) {
+            memory.release(request.getSerializedSize());
+        }
         if (request != null && isReadingPaused && !isClosed) {
             isReadingPaused = false;
             observer.request(1);

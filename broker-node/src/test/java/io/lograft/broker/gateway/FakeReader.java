@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /** A reader that does in each poll what the test wants next, in order; records wait while it is paused. */
@@ -28,6 +29,7 @@ final class FakeReader implements RecordReader {
     private final CountDownLatch paused = new CountDownLatch(1);
     private final CountDownLatch resumed = new CountDownLatch(1);
     private final CountDownLatch givenUp = new CountDownLatch(1);
+    private final AtomicBoolean isMemoryWanted = new AtomicBoolean();
     private Partitions partitions;
     private boolean isPaused;
     private boolean isWoken;
@@ -155,6 +157,22 @@ final class FakeReader implements RecordReader {
     public synchronized void resume(Collection<TopicPartition> which) {
         isPaused = false;
         resumed.countDown();
+    }
+
+    /** Another reader lacks memory. */
+    void wantMemory() {
+        isMemoryWanted.set(true);
+    }
+
+    @Override
+    public boolean isMemoryWanted() {
+        return isMemoryWanted.getAndSet(false);
+    }
+
+    @Override
+    public synchronized void takeBack(Collection<LogRecord> dropped) {
+        records.addFirst(List.copyOf(dropped));
+        pause(List.of());
     }
 
     @Override

@@ -4,10 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.Identity;
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.access.TestAccess;
+import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.transport.Callers;
 import io.lograft.client.LograftException;
 import io.lograft.client.ProducerRecord;
 import io.lograft.model.ErrorCode;
@@ -34,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -43,7 +50,8 @@ class LogServiceApiTest {
 
     private final FakeGateway gateway = new FakeGateway();
     private final List<Throwable> fatal = new ArrayList<>();
-    private final LogServiceApi api = new LogServiceApi(gateway, fatal::add);
+    private final Budgets budgets = Budgets.ofHeap(128 << 20);
+    private final LogServiceApi api = new LogServiceApi(gateway, budgets, new ReadBudget(budgets), fatal::add);
 
     @AfterEach
     void close() {
@@ -195,29 +203,69 @@ class LogServiceApiTest {
     }
 
     @Test
-    void oneStreamMoreThanTheLimitIsBusy() {
-        List<StreamObserver<PublishRequest>> streams = new ArrayList<>();
-        for (int i = 0; i < 256; i++) {
-            streams.add(api.publish(new FakeCall<>()));
-        }
-        FakeCall<PublishResponse> oneMore = new FakeCall<>();
-        api.publish(oneMore);
-
-        assertThat(GrpcErrors.of(failure(oneMore.done)).code()).isEqualTo(ErrorCode.BUSY);
-        streams.forEach(StreamObserver::onCompleted);
+    void oneStreamMoreThanAUsersShareIsBusyAndOthersAreServed() {
+        PublishRequest first =
+                PublishRequest.newBuilder().setTopic("t").setRecord(RECORD).build();
+        assertShared(api::publish, first, "(limit publish-streams)");
     }
 
     @Test
-    void oneSubscriptionMoreThanTheLimitIsBusy() {
-        List<StreamObserver<SubscribeRequest>> streams = new ArrayList<>();
-        for (int i = 0; i < 256; i++) {
-            streams.add(api.subscribe(new FakeCall<>()));
-        }
-        FakeCall<SubscribeResponse> oneMore = new FakeCall<>();
-        api.subscribe(oneMore);
+    void soItIsWithSubscriptions() {
+        SubscribeRequest first = SubscribeRequest.newBuilder()
+                .setStart(SubscribeRequest.Start.newBuilder().addTopics("t").setCreditBytes(1))
+                .build();
+        assertShared(api::subscribe, first, "(limit subscribe-streams)");
+    }
 
-        assertThat(GrpcErrors.of(failure(oneMore.done)).code()).isEqualTo(ErrorCode.BUSY);
-        streams.forEach(StreamObserver::onCompleted);
+    private static <Q, R> void assertShared(Function<FakeCall<R>, StreamObserver<Q>> method, Q first, String limit) {
+        List<FakeCall<R>> calls = new ArrayList<>();
+        for (int i = 0; i < 400; i++) {
+            // A stream without a request takes no place.
+            var unused = method.apply(new FakeCall<>());
+        }
+        for (int i = 0; i < 257; i++) {
+            calls.add(new FakeCall<>());
+            method.apply(calls.getLast()).onNext(first);
+        }
+        FakeCall<R> ofBob = new FakeCall<>();
+        Callers.with(Context.current(), new TestAccess(SecurityMode.OPEN).caller("bob", ""))
+                .run(() -> method.apply(ofBob).onNext(first));
+
+        RemoteError refusal = GrpcErrors.of(failure(calls.removeLast().done));
+        assertThat(refusal.code()).isEqualTo(ErrorCode.BUSY);
+        assertThat(refusal.message()).contains("256", limit);
+        assertThat(calls).noneMatch(call -> call.done.isDone());
+        assertThat(ofBob.done).isNotDone();
+    }
+
+    @Test
+    void aSubscriptionThatEndsWithoutARequestIsCompleted() {
+        FakeCall<SubscribeResponse> call = new FakeCall<>();
+        api.subscribe(call).onCompleted();
+        assertThat(call.done).isCompleted();
+    }
+
+    @Test
+    void recordsBeyondTheMemoryForQueuedRequestsAreBusy() {
+        budgets.queuedRequests()
+                .lease(Tenant.at("elsewhere"))
+                .take(budgets.queuedRequests().size());
+        FakeCall<PublishResponse> call = new FakeCall<>();
+        api.publish(call)
+                .onNext(PublishRequest.newBuilder()
+                        .setTopic("t")
+                        .setRecord(RECORD)
+                        .build());
+
+        for (CompletableFuture<?> answer : List.of(
+                call.done,
+                publish(PublishOneRequest.newBuilder()
+                        .setTopic("t")
+                        .setRecord(RECORD)
+                        .build()))) {
+            assertThat(GrpcErrors.of(failure(answer)).message()).contains("(limit queued-requests)");
+        }
+        assertThat(gateway.written).isNull();
     }
 
     private CompletableFuture<PublishOneResponse> publish(PublishOneRequest request) {
@@ -302,12 +350,12 @@ class LogServiceApiTest {
         }
 
         @Override
-        public RecordReader reader(SubscribeRequest.Start start, Optional<Identity> user) {
-            throw new LograftException(ErrorCode.UNAVAILABLE, "nothing to read here");
+        public RecordReader reader(SubscribeRequest.Start start, Optional<Identity> user, ReadBudget.Reading memory) {
+            return new FakeReader();
         }
 
         @Override
-        public Read read(TopicPartition partition, long offset, Limits asked) {
+        public Read read(TopicPartition partition, long offset, Limits asked, ReadBudget.Reading memory) {
             limits = asked;
             if (failure != null) {
                 throw failure;

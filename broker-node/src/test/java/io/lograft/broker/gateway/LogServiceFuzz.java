@@ -1,6 +1,8 @@
 package io.lograft.broker.gateway;
 
 import io.lograft.broker.access.Identity;
+import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.fuzz.FuzzChecks;
 import io.lograft.broker.fuzz.FuzzedService;
 import io.lograft.client.Credentials;
@@ -23,6 +25,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * there is nobody where it connects to. See {@link FuzzedService}.
  */
 public final class LogServiceFuzz {
+    private static final Budgets BUDGETS = Budgets.ofThisProcess();
+    private static final ReadBudget READING = new ReadBudget(BUDGETS);
     private static final int EXPANDED_BYTES_MAX = 1 << 20;
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
@@ -33,7 +37,7 @@ public final class LogServiceFuzz {
     public static void fuzzerTestOneInput(byte[] input) {
         FuzzChecks.withinMemory(input.length, EXPANDED_BYTES_MAX, () -> {
             ConcurrentLinkedQueue<Throwable> broken = new ConcurrentLinkedQueue<>();
-            try (LogServiceApi service = new LogServiceApi(new EverythingGoes(), broken::add)) {
+            try (LogServiceApi service = new LogServiceApi(new EverythingGoes(), BUDGETS, READING, broken::add)) {
                 new FuzzedService(service.bindService(), () -> {}).call(input);
             }
             if (!broken.isEmpty()) {
@@ -46,7 +50,7 @@ public final class LogServiceFuzz {
     private static SdkGateway connected() {
         SdkGateway sdk = new SdkGateway(new OwnClients(() -> "127.0.0.1:1", Credentials.none()));
         sdk.writer("", Optional.empty()).close();
-        sdk.reader(SubscribeRequest.Start.getDefaultInstance(), Optional.empty())
+        sdk.reader(SubscribeRequest.Start.getDefaultInstance(), Optional.empty(), READING.open(Tenant.at("here")))
                 .close();
         return sdk;
     }
@@ -77,8 +81,8 @@ public final class LogServiceFuzz {
         }
 
         @Override
-        public RecordReader reader(SubscribeRequest.Start start, Optional<Identity> user) {
-            SDK.reader(start, user).close();
+        public RecordReader reader(SubscribeRequest.Start start, Optional<Identity> user, ReadBudget.Reading memory) {
+            SDK.reader(start, user, memory).close();
             if (!start.getTopicPattern().isEmpty()) {
                 SdkReader.checkPattern(start);
             }
@@ -86,7 +90,7 @@ public final class LogServiceFuzz {
         }
 
         @Override
-        public Read read(TopicPartition partition, long offset, Limits limits) {
+        public Read read(TopicPartition partition, long offset, Limits limits, ReadBudget.Reading memory) {
             return new Read(List.of(record(partition.topic(), partition.partition(), offset)), offset, 0);
         }
 
@@ -138,6 +142,16 @@ public final class LogServiceFuzz {
             CompletableFuture<Failure> outcome = fake.commit(offsets);
             outcome.complete(null);
             return outcome;
+        }
+
+        @Override
+        public boolean isMemoryWanted() {
+            return false;
+        }
+
+        @Override
+        public void takeBack(Collection<LogRecord> dropped) {
+            throw new AssertionError("no memory was wanted");
         }
 
         @Override

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
+import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.budget.Tenant;
 import io.lograft.client.LograftException;
 import io.lograft.client.ProducerRecord;
 import io.lograft.model.ErrorCode;
@@ -26,7 +28,8 @@ final class PublishSessionTest {
 
     private final FakeCall<PublishResponse> call = new FakeCall<>();
     private final FakeWriter writer = new FakeWriter();
-    private final PublishSession session = new PublishSession(call, this::writer, LIMITS);
+    private final PublishSession session =
+            new PublishSession(call, this::writer, LIMITS, new QueuedBytes(Budgets.ofThisProcess(), Tenant.at("here")));
     private final Thread thread = Thread.ofVirtual().start(session::run);
     private volatile RuntimeException refusal;
     private volatile String name;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
+import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.budget.Tenant;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
@@ -28,7 +30,8 @@ final class SubscribeRunTest {
     private static final TopicPartition SECOND = new TopicPartition("t", 1);
 
     private final FakeCall<SubscribeResponse> call = new FakeCall<>();
-    private final SubscribeSession session = new SubscribeSession(call);
+    private final SubscribeSession session =
+            new SubscribeSession(call, new QueuedBytes(Budgets.ofThisProcess(), Tenant.at("here")));
     private final FakeReader reader = new FakeReader();
     private final Thread thread =
             Thread.ofVirtual().start(() -> new SubscribeRun(session, start -> reader.madeFor(start)).run());
@@ -48,6 +51,19 @@ final class SubscribeRunTest {
 
         assertThat(next().getAssigned(0).getOffset()).isEqualTo(7);
         assertThat(next().getRecordsList()).extracting(LogRecord::getOffset).containsExactly(7L, 8L);
+    }
+
+    @Test
+    void aStalledStreamGivesItsRecordsBackWhenMemoryIsWantedAndLosesNone() throws InterruptedException {
+        start(1, "");
+        reader.give(record(1, 100), record(2, 100), record(3, 100));
+        assertThat(next().getRecordsList()).extracting(LogRecord::getOffset).containsExactly(1L);
+
+        reader.wantMemory();
+        reader.awaitPause();
+        session.onNext(credit(10_000));
+
+        assertThat(next().getRecordsList()).extracting(LogRecord::getOffset).containsExactly(2L, 3L);
     }
 
     @Test
@@ -292,7 +308,8 @@ final class SubscribeRunTest {
     @Test
     void nothingIsReadFromTheStreamWhileTooManyMessagesWait() {
         FakeCall<SubscribeResponse> other = new FakeCall<>();
-        SubscribeSession nobodyDrains = new SubscribeSession(other);
+        SubscribeSession nobodyDrains =
+                new SubscribeSession(other, new QueuedBytes(Budgets.ofThisProcess(), Tenant.at("here")));
         nobodyDrains.onNext(SubscribeRequest.newBuilder()
                 .setStart(SubscribeRequest.Start.newBuilder().addTopics("t").setCreditBytes(1))
                 .build());

@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 
 /**
  * Runs the readers of one consumer's partitions: keeps a fetch session with each leader's broker, and fills a queue
@@ -64,7 +65,7 @@ public final class ConsumerRuntime {
      * @param maxPartitionBytes greatest size of one partition's data in one answer
      * @param outOfRange where to go from an offset that does not exist; null: report it
      */
-    public record Settings(long prefetchBytes, int maxPartitionBytes, LogEdge outOfRange) {}
+    public record Settings(long prefetchBytes, int maxPartitionBytes, LogEdge outOfRange, LongPredicate takeMemory) {}
 
     /** One partition being read. */
     private static final class Lane {
@@ -239,6 +240,12 @@ public final class ConsumerRuntime {
 
     private void onRecords(FetchStream stream, Lane lane, FetchedPartition message) {
         ByteBuffer records = WireBytes.take(message.getRecords());
+        if (!settings.takeMemory().test(records.capacity())) {
+            stream.consumed(records.capacity());
+            chunks.add(new FetchedChunk(lane.partition, lane.generation, null, -1, -1, FetchedChunk.NO_MEMORY));
+            step(lane, ReaderEvent.Pause.INSTANCE);
+            return;
+        }
         BatchReader batches = BatchReader.over(records);
         long nextOffset = -1;
         int lastEpoch = -1;

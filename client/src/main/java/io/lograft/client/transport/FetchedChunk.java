@@ -1,6 +1,7 @@
 package io.lograft.client.transport;
 
 import io.lograft.client.core.Failure;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import java.nio.ByteBuffer;
 
@@ -16,6 +17,8 @@ import java.nio.ByteBuffer;
  */
 public record FetchedChunk(
         TopicPartition partition, long generation, ByteBuffer records, int broker, long position, Failure failure) {
+    /** The consumer had no memory for the next batches of a partition, and has to fetch them again. */
+    public static final Failure NO_MEMORY = new Failure(ErrorCode.BUSY, "there is no memory for the next batch");
 
     public int sizeBytes() {
         return records == null ? 0 : records.capacity();

@@ -23,9 +23,17 @@ public record Decompressed(byte[] bytes, int size) {
      * @param packedBytes size of the compressed form, from which the first guess is made
      */
     public static Decompressed of(InputStream stream, int packedBytes, int bytesMax) throws IOException {
+        return read(stream, Math.max(FIRST_BYTES_MIN, Math.min(4L * packedBytes, FIRST_BYTES_MAX)), bytesMax);
+    }
+
+    /** The same for a stream that was measured before, whose array need not grow. */
+    public static Decompressed ofSize(InputStream stream, int sizeBytes) throws IOException {
+        return read(stream, sizeBytes + 1L, sizeBytes);
+    }
+
+    private static Decompressed read(InputStream stream, long guess, int bytesMax) throws IOException {
         int sizeMax = Math.min(bytesMax, ARRAY_BYTES_MAX - 1);
         try (InputStream in = stream) {
-            long guess = Math.max(FIRST_BYTES_MIN, Math.min(4L * packedBytes, FIRST_BYTES_MAX));
             byte[] bytes = new byte[(int) Math.min(guess, sizeMax + 1L)];
             int size = 0;
             while (true) {

@@ -1,0 +1,54 @@
+package io.lograft.broker.gateway;
+
+import io.grpc.StatusRuntimeException;
+import io.lograft.broker.budget.Limit;
+import io.lograft.broker.budget.LimitCounts;
+import io.lograft.broker.budget.Pool;
+import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.concurrent.BoundedTasks;
+import io.lograft.model.ErrorCode;
+import io.lograft.wire.GrpcErrors;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The threads for one kind of call. A tenant that has all it may have leaves a third as many to the others. Safe for use
+ * by several threads.
+ */
+final class CallPlaces implements AutoCloseable {
+    private final Limit limit;
+    private final Pool places;
+    private final BoundedTasks threads;
+    private final LimitCounts refusals;
+
+    CallPlaces(Limit limit, int ofTenantMax, LimitCounts refusals, Consumer<Throwable> fatal) {
+        this.limit = limit;
+        this.places = Pool.withShare(ofTenantMax);
+        this.threads = new BoundedTasks(limit.label(), (int) places.size(), fatal);
+        this.refusals = refusals;
+    }
+
+    /** Runs the call soon, or returns its refusal. */
+    Optional<StatusRuntimeException> run(Tenant tenant, Runnable call) {
+        Pool.Lease place = places.lease(tenant);
+        boolean isTaken = place.tryTake(1)
+                && threads.tryExecute(() -> {
+                    try (place) {
+                        call.run();
+                    }
+                });
+        if (isTaken) {
+            return Optional.empty();
+        }
+        place.close();
+        String why = tenant + " has its share of the " + places.held()
+                + " such calls that are open at this broker already; one user may have " + places.shareMax()
+                + " at most";
+        return Optional.of(GrpcErrors.exception(ErrorCode.BUSY, refusals.refuse(limit, why)));
+    }
+
+    @Override
+    public void close() {
+        threads.close();
+    }
+}

@@ -1,0 +1,49 @@
+package io.lograft.broker.gateway;
+
+import io.grpc.stub.StreamObserver;
+
+/**
+ * Passes a stream's events on, and tells whether a first request came. A stream gets its thread only then, when the
+ * gate has judged that request, so a client without rights cannot hold one. Called by one thread at a time.
+ */
+final class FirstRequest<Q> implements StreamObserver<Q> {
+    private final StreamObserver<Q> session;
+    private final Runnable onFirst;
+    private final Runnable onEndWithout;
+    private boolean hasCome;
+
+    /** Exactly one of the two actions runs: {@code onFirst} before the session gets the request. */
+    FirstRequest(StreamObserver<Q> session, Runnable onFirst, Runnable onEndWithout) {
+        this.session = session;
+        this.onFirst = onFirst;
+        this.onEndWithout = onEndWithout;
+    }
+
+    @Override
+    public void onNext(Q request) {
+        if (!hasCome) {
+            hasCome = true;
+            onFirst.run();
+        }
+        session.onNext(request);
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+        session.onError(failure);
+        ended();
+    }
+
+    @Override
+    public void onCompleted() {
+        session.onCompleted();
+        ended();
+    }
+
+    private void ended() {
+        if (!hasCome) {
+            hasCome = true;
+            onEndWithout.run();
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.lograft.broker.gateway;
+
+import io.grpc.StatusRuntimeException;
+import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.budget.Limit;
+import io.lograft.broker.budget.Pool;
+import io.lograft.broker.budget.Tenant;
+import io.lograft.model.ErrorCode;
+import io.lograft.wire.GrpcErrors;
+
+/** The memory of one call's requests that wait to be carried out. Safe for use by several threads. */
+final class QueuedBytes implements AutoCloseable {
+    private final Budgets budgets;
+    private final Tenant tenant;
+    private final Pool.Lease lease;
+
+    QueuedBytes(Budgets budgets, Tenant tenant) {
+        this.budgets = budgets;
+        this.tenant = tenant;
+        this.lease = budgets.queuedRequests().lease(tenant);
+    }
+
+    boolean tryTake(long bytes) {
+        return lease.tryTake(bytes);
+    }
+
+    void release(long bytes) {
+        lease.release(bytes);
+    }
+
+    /** True once streams should keep to one request at a time, so that they are slowed down before any is refused. */
+    boolean isScarce() {
+        return !lease.hasRoom(budgets.queuedRequests().shareMax() / 2);
+    }
+
+    /** Counts a refusal, and returns the end of its call. */
+    StatusRuntimeException refusal() {
+        return GrpcErrors.exception(
+                ErrorCode.BUSY,
+                budgets.refusals()
+                        .refuse(Limit.QUEUED_REQUESTS, "too many requests of " + tenant + " wait at this broker"));
+    }
+
+    @Override
+    public void close() {
+        lease.close();
+    }
+}

@@ -1,0 +1,98 @@
+package io.lograft.broker.gateway;
+
+import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.budget.Limit;
+import io.lograft.broker.budget.Pool;
+import io.lograft.broker.budget.Tenant;
+import io.lograft.client.ReadMemory;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The memory of all consumers that a broker runs for the simple API and the console. Safe for use by several threads.
+ */
+public final class ReadBudget {
+    private final Budgets budgets;
+    private final AtomicLong refusalCount = new AtomicLong();
+
+    public ReadBudget(Budgets budgets) {
+        this.budgets = budgets;
+    }
+
+    /** For one consumer. The caller closes it once the consumer's last records are sent. */
+    public Reading open(Tenant tenant) {
+        return new Reading(tenant);
+    }
+
+    /** The memory of one consumer. */
+    public final class Reading implements ReadMemory, AutoCloseable {
+        private final Tenant tenant;
+        private final Pool.Lease lease;
+        private volatile String refusal;
+        // These three belong to the consumer's thread.
+        private long refusalsSeen = refusalCount.get();
+        private boolean isKeeping;
+        private long keptBytes;
+
+        private Reading(Tenant tenant) {
+            this.tenant = tenant;
+            this.lease = budgets.reading().lease(tenant);
+        }
+
+        @Override
+        public boolean tryTake(long bytes) {
+            if (lease.tryTake(bytes)) {
+                return true;
+            }
+            refusalCount.incrementAndGet();
+            refusal = budgets.refusals()
+                    .refuse(
+                            Limit.READ_MEMORY,
+                            "this broker has no memory for " + bytes + " more bytes of records for " + tenant);
+            return false;
+        }
+
+        @Override
+        public void release(long bytes) {
+            if (isKeeping) {
+                keptBytes += bytes;
+            } else {
+                lease.release(bytes);
+            }
+        }
+
+        @Override
+        public long bytesMax() {
+            return budgets.reading().shareMax();
+        }
+
+        /** The message of the last refusal, if there was one. */
+        Optional<String> refusal() {
+            return Optional.ofNullable(refusal);
+        }
+
+        /** True if any consumer was refused since this was asked last. */
+        boolean isWanted() {
+            long before = refusalsSeen;
+            refusalsSeen = refusalCount.get();
+            return refusalsSeen != before;
+        }
+
+        /** The consumer will be polled while records of an earlier poll are still needed. */
+        void keep() {
+            isKeeping = true;
+        }
+
+        /** Those records are sent or dropped. */
+        void stopKeeping() {
+            isKeeping = false;
+            lease.release(keptBytes);
+            keptBytes = 0;
+        }
+
+        @Override
+        public void close() {
+            lease.close();
+        }
+    }
+}
