@@ -192,7 +192,8 @@ final class BrokerArchitectureTest {
             LOGGER);
 
     @ArchTest
-    static final ArchRule BUDGETS = mayUseOnly("budget", ROOT + "access", "io.lograft.access", LOGGER);
+    static final ArchRule BUDGETS =
+            mayUseOnly("budget", ROOT + "access", "io.lograft.access", "io.lograft.metadata.setting", LOGGER);
 
     @ArchTest
     static final ArchRule TRANSPORT = mayUseOnly(

@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -53,6 +54,7 @@ public final class ClusterProcesses implements AfterEachCallback {
     private List<String> settings = List.of();
     private boolean hasSpareDirectory;
     private boolean speaksKafka;
+    private OptionalInt openFilesMax = OptionalInt.empty();
     private int firstId = 1;
     private final Map<Integer, List<String>> classOptions = new HashMap<>();
     private final Map<Integer, List<String>> ownSettings = new HashMap<>();
@@ -147,6 +149,12 @@ public final class ClusterProcesses implements AfterEachCallback {
     /** Gives each broker a port for Kafka's protocol. */
     public ClusterProcesses withKafka() {
         speaksKafka = true;
+        return this;
+    }
+
+    /** The brokers run under this {@code ulimit -n}. */
+    public ClusterProcesses withOpenFilesMax(int limit) {
+        openFilesMax = OptionalInt.of(limit);
         return this;
     }
 
@@ -310,6 +318,8 @@ public final class ClusterProcesses implements AfterEachCallback {
         try {
             Files.createDirectories(home(directory, id));
             List<String> command = new ArrayList<>(isOnHosts ? hosts.prefix(id) : List.of());
+            openFilesMax.ifPresent(
+                    limit -> command.addAll(List.of("sh", "-c", "ulimit -n " + limit + " && exec \"$@\"", "sh")));
             command.addAll(command(classOptions.getOrDefault(id, StartCaches.brokerClasses()), arguments(id)));
             ProcessBuilder builder = new ProcessBuilder(command)
                     .redirectErrorStream(true)

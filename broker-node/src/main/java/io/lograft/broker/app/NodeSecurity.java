@@ -101,7 +101,7 @@ final class NodeSecurity implements AutoCloseable {
         passwordWorker = new Workers("passwords", 1, fatal);
         tokenWorker = new Workers("tokens", 1, fatal);
         fileWorker = new Workers("certificates", 1, fatal);
-        ConnectionConfig connections = ConnectionConfig.DEFAULT;
+        ConnectionConfig connections = config.network().connections();
         logins = new Logins(
                 gatekeeper,
                 security.tokens().isPresent()

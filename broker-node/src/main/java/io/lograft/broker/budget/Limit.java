@@ -1,9 +1,11 @@
 package io.lograft.broker.budget;
 
+import io.lograft.metadata.setting.SettingTable;
+
 /** A reason for which a broker refuses or ends a connection or a call. */
 public enum Limit {
-    CONNECTIONS("max.connections"),
-    CONNECTIONS_OF_ADDRESS("max.connections.per.ip"),
+    CONNECTIONS(SettingTable.CONNECTIONS_MAX.key()),
+    CONNECTIONS_OF_ADDRESS(SettingTable.CONNECTIONS_PER_IP.key()),
     NEW_CONNECTIONS("new-connections"),
     HTTP_CONNECTIONS("http-connections"),
     SIGN_IN_TIME("sign-in-time"),

@@ -28,19 +28,22 @@ final class CallPlaces implements AutoCloseable {
         this.refusals = refusals;
     }
 
-    /** Runs the call soon, or returns its refusal. */
-    Optional<StatusRuntimeException> run(Tenant tenant, Runnable call) {
+    /** Runs the call soon, or returns its refusal. {@code afterwards} runs in both cases. */
+    Optional<StatusRuntimeException> run(Tenant tenant, Runnable call, Runnable afterwards) {
         Pool.Lease place = places.lease(tenant);
         boolean isTaken = place.tryTake(1)
                 && threads.tryExecute(() -> {
                     try (place) {
                         call.run();
+                    } finally {
+                        afterwards.run();
                     }
                 });
         if (isTaken) {
             return Optional.empty();
         }
         place.close();
+        afterwards.run();
         String why = tenant + " has its share of the " + places.held()
                 + " such calls that are open at this broker already; one user may have " + places.shareMax()
                 + " at most";

@@ -1,7 +1,6 @@
 package io.lograft.broker.gateway;
 
 import com.google.protobuf.Message;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.Caller;
@@ -164,17 +163,19 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
         Tenant tenant = tenant();
         QueuedBytes queued = new QueuedBytes(budgets, tenant);
         PublishSession session = new PublishSession(
-                (ServerCallStreamObserver<PublishResponse>) responses, name -> gateway.writer(name, user), PUBLISH_STREAM, queued);
-        Runnable serving = () -> {
-            publishSessions.add(session);
-            try (queued) {
-                session.run();
-            } finally {
-                publishSessions.remove(session);
-            }
+                (ServerCallStreamObserver<PublishResponse>) responses,
+                name -> gateway.writer(name, user),
+                PUBLISH_STREAM,
+                queued);
+        Runnable released = () -> {
+            publishSessions.remove(session);
+            queued.close();
         };
-        return new FirstRequest<>(
-                session, () -> begin(publishStreams, tenant, serving, queued, session::endWith), queued::close);
+        Runnable begin = () -> {
+            publishSessions.add(session);
+            publishStreams.run(tenant, session::run, released).ifPresent(session::endWith);
+        };
+        return new FirstRequest<>(session, begin, released);
     }
 
     @Override
@@ -187,34 +188,26 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
                 .filter(caller -> caller.gatekeeper().isEnforcing())
                 .map(Caller::identity);
         Runnable serving = () -> {
-            subscribeSessions.add(session);
-            try (queued;
-                    ReadBudget.Reading memory = reading.open(tenant)) {
+            try (ReadBudget.Reading memory = reading.open(tenant)) {
                 new SubscribeRun(session, start -> gateway.reader(start, user, memory)).run();
-            } finally {
-                subscribeSessions.remove(session);
             }
         };
-        return new FirstRequest<>(session, () -> begin(subscribeStreams, tenant, serving, queued, session::end), () -> {
+        Runnable released = () -> {
+            subscribeSessions.remove(session);
             queued.close();
+        };
+        Runnable begin = () -> {
+            subscribeSessions.add(session);
+            subscribeStreams.run(tenant, serving, released).ifPresent(session::end);
+        };
+        return new FirstRequest<>(session, begin, () -> {
+            released.run();
             session.complete();
         });
     }
 
     private static Tenant tenant() {
         return Callers.current().map(Caller::identity).map(Tenant::of).orElseGet(() -> Tenant.at("unknown"));
-    }
-
-    private static void begin(
-            CallPlaces places,
-            Tenant tenant,
-            Runnable serving,
-            QueuedBytes queued,
-            Consumer<StatusRuntimeException> end) {
-        places.run(tenant, serving).ifPresent(refusal -> {
-            queued.close();
-            end.accept(refusal);
-        });
     }
 
     private <R extends Message> void run(
@@ -231,12 +224,11 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
             return;
         }
         Runnable serving = () -> {
-            try (queued;
-                    ReadBudget.Reading memory = reading.open(tenant)) {
+            try (ReadBudget.Reading memory = reading.open(tenant)) {
                 answer(topic, response, () -> work.apply(memory));
             }
         };
-        begin(places, tenant, serving, queued, response::onError);
+        places.run(tenant, serving, queued::close).ifPresent(response::onError);
     }
 
     private static <R> void answer(String topic, StreamObserver<R> response, Supplier<R> work) {

@@ -242,7 +242,7 @@ public final class Compaction {
         if ((header.attributes() & OPAQUE_ATTRIBUTES) != 0 || header.recordCount() == 0) {
             return -1;
         }
-        RecordCursor records = RecordBatch.at(bytes, bytes.position()).records();
+        RecordCursor records = RecordBatch.at(bytes, bytes.position()).records(RecordCursor.REWRITTEN_BYTES_MAX);
         while (records.advance()) {
             DecodedRecord record = records.record();
             if (record.offset() >= from && record.hasKey()) {

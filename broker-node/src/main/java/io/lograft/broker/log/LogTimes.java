@@ -1,9 +1,10 @@
 package io.lograft.broker.log;
 
 import io.lograft.broker.log.state.OffsetAndTime;
+import io.lograft.record.BatchFault;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.RecordBatch;
-import io.lograft.record.RecordCursor;
+import io.lograft.record.RecordOutlines;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -64,15 +65,16 @@ final class LogTimes {
         Walk walk = new Walk(segment, walkFrom(segment, entryBelow(segment, timestampMs)));
         while (walk.next()) {
             if (walk.header().maxTimestampMs() >= timestampMs) {
-                RecordCursor records = walk.records();
-                while (records.advance()) {
-                    long offset = records.record().offset();
-                    long recordMs = records.record().timestampMs();
+                List<OffsetAndTime> found = new ArrayList<>(1);
+                walk.outline((offset, recordMs, hasKey) -> {
                     if (offset >= start && offset < end && recordMs >= timestampMs) {
-                        return Optional.of(new OffsetAndTime(offset, recordMs));
+                        found.add(new OffsetAndTime(offset, recordMs));
                     }
+                    return found.isEmpty();
+                });
+                if (!found.isEmpty()) {
+                    return Optional.of(found.getFirst());
                 }
-                walk.requireWhole(records);
             }
         }
         return Optional.empty();
@@ -142,17 +144,14 @@ final class LogTimes {
         Walk walk = new Walk(segment, from);
         while (walk.next()) {
             if (best.isEmpty() || walk.header().maxTimestampMs() > best.get().timestampMs()) {
-                RecordCursor records = walk.records();
-                while (records.advance()) {
-                    long offset = records.record().offset();
+                List<Optional<OffsetAndTime>> greatest = new ArrayList<>(List.of(best));
+                walk.outline((offset, recordMs, hasKey) -> {
                     if (offset >= start && offset < end) {
-                        best = greater(
-                                best,
-                                Optional.of(new OffsetAndTime(
-                                        offset, records.record().timestampMs())));
+                        greatest.set(0, greater(greatest.getFirst(), Optional.of(new OffsetAndTime(offset, recordMs))));
                     }
-                }
-                walk.requireWhole(records);
+                    return true;
+                });
+                best = greatest.getFirst();
             }
         }
         return best;
@@ -221,17 +220,14 @@ final class LogTimes {
             return scanner.header();
         }
 
-        RecordCursor records() {
-            return RecordBatch.at(scanner.bytes(), 0).records();
-        }
-
-        void requireWhole(RecordCursor records) throws CorruptLogException {
-            if (records.fault().isPresent()) {
+        void outline(RecordOutlines outlines) throws CorruptLogException {
+            Optional<BatchFault> fault = RecordBatch.at(scanner.bytes(), 0).outline(outlines);
+            if (fault.isPresent()) {
                 throw new CorruptLogException(
                         segment.log().path(),
                         scanner.position(),
                         scanner.header().baseOffset(),
-                        records.fault().get().toString());
+                        fault.get().toString());
             }
         }
     }

@@ -59,8 +59,10 @@ public final class ProduceCheck {
     /** Checks the records of a batch in which {@link #checkFrame} found nothing, and gives it the topic's codec. */
     public BatchVerdict finish(RecordBatch batch, long wallMs) {
         TimestampRules times = rules.timestamps();
+        boolean isRewritten = rules.areKeysNeeded() || changesCodec(batch.header());
+        int plainBytesMax = isRewritten ? RecordCursor.REWRITTEN_BYTES_MAX : PLAIN_BYTES_MAX;
         Optional<BatchFault> fault =
-                validator.checkRecords(batch, PLAIN_BYTES_MAX, times.earliestMs(wallMs), times.latestMs(wallMs));
+                validator.checkRecords(batch, plainBytesMax, times.earliestMs(wallMs), times.latestMs(wallMs));
         if (fault.isEmpty() && rules.areKeysNeeded()) {
             fault = checkKeys(batch);
         }
@@ -121,17 +123,21 @@ public final class ProduceCheck {
     }
 
     private static Optional<BatchFault> checkKeys(RecordBatch batch) {
-        RecordCursor records = batch.records(PLAIN_BYTES_MAX);
-        for (int i = 0; records.advance(); i++) {
-            if (!records.record().hasKey()) {
-                return Optional.of(new BatchFault(
-                        ErrorCode.INVALID_REQUEST,
-                        "record " + i
-                                + " of the batch has no key, and the topic is compacted, which keeps one record for"
-                                + " each key"));
+        List<Long> keyless = new ArrayList<>(1);
+        Optional<BatchFault> damage = batch.outline((offset, timestampMs, hasKey) -> {
+            if (!hasKey) {
+                keyless.add(offset - batch.baseOffset());
             }
+            return hasKey;
+        });
+        if (keyless.isEmpty()) {
+            return damage;
         }
-        return records.fault();
+        return Optional.of(new BatchFault(
+                ErrorCode.INVALID_REQUEST,
+                "record " + keyless.getFirst()
+                        + " of the batch has no key, and the topic is compacted, which keeps one record for"
+                        + " each key"));
     }
 
     private boolean changesCodec(BatchHeader header) {

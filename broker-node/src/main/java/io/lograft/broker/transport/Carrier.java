@@ -58,10 +58,11 @@ final class Carrier extends ChannelInboundHandlerAdapter {
         }
         origins.add(client, carrying);
         client.pipeline().replace(this, null, new Pipe(carrying));
-        client.config().setAutoRead(true);
+        client.config().setAutoRead(!hasInputEnded);
         early.forEach(carrying::writeAndFlush);
         if (hasInputEnded) {
-            endOutput(carrying);
+            // The connection is not read before this listener has returned.
+            carrying.eventLoop().execute(() -> endOutput(carrying));
         }
     }
 

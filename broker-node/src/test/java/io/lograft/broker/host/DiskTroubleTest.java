@@ -71,6 +71,17 @@ final class DiskTroubleTest {
     }
 
     @Test
+    void aCheckpointWithoutAFileDescriptorIsWrittenLater() {
+        produce(0);
+        broker.first.files.lackDescriptors(true);
+        assertThat(broker.checkpoint()).isCompletedExceptionally();
+
+        broker.first.files.lackDescriptors(false);
+        assertThat(produce(0)).isInstanceOf(ProduceOutcome.Acknowledged.class);
+        assertThat(broker.checkpoint()).isCompleted();
+    }
+
+    @Test
     void aFlushModeThatCannotBeRecordedStaysAsItWas() {
         leaveRoom(0);
         broker.configure(spec(0, FlushMode.OS));

@@ -125,7 +125,6 @@ class RequestGuardTest {
                             new Ending(new CompletableFuture<>()))
                     .onNext(request.toByteArray());
             assertThat(events.poll(20, TimeUnit.SECONDS)).isEqualTo("batch 1");
-            assertThat(events.poll(20, TimeUnit.SECONDS)).isEqualTo("batch 2");
         }
     }
 

@@ -131,6 +131,37 @@ public final class SettingTable {
                     "The longest time that a large produce request of a Kafka client waits for the next ones, so that"
                             + " they share an fsync. A request waits only while all cores are busy. 0 turns this off.");
 
+    public static final Setting<Integer> CONNECTIONS_MAX = broker(NETWORK, "max.connections", intsFrom(0))
+            .described("How many connections clients may have to the gRPC and Kafka listeners together. Connections of"
+                    + " brokers and to the HTTP listener do not count. The default is one for each 64 KiB of heap. The"
+                    + " broker lowers the value if it does not fit the limit on open files (ulimit -n).");
+
+    public static final Setting<Integer> CONNECTIONS_PER_IP = broker(NETWORK, "max.connections.per.ip", intsFrom(0))
+            .byDefault(Integer.MAX_VALUE)
+            .described("How many connections the clients at one IP address may have.");
+
+    public static final Setting<String> CONNECTIONS_PER_IP_OVERRIDES = broker(
+                    NETWORK, "max.connections.per.ip.overrides", text("HOST:COUNT, with commas between them"))
+            .described("Other values of max.connections.per.ip for single hosts. Names are resolved when the broker"
+                    + " starts.");
+
+    public static final Setting<Integer> CONNECTION_RATE_MAX = broker(
+                    NETWORK, "max.connection.creation.rate", intsFrom(0).adjustedTo(1, Integer.MAX_VALUE))
+            .byDefault(Integer.MAX_VALUE)
+            .described("How many connections the Kafka listeners accept in a second. Further connections wait.");
+
+    public static final Setting<Duration> CONNECTION_IDLE_MAX = broker(
+                    NETWORK, "connections.max.idle.ms", millis(-1, Long.MAX_VALUE))
+            .byDefault(600_000)
+            .described(
+                    "The broker closes a Kafka connection without traffic, and a gRPC connection without calls, after"
+                            + " this time. -1 keeps them open.");
+
+    public static final Setting<Duration> FAILED_SIGN_IN_DELAY = broker(
+                    NETWORK, "connection.failed.authentication.delay.ms", millis(0, Integer.MAX_VALUE))
+            .byDefault(100)
+            .described("How long the broker waits before it refuses a wrong password or token, at every listener.");
+
     // ---- Metadata quorum
 
     public static final Setting<String> METADATA_VOTERS = broker(

@@ -1,5 +1,6 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.broker.budget.ConnectionConfig;
 import io.lograft.broker.controller.LeaderReturnSettings;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.MigrationPolicy;
@@ -71,7 +72,25 @@ final class ConfigAssembly {
         HostPort grpc = listeners.grpc();
         Optional<HostPort> given = values.optional(ConfigKeys.ADVERTISED_ADDRESS);
         HostPort advertised = given.isPresent() ? given.get() : new HostPort(reachableHost(grpc), grpc.port());
-        return new NetworkConfig(grpc, listeners.raft(), listeners.http(), advertised, kafka(listeners.kafka()));
+        return new NetworkConfig(
+                grpc, listeners.raft(), listeners.http(), advertised, kafka(listeners.kafka()), connections());
+    }
+
+    private ConnectionConfig connections() throws ConfigException {
+        Map<String, Integer> overrides =
+                values.optional(ConfigKeys.CONNECTIONS_PER_IP_OVERRIDES).orElse(Map.of());
+        int ofAddressMax = values.value(SettingTable.CONNECTIONS_PER_IP);
+        values.require(
+                ofAddressMax > 0 || !overrides.isEmpty(),
+                SettingTable.CONNECTIONS_PER_IP,
+                "more than 0, unless " + SettingTable.CONNECTIONS_PER_IP_OVERRIDES.key() + " lets some host connect");
+        return new ConnectionConfig(
+                values.optional(SettingTable.CONNECTIONS_MAX).orElse(ConnectionConfig.UNLIMITED),
+                ofAddressMax,
+                overrides,
+                values.value(SettingTable.CONNECTION_RATE_MAX),
+                values.value(SettingTable.CONNECTION_IDLE_MAX),
+                values.value(SettingTable.FAILED_SIGN_IN_DELAY));
     }
 
     private KafkaConfig kafka(List<HostPort> addresses) throws ConfigException {

@@ -4,6 +4,8 @@ import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.BrokerId;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,6 +23,8 @@ final class ConfigKeys {
     static final Setting<List<HostPort>> ADVERTISED_LISTENERS =
             SettingTable.ADVERTISED_LISTENERS.readAs(ConfigKeys::advertised);
     static final Setting<HostPort> ADVERTISED_ADDRESS = SettingTable.ADVERTISED_ADDRESS.readAs(ConfigKeys::remote);
+    static final Setting<Map<String, Integer>> CONNECTIONS_PER_IP_OVERRIDES =
+            SettingTable.CONNECTIONS_PER_IP_OVERRIDES.readAs(ConfigKeys::countsByAddress);
     static final Setting<List<Path>> LOG_DIRS = SettingTable.LOG_DIRS.readAs(ConfigKeys::paths);
     static final Setting<List<VoterAddress>> METADATA_VOTERS = SettingTable.METADATA_VOTERS.readAs(ConfigKeys::voters);
     static final Setting<List<VoterAddress>> BOOTSTRAP_SERVERS =
@@ -33,6 +37,7 @@ final class ConfigKeys {
             LISTENERS,
             ADVERTISED_LISTENERS,
             ADVERTISED_ADDRESS,
+            CONNECTIONS_PER_IP_OVERRIDES,
             LOG_DIRS,
             METADATA_VOTERS,
             BOOTSTRAP_SERVERS,
@@ -75,6 +80,26 @@ final class ConfigKeys {
             throw new IllegalArgumentException("others cannot connect to it");
         }
         return address;
+    }
+
+    private static Map<String, Integer> countsByAddress(String text) {
+        Map<String, Integer> counts = new LinkedHashMap<>();
+        for (String part : text.isBlank() ? List.<String>of() : split(text)) {
+            int colon = part.lastIndexOf(':');
+            String count = part.substring(colon + 1).strip();
+            if (colon < 1 || !count.matches("[0-9]{1,10}")) {
+                throw new IllegalArgumentException("\"" + part + "\" is not HOST:COUNT");
+            }
+            String host = part.substring(0, colon).strip();
+            try {
+                for (InetAddress address : InetAddress.getAllByName(host)) {
+                    counts.put(address.getHostAddress(), Math.clamp(Long.parseLong(count), 0, Integer.MAX_VALUE));
+                }
+            } catch (UnknownHostException unknown) {
+                throw new IllegalArgumentException("the name " + host + " does not resolve", unknown);
+            }
+        }
+        return counts;
     }
 
     private static List<VoterAddress> voters(String text) {

@@ -115,13 +115,9 @@ final class KafkaSettings {
                     "ssl.*"),
             missing("consumers read from leaders", Set.of(), "replica.selector.class"),
             missing(
-                    "quotas are set by \"lograft security quota\", and connections have no limits",
+                    "quotas are set by \"lograft security quota\"",
                     Set.of(),
                     "client.quota.callback.class",
-                    "max.connection.creation.rate",
-                    "max.connections",
-                    "max.connections.per.ip",
-                    "max.connections.per.ip.overrides",
                     "quota.consumer.default",
                     "quota.producer.default"),
             missing(
@@ -138,8 +134,6 @@ final class KafkaSettings {
                             "alter.log.dirs.replication.quota.*",
                             "background.threads",
                             "confluent.*",
-                            "connection.failed.authentication.delay.ms",
-                            "connections.max.idle.ms",
                             "connections.max.reauth.ms",
                             "control.plane.listener.name",
                             "controlled.shutdown.*",

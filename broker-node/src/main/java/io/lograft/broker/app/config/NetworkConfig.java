@@ -1,5 +1,7 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.broker.budget.ConnectionConfig;
+
 /**
  * Where the broker listens.
  *
@@ -8,8 +10,15 @@ package io.lograft.broker.app.config;
  * @param http for {@code /metrics}, {@code /healthz} and {@code /readyz}
  * @param advertised where others reach the gRPC listener; its port is 0 while the listener's is
  * @param kafka for clients that speak Kafka's protocol
+ * @param connections the limits at these listeners
  */
-public record NetworkConfig(HostPort grpc, HostPort raft, HostPort http, HostPort advertised, KafkaConfig kafka) {
+public record NetworkConfig(
+        HostPort grpc,
+        HostPort raft,
+        HostPort http,
+        HostPort advertised,
+        KafkaConfig kafka,
+        ConnectionConfig connections) {
     public NetworkConfig {
         if (advertised.host().isEmpty()) {
             throw new IllegalArgumentException("an advertised address needs a host");
@@ -18,6 +27,6 @@ public record NetworkConfig(HostPort grpc, HostPort raft, HostPort http, HostPor
 
     /** Without Kafka's protocol. */
     public NetworkConfig(HostPort grpc, HostPort raft, HostPort http, HostPort advertised) {
-        this(grpc, raft, http, advertised, KafkaConfig.NONE);
+        this(grpc, raft, http, advertised, KafkaConfig.NONE, ConnectionConfig.DEFAULT);
     }
 }

@@ -1,6 +1,7 @@
 package io.lograft.broker.log.compact;
 
 import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.model.ErrorCode;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchRewriter;
 import io.lograft.record.DecodedRecord;
@@ -54,6 +55,9 @@ public final class BatchCleaner {
     private long recordsRead;
     private long recordsKept;
     private long opaqueBatches;
+    /** A batch was too large for this heap and stays. Later tombstones stay too, as they may delete its records. */
+    private boolean hasPassedOversized;
+
     private long changes;
     private long tombstonesGoneBelow;
     private long nextHorizonMs = Long.MAX_VALUE;
@@ -76,12 +80,12 @@ public final class BatchCleaner {
         kept.clear();
         boolean hasTombstones = false;
         long goneBelow = 0;
-        RecordCursor records = RecordBatch.at(bytes, bytes.position()).records();
+        RecordCursor records = RecordBatch.at(bytes, bytes.position()).records(RecordCursor.REWRITTEN_BYTES_MAX);
         while (records.advance()) {
             DecodedRecord record = records.record();
             if (isNewest(record)) {
                 boolean isDeletion = !record.hasValue() && record.offset() < terms.end();
-                if (isDeletion && isPastHorizon(header)) {
+                if (isDeletion && isPastHorizon(header) && !hasPassedOversized) {
                     goneBelow = record.offset() + 1;
                 } else {
                     hasTombstones |= isDeletion;
@@ -91,12 +95,13 @@ public final class BatchCleaner {
         }
         if (records.fault().isPresent()) {
             opaqueBatches++;
+            hasPassedOversized |= records.fault().get().code() == ErrorCode.RECORD_TOO_LARGE;
             keep(header, bytes, sink);
             return;
         }
         tombstonesGoneBelow = Math.max(tombstonesGoneBelow, goneBelow);
         boolean needsHorizon = hasTombstones && !header.hasDeleteHorizon();
-        if (hasTombstones) {
+        if (hasTombstones && !hasPassedOversized) {
             long horizonMs = needsHorizon ? terms.deleteHorizonMs() : header.baseTimestampMs();
             nextHorizonMs = Math.min(nextHorizonMs, horizonMs);
         }

@@ -240,7 +240,7 @@ public final class Compactor implements AutoCloseable {
                 result.bytesWritten());
         if (result.opaqueBatches() > 0) {
             LOG.warn(
-                    "{}: {} batches were left unchanged, because their records cannot be decoded",
+                    "{}: {} batches were left unchanged, because their records cannot be decoded or need a larger heap",
                     partition.name(),
                     result.opaqueBatches());
         }

@@ -4,9 +4,10 @@ import io.lograft.broker.log.LogRead;
 import io.lograft.broker.replica.FetchVerdict;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.record.BatchReader;
-import io.lograft.record.RecordCursor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 
 /** How old the record at an offset is, for the lag in seconds. May wait for the disk. */
 final class RecordAges {
@@ -44,11 +45,15 @@ final class RecordAges {
             for (ByteBuffer slice : found.slices()) {
                 BatchReader reader = BatchReader.over(slice);
                 while (reader.advance()) {
-                    RecordCursor records = reader.batch().records();
-                    while (records.advance()) {
-                        if (records.record().offset() >= offset) {
-                            return records.record().timestampMs();
+                    List<Long> first = new ArrayList<>(1);
+                    reader.batch().outline((recordOffset, timestampMs, hasKey) -> {
+                        if (recordOffset >= offset) {
+                            first.add(timestampMs);
                         }
+                        return first.isEmpty();
+                    });
+                    if (!first.isEmpty()) {
+                        return first.getFirst();
                     }
                     next = reader.batch().lastOffset() + 1;
                 }

@@ -155,6 +155,7 @@ public final class FaultyFileStore implements FileStore {
     private long faultAt = -1;
     private Fault fault;
     private boolean isPowerless;
+    private boolean lacksDescriptors;
     private long capacityBytes = Long.MAX_VALUE;
 
     /** How many operations there were. */
@@ -166,6 +167,11 @@ public final class FaultyFileStore implements FileStore {
     public synchronized void failAt(long operationsFromNow, Fault kind) {
         faultAt = operations + operationsFromNow;
         fault = kind;
+    }
+
+    /** While this is true, no file can be opened, as in a process without file descriptors. */
+    public synchronized void lackDescriptors(boolean isLacking) {
+        lacksDescriptors = isLacking;
     }
 
     /** Nothing fails any more that was ordered by {@link #failAt}. */
@@ -274,6 +280,9 @@ public final class FaultyFileStore implements FileStore {
 
     @Override
     public synchronized LogFile open(String path, OpenMode mode) throws IOException {
+        if (lacksDescriptors) {
+            throw new FileSystemException(path, null, "Too many open files");
+        }
         if (isPowerless) {
             throw new PowerCut();
         }
