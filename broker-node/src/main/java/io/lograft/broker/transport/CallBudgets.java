@@ -16,6 +16,7 @@ import io.grpc.StatusRuntimeException;
 import io.lograft.broker.budget.Budgets;
 import io.lograft.broker.budget.Limit;
 import io.lograft.broker.budget.Pool;
+import io.lograft.broker.budget.Tenant;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.wire.GrpcErrors;
@@ -43,10 +44,16 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
 
     private final Doors doors;
     private final Budgets budgets;
+    /**
+     * Brokers fetch for the simple API, the console and relayed clients. Each of their connections has a share of this
+     * pool, so hundreds of subscribers are not sent a batch each at the same moment.
+     */
+    private final Pool fetchesOfBrokers;
 
     public CallBudgets(Doors doors) {
         this.doors = doors;
         this.budgets = doors.budgets();
+        this.fetchesOfBrokers = new Pool(budgets.responses().size() / 3);
     }
 
     /** The seat of a call's connection; empty if the server has no budgets. */
@@ -71,10 +78,17 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         Place place = call.getAttributes().get(PLACE);
-        if (place == null || place.seat().isBroker()) {
+        String method = call.getMethodDescriptor().getFullMethodName();
+        if (place == null || (place.seat().isBroker() && !method.endsWith("/Fetch"))) {
             return next.startCall(call, headers);
         }
-        String method = call.getMethodDescriptor().getFullMethodName();
+        if (place.seat().isBroker()) {
+            Pool.Lease responses = fetchesOfBrokers.lease(
+                    new Tenant(place.seat().channel().id().asShortText()));
+            Counted<Q, R> fetch =
+                    new Counted<>(call, new Place(place.seat(), place.requests(), responses, place.watches()), method);
+            return fetch.listenWith(next.startCall(fetch, headers), responses::close);
+        }
         boolean isWatch = method.endsWith("/WatchMetadata");
         // A client that is not known yet may be a broker at the same address.
         if (place.seat().isSettled()
@@ -85,7 +99,8 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
             return refuse(call, Limit.METADATA_WATCHES, place.seat().tenant() + " has too many clients at this broker");
         }
         Counted<Q, R> counted = new Counted<>(call, place, method);
-        return counted.listenWith(next.startCall(counted, headers), isWatch ? 1 : 0);
+        return counted.listenWith(
+                next.startCall(counted, headers), () -> place.watches().release(isWatch ? 1 : 0));
     }
 
     private <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Limit limit, String why) {
@@ -183,7 +198,7 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
             }
         }
 
-        private ServerCall.Listener<Q> listenWith(ServerCall.Listener<Q> service, int watches) {
+        private ServerCall.Listener<Q> listenWith(ServerCall.Listener<Q> service, Runnable onEnd) {
             listener = service;
             return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(service) {
                 private int requestBytes;
@@ -230,7 +245,7 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
                 private void end() {
                     isOver = true;
                     release();
-                    place.watches().release(watches);
+                    onEnd.run();
                     place.requests().release(requestBytes);
                 }
             };
