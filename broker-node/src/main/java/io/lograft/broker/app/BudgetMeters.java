@@ -2,8 +2,7 @@ package io.lograft.broker.app;
 
 import io.lograft.broker.budget.ConnectionTable.Census;
 import io.lograft.broker.budget.Limit;
-import io.lograft.broker.metrics.BrokerMetrics.Label;
-import io.lograft.broker.metrics.MetricNames;
+import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.transport.Doors;
 import java.util.Map;
@@ -17,20 +16,13 @@ final class BudgetMeters {
     private BudgetMeters() {}
 
     static void register(MicrometerMetrics metrics, Doors doors) {
-        KINDS.forEach((kind, count) -> metrics.gauge(
-                MetricNames.CONNECTIONS,
-                "Open connections to this broker",
-                new Label("kind", kind),
-                () -> count.applyAsInt(doors.census())));
-        metrics.gauge(
-                MetricNames.CONNECTIONS_LIMIT,
-                "Connections of clients that this broker takes",
-                () -> doors.room().clientsMax());
+        KINDS.forEach(
+                (kind, count) -> metrics.register(Metric.CONNECTIONS, kind, () -> count.applyAsInt(doors.census())));
+        metrics.register(Metric.CONNECTIONS_LIMIT, () -> doors.room().clientsMax());
         for (Limit limit : Limit.values()) {
-            metrics.counter(
-                    MetricNames.LIMIT_REFUSALS,
-                    "Connections and calls that were refused or ended by a limit",
-                    new Label("limit", limit.label()),
+            metrics.register(
+                    Metric.LIMIT_REFUSALS,
+                    limit.label(),
                     () -> doors.budgets().refusals().of(limit));
         }
     }

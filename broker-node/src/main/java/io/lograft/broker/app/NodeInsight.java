@@ -16,7 +16,7 @@ import io.lograft.broker.insight.Journal;
 import io.lograft.broker.insight.TopicTraffic;
 import io.lograft.broker.insight.UnreachableLeaders;
 import io.lograft.broker.insight.VoterShortage;
-import io.lograft.broker.metrics.MetricNames;
+import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.SettingSources;
@@ -58,18 +58,10 @@ final class NodeInsight implements AutoCloseable {
                 parts.session()::submit,
                 peers,
                 worker);
-        metrics.gauge(
-                MetricNames.OLDEST_PROBLEM,
-                "Age of the cluster's oldest unresolved problem",
-                () -> journal.oldestProblemMs(clock.wallMs()) / 1_000.0);
-        metrics.gauge(
-                MetricNames.MISSING_VOTERS,
-                "Voters that the metadata quorum lacks, compared with metadata.voters",
-                () -> voterShortage().missingCount());
-        metrics.gauge(
-                MetricNames.UNREACHABLE_LEADERS,
-                "Brokers that lead partitions and have no Kafka address of their own, in a cluster that serves Kafka"
-                        + " clients",
+        metrics.register(Metric.OLDEST_PROBLEM, () -> journal.oldestProblemMs(clock.wallMs()) / 1_000.0);
+        metrics.register(Metric.MISSING_VOTERS, () -> voterShortage().missingCount());
+        metrics.register(
+                Metric.UNREACHABLE_LEADERS,
                 () -> UnreachableLeaders.of(state.image()).size());
     }
 

@@ -25,7 +25,7 @@ import io.lograft.broker.concurrent.Workers;
 import io.lograft.broker.http.Visitors;
 import io.lograft.broker.kafka.KafkaService;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.metrics.MetricNames;
+import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.service.AccessChanges;
 import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.transport.BrokerTls;
@@ -140,23 +140,14 @@ final class NodeSecurity implements AutoCloseable {
 
     void start(BrokerMetrics metrics) {
         Audit audit = gatekeeper.audit();
-        metrics.counter(
-                MetricNames.FAILED_LOGINS, "Sign-ins that were refused", () -> audit.count(Audit.Event.LOGIN_FAILED));
-        metrics.counter(
-                MetricNames.DENIALS,
-                "Operations that were denied by authorization",
-                () -> audit.count(Audit.Event.DENIED));
-        metrics.counter(
-                MetricNames.THROTTLED_TIME,
-                "Time for which clients were throttled by quotas",
-                gatekeeper::throttledSeconds);
-        metrics.counter(
-                MetricNames.RELOAD_FAILURES,
-                "Times that new certificates could not be used",
+        metrics.register(Metric.FAILED_LOGINS, () -> audit.count(Audit.Event.LOGIN_FAILED));
+        metrics.register(Metric.DENIALS, () -> audit.count(Audit.Event.DENIED));
+        metrics.register(Metric.THROTTLED_TIME, gatekeeper::throttledSeconds);
+        metrics.register(
+                Metric.RELOAD_FAILURES,
                 () -> certificates.map(BrokerCertificates::reloadFailures).orElse(0.0));
-        metrics.gauge(
-                MetricNames.CERTIFICATE_LIFE,
-                "Time until this broker's certificate expires",
+        metrics.register(
+                Metric.CERTIFICATE_LIFE,
                 () -> certificates
                         .map(own -> (own.expiry().toEpochMilli() - Clock.SYSTEM.wallMs()) / 1_000.0)
                         .orElse(Double.POSITIVE_INFINITY));

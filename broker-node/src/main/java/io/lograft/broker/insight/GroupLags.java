@@ -1,8 +1,8 @@
 package io.lograft.broker.insight;
 
 import io.lograft.broker.group.GroupStanding;
+import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MetricFamily;
-import io.lograft.broker.metrics.MetricNames;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -45,14 +45,9 @@ public final class GroupLags {
         spots.removeIf(spot -> spot.offset() >= ends.getOrDefault(spot.partition(), 0L));
         Map<Spot, Unread> unread = leaders.unread(spots);
 
-        MetricFamily members = MetricFamily.gauge(MetricNames.GROUP_MEMBERS, "Members of a group", "group");
-        MetricFamily records = MetricFamily.gauge(
-                MetricNames.GROUP_LAG_RECORDS, "Records that the group has not committed yet", "group", "topic");
-        MetricFamily time = MetricFamily.gauge(
-                MetricNames.GROUP_LAG_TIME,
-                "Age of the oldest record that the group has not committed",
-                "group",
-                "topic");
+        MetricFamily members = new MetricFamily(Metric.GROUP_MEMBERS);
+        MetricFamily records = new MetricFamily(Metric.GROUP_LAG_RECORDS);
+        MetricFamily time = new MetricFamily(Metric.GROUP_LAG_TIME);
         for (GroupStanding group : groups) {
             members.add(group.memberCount(), group.groupId());
             Map<TopicId, Lag> lags = new HashMap<>();

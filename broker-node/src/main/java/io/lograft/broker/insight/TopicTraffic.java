@@ -1,7 +1,7 @@
 package io.lograft.broker.insight;
 
+import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MetricFamily;
-import io.lograft.broker.metrics.MetricNames;
 import io.lograft.broker.metrics.Traffic;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
@@ -45,11 +45,10 @@ public final class TopicTraffic {
                 .all()
                 .forEach(partition ->
                         sizes.merge(partition.id().topic(), partition.log().sizeBytes(), Long::sum));
-        MetricFamily records = MetricFamily.counter(MetricNames.TOPIC_RECORDS, "Records appended for clients", "topic");
-        MetricFamily produced = MetricFamily.counter(MetricNames.TOPIC_PRODUCED, "Bytes appended for clients", "topic");
-        MetricFamily fetched = MetricFamily.counter(MetricNames.TOPIC_FETCHED, "Bytes sent to readers", "topic");
-        MetricFamily size =
-                MetricFamily.gauge(MetricNames.TOPIC_BYTES, "Bytes in the replicas of this broker", "topic");
+        MetricFamily records = new MetricFamily(Metric.TOPIC_RECORDS);
+        MetricFamily produced = new MetricFamily(Metric.TOPIC_PRODUCED);
+        MetricFamily fetched = new MetricFamily(Metric.TOPIC_FETCHED);
+        MetricFamily size = new MetricFamily(Metric.TOPIC_BYTES);
         sizes.forEach((id, bytes) -> image.topic(id).map(TopicImage::name).ifPresent(name -> {
             Traffic.Flow sum = sums.getOrDefault(id, Traffic.Flow.NONE);
             records.add(sum.producedRecords(), name);

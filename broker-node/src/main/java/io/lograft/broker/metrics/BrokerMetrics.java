@@ -36,13 +36,10 @@ public interface BrokerMetrics {
         public void uncleanElection() {}
 
         @Override
-        public void gauge(String name, String description, DoubleSupplier value) {}
+        public void register(Metric metric, DoubleSupplier value) {}
 
         @Override
-        public void gauge(String name, String description, Label label, DoubleSupplier value) {}
-
-        @Override
-        public void counter(String name, String description, DoubleSupplier value) {}
+        public void register(Metric metric, String label, DoubleSupplier value) {}
     };
 
     /** A batch of a client was appended. */
@@ -72,15 +69,9 @@ public interface BrokerMetrics {
     /** This broker was made a leader from outside the in-sync and the eligible set. */
     void uncleanElection();
 
-    /** Registers a value that is read at each scrape. */
-    void gauge(String name, String description, DoubleSupplier value);
+    /** Registers a gauge or a counter that is read at each scrape. */
+    void register(Metric metric, DoubleSupplier value);
 
-    /** Registers one value of several that have the same name. */
-    void gauge(String name, String description, Label label, DoubleSupplier value);
-
-    /** Tells values of the same name apart. */
-    record Label(String name, String value) {}
-
-    /** Registers a count that only grows, and is read at each scrape. */
-    void counter(String name, String description, DoubleSupplier value);
+    /** The same for one value of the metric's only label. */
+    void register(Metric metric, String label, DoubleSupplier value);
 }

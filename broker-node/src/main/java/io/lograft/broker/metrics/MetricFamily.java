@@ -1,6 +1,7 @@
 package io.lograft.broker.metrics;
 
 import java.util.List;
+import java.util.Locale;
 
 /**
  * The values of one metric for one scrape, in the text format of Prometheus. For topics and groups, which come and go
@@ -11,18 +12,12 @@ public final class MetricFamily {
     private final List<String> labels;
     private final StringBuilder text = new StringBuilder();
 
-    private MetricFamily(String name, String type, String description, String... labels) {
-        this.name = name;
-        this.labels = List.of(labels);
-        text.append("# HELP " + name + " " + description + "\n# TYPE " + name + " " + type + "\n");
-    }
-
-    public static MetricFamily gauge(String name, String description, String... labels) {
-        return new MetricFamily(name, "gauge", description, labels);
-    }
-
-    public static MetricFamily counter(String name, String description, String... labels) {
-        return new MetricFamily(name + "_total", "counter", description, labels);
+    /** Has no values yet. */
+    public MetricFamily(Metric metric) {
+        this.name = metric.baseName() + (metric.type() == Metric.Type.COUNTER ? "_total" : "");
+        this.labels = metric.labels();
+        String type = metric.type().name().toLowerCase(Locale.ROOT);
+        text.append("# HELP " + name + " " + metric.description() + "\n# TYPE " + name + " " + type + "\n");
     }
 
     /** Adds a value with a text for each label, which may hold any characters. */

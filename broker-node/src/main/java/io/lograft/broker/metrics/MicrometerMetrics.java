@@ -5,6 +5,7 @@ import io.lograft.model.ErrorCode;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.grpc.MetricCollectingServerInterceptor;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -27,22 +28,20 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
     /** The registry itself holds the suppliers by weak references only. */
-    private final List<DoubleSupplier> counted = new CopyOnWriteArrayList<>();
+    private final List<DoubleSupplier> suppliers = new CopyOnWriteArrayList<>();
 
-    private final Counter producedRecords = counter(MetricNames.PRODUCED_RECORDS, "Records appended for clients");
-    private final Counter producedBytes = counter(MetricNames.PRODUCED_BYTES, "Bytes appended for clients");
-    private final Counter refused = counter(MetricNames.PRODUCE_REFUSED, "Batches of clients that were refused");
+    private final Counter producedRecords = counter(Metric.PRODUCED_RECORDS);
+    private final Counter producedBytes = counter(Metric.PRODUCED_BYTES);
+    private final Counter refused = counter(Metric.PRODUCE_REFUSED);
     private final Map<ErrorCode, Counter> refusedByReason = new ConcurrentHashMap<>();
-    private final Counter replicatedBytes = counter(MetricNames.REPLICATED_BYTES, "Bytes appended as a follower");
-    private final Counter fetchedBytes = counter(MetricNames.FETCHED_BYTES, "Bytes pushed to readers");
-    private final Counter deletedSegments = counter(
-            MetricNames.DELETED_SEGMENTS, "Segments that were deleted by retention or by a request to delete records");
-    private final Counter deletedBytes = counter(MetricNames.DELETED_BYTES, "Bytes of deleted segments");
-    private final Counter uncleanElections =
-            counter(MetricNames.UNCLEAN_ELECTIONS, "Unclean elections that made this broker a leader");
-    private final Timer appendTime = timer(MetricNames.APPEND_TIME, "Append of a batch to the page cache");
-    private final Timer flushTime = timer(MetricNames.FLUSH_TIME, "A round of fsyncs of one partition");
-    private final Timer commitTime = timer(MetricNames.COMMIT_TIME, "From a batch's arrival to its acknowledgement");
+    private final Counter replicatedBytes = counter(Metric.REPLICATED_BYTES);
+    private final Counter fetchedBytes = counter(Metric.FETCHED_BYTES);
+    private final Counter deletedSegments = counter(Metric.DELETED_SEGMENTS);
+    private final Counter deletedBytes = counter(Metric.DELETED_BYTES);
+    private final Counter uncleanElections = counter(Metric.UNCLEAN_ELECTIONS);
+    private final Timer appendTime = timer(Metric.APPEND_TIME);
+    private final Timer flushTime = timer(Metric.FLUSH_TIME);
+    private final Timer commitTime = timer(Metric.COMMIT_TIME);
 
     /** Begins to measure the process, too. */
     public MicrometerMetrics() {
@@ -54,13 +53,15 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
         new UptimeMetrics().bindTo(registry);
     }
 
-    private Counter counter(String name, String description) {
-        return Counter.builder(name).description(description).register(registry);
+    private Counter counter(Metric metric) {
+        return Counter.builder(metric.baseName())
+                .description(metric.description())
+                .register(registry);
     }
 
-    private Timer timer(String name, String description) {
-        return Timer.builder(name)
-                .description(description)
+    private Timer timer(Metric metric) {
+        return Timer.builder(metric.baseName())
+                .description(metric.description())
                 .publishPercentiles(0.5, 0.99, 0.999)
                 .register(registry);
     }
@@ -88,9 +89,9 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
     }
 
     private Counter refusals(ErrorCode reason) {
-        return Counter.builder(MetricNames.REFUSED_BY_REASON)
-                .description("Batches of clients that were refused, by reason")
-                .tag("reason", reason.name())
+        return Counter.builder(Metric.REFUSED_BY_REASON.baseName())
+                .description(Metric.REFUSED_BY_REASON.description())
+                .tag(Metric.REFUSED_BY_REASON.labels().getFirst(), reason.name())
                 .register(registry);
     }
 
@@ -131,37 +132,28 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
     }
 
     @Override
-    public void gauge(String name, String description, DoubleSupplier value) {
-        Gauge.builder(name, value, DoubleSupplier::getAsDouble)
-                .description(description)
-                .strongReference(true)
-                .register(registry);
+    public void register(Metric metric, DoubleSupplier value) {
+        register(metric, Tags.empty(), value);
     }
 
     @Override
-    public void gauge(String name, String description, Label label, DoubleSupplier value) {
-        Gauge.builder(name, value, DoubleSupplier::getAsDouble)
-                .description(description)
-                .tag(label.name(), label.value())
-                .strongReference(true)
-                .register(registry);
+    public void register(Metric metric, String label, DoubleSupplier value) {
+        register(metric, Tags.of(metric.labels().getFirst(), label), value);
     }
 
-    @Override
-    public void counter(String name, String description, DoubleSupplier value) {
-        FunctionCounter.builder(name, value, DoubleSupplier::getAsDouble)
-                .description(description)
-                .register(registry);
-        counted.add(value);
-    }
-
-    /** Registers one count of several that have the same name. */
-    public void counter(String name, String description, Label label, DoubleSupplier value) {
-        FunctionCounter.builder(name, value, DoubleSupplier::getAsDouble)
-                .description(description)
-                .tag(label.name(), label.value())
-                .register(registry);
-        counted.add(value);
+    private void register(Metric metric, Tags tags, DoubleSupplier value) {
+        suppliers.add(value);
+        if (metric.type() == Metric.Type.COUNTER) {
+            FunctionCounter.builder(metric.baseName(), value, DoubleSupplier::getAsDouble)
+                    .description(metric.description())
+                    .tags(tags)
+                    .register(registry);
+        } else {
+            Gauge.builder(metric.baseName(), value, DoubleSupplier::getAsDouble)
+                    .description(metric.description())
+                    .tags(tags)
+                    .register(registry);
+        }
     }
 
     @Override

@@ -1,5 +1,5 @@
 /**
  * The metrics of a broker. Components see the small port {@link io.lograft.broker.metrics.BrokerMetrics} and nothing of
- * the library behind it; names and units are in {@link io.lograft.broker.metrics.MetricNames}.
+ * the library behind it; the metrics are defined in {@link io.lograft.broker.metrics.Metric}.
  */
 package io.lograft.broker.metrics;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpHandlers;
 import io.lograft.broker.http.HttpEndpoints.State;
-import io.lograft.broker.metrics.MetricNames;
+import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -54,7 +54,7 @@ class HttpEndpointsTest {
     @Test
     void tellsTheMetricsWithTheirValues() throws Exception {
         metrics.produced(3, 700);
-        metrics.gauge(MetricNames.OFFLINE, "Partitions without a leader", () -> 2);
+        metrics.register(Metric.OFFLINE, () -> 2);
         metrics.flushTook(1_500_000);
         String text = ask("GET", "/metrics").body();
         assertThat(text)

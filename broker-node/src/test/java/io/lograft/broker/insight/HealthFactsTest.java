@@ -3,6 +3,7 @@ package io.lograft.broker.insight;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.api.ClusterFixture;
+import io.lograft.broker.app.config.MetadataConfig;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.model.BrokerId;
@@ -46,6 +47,15 @@ class HealthFactsTest {
         assertThat(shortage(ids(1, 2, 9), ids(1, 2))).isEqualTo(new VoterShortage(3, 1, ids()));
         assertThat(shortage(ids(1, 2), ids(1, 2)).missingCount()).isZero();
         assertThat(shortage(ids(1), ids(1)).missingCount()).isZero();
+    }
+
+    /** Kafka's files for a dynamic quorum name addresses, and no broker ids. */
+    @Test
+    void anAddressWithoutAnIdIsNoMissingVoter() {
+        List<BrokerId> unknown = List.of(MetadataConfig.UNKNOWN_VOTER);
+        assertThat(shortage(unknown, ids(1)).missingCount()).isZero();
+        assertThat(shortage(unknown, ids(1, 2, 3)).missingCount()).isZero();
+        assertThat(shortage(unknown, ids(1, 3))).isEqualTo(new VoterShortage(3, 1, ids()));
     }
 
     private void announce(int broker, String... hosts) {

@@ -3,7 +3,6 @@ package io.lograft.broker.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
@@ -26,12 +25,12 @@ class DocumentedMetricsTest {
     }
 
     @Test
-    void thePageHasEachMetricAndNoOther() throws Exception {
-        Set<String> names = new TreeSet<>();
-        for (Field field : MetricNames.class.getFields()) {
-            names.add((String) field.get(null));
+    void thePageHasEachMetricAndNoOther() throws IOException {
+        Path page = ROOT.resolve("docs/reference/metrics.md");
+        if (Boolean.getBoolean("lograft.rewrite")) {
+            Files.writeString(page, MetricReference.page());
         }
-        assertThat(found(METRIC, "docs/reference/metrics.md")).isEqualTo(names);
+        assertThat(page).as("rewrite it with -Dlograft.rewrite=true").hasContent(MetricReference.page());
     }
 
     @Test

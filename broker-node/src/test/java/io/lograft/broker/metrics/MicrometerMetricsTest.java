@@ -23,10 +23,12 @@ class MicrometerMetricsTest {
     @Test
     void valuesOfOneNameAreToldApart() {
         try (MicrometerMetrics metrics = new MicrometerMetrics()) {
-            metrics.gauge("lograft_free", "Free", new BrokerMetrics.Label("directory", "/a"), () -> 1);
-            metrics.gauge("lograft_free", "Free", new BrokerMetrics.Label("directory", "/b \"x\""), () -> 2);
+            metrics.register(Metric.DIRECTORY_FREE_BYTES, "/a", () -> 1);
+            metrics.register(Metric.DIRECTORY_FREE_BYTES, "/b \"x\"", () -> 2);
             assertThat(metrics.scrape().lines())
-                    .contains("lograft_free{directory=\"/a\"} 1.0", "lograft_free{directory=\"/b \\\"x\\\"\"} 2.0");
+                    .contains(
+                            "lograft_log_directory_free_bytes{directory=\"/a\"} 1.0",
+                            "lograft_log_directory_free_bytes{directory=\"/b \\\"x\\\"\"} 2.0");
         }
     }
 }

@@ -8,7 +8,7 @@ import io.lograft.broker.log.compact.KeyHasher;
 import io.lograft.broker.log.compact.Throttle;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.metrics.MetricNames;
+import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.model.PartitionId;
@@ -309,25 +309,16 @@ public final class Compactor implements AutoCloseable {
 
         /** Registers them. */
         public Figures(BrokerMetrics metrics) {
-            metrics.gauge(
-                    MetricNames.COMPACTION_DIRTY_RATIO,
-                    "Highest dirty ratio of a compacted partition",
-                    () -> dirtyRatioMax);
-            metrics.gauge(
-                    MetricNames.COMPACTION_LAG,
-                    "Age of the oldest record in a closed segment that waits for its compaction",
-                    () -> lagMsMax / MS_PER_SECOND);
-            metrics.gauge(MetricNames.COMPACTION_SET_ASIDE, "Partitions whose last compaction failed", () -> setAside);
-            metrics.gauge(
-                    MetricNames.COMPACTION_LAST_RUN,
-                    "How long the last compaction took",
-                    () -> lastRunMs.get() / MS_PER_SECOND);
-            metrics.counter(MetricNames.COMPACTION_RUNS, "Compactions that completed", runs::get);
-            metrics.counter(MetricNames.COMPACTION_FAILURES, "Compactions that failed", failures::get);
-            metrics.counter(MetricNames.COMPACTION_BYTES_READ, "Bytes that compactions read", bytesRead::get);
-            metrics.counter(MetricNames.COMPACTION_BYTES_WRITTEN, "Bytes that compactions wrote", bytesWritten::get);
-            metrics.counter(MetricNames.COMPACTION_RECORDS_READ, "Records that compactions read", recordsRead::get);
-            metrics.counter(MetricNames.COMPACTION_RECORDS_KEPT, "Records that compactions kept", recordsKept::get);
+            metrics.register(Metric.COMPACTION_DIRTY_RATIO, () -> dirtyRatioMax);
+            metrics.register(Metric.COMPACTION_LAG, () -> lagMsMax / MS_PER_SECOND);
+            metrics.register(Metric.COMPACTION_SET_ASIDE, () -> setAside);
+            metrics.register(Metric.COMPACTION_LAST_RUN, () -> lastRunMs.get() / MS_PER_SECOND);
+            metrics.register(Metric.COMPACTION_RUNS, runs::get);
+            metrics.register(Metric.COMPACTION_FAILURES, failures::get);
+            metrics.register(Metric.COMPACTION_BYTES_READ, bytesRead::get);
+            metrics.register(Metric.COMPACTION_BYTES_WRITTEN, bytesWritten::get);
+            metrics.register(Metric.COMPACTION_RECORDS_READ, recordsRead::get);
+            metrics.register(Metric.COMPACTION_RECORDS_KEPT, recordsKept::get);
         }
 
         void looked(double greatestDirtyRatio, long greatestLagMs, int partitionsSetAside) {

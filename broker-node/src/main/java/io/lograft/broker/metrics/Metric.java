@@ -1,0 +1,302 @@
+package io.lograft.broker.metrics;
+
+import java.util.List;
+
+/**
+ * The metrics of a broker, each defined once. The help text of a scrape and {@code docs/reference/metrics.md} follow from
+ * this table. The unit is the last word of a name.
+ */
+public enum Metric {
+    OFFLINE(Section.CLUSTER, Type.GAUGE, "lograft_offline_partitions", "Partitions without a leader."),
+    BELOW_MINIMUM(
+            Section.CLUSTER,
+            Type.GAUGE,
+            "lograft_below_minimum_partitions",
+            "Partitions that refuse writes with acks=all, because too few replicas are in sync."),
+    UNDER_REPLICATED(
+            Section.CLUSTER,
+            Type.GAUGE,
+            "lograft_under_replicated_partitions",
+            "Partitions whose ISR lacks a replica."),
+    UNCLEAN(
+            Section.CLUSTER,
+            Type.GAUGE,
+            "lograft_unclean_partitions",
+            "Partitions whose current leader was elected uncleanly."),
+    BROKERS_NOT_LIVE(
+            Section.CLUSTER,
+            Type.GAUGE,
+            "lograft_brokers_not_live",
+            "Brokers that are down. A broker that shut down cleanly and holds no replicas is not counted."),
+    MISSING_VOTERS(
+            Section.CLUSTER,
+            Type.GAUGE,
+            "lograft_missing_voters",
+            "Voters that the metadata quorum lacks, compared with metadata.voters."),
+    UNREACHABLE_LEADERS(
+            Section.CLUSTER,
+            Type.GAUGE,
+            "lograft_unreachable_leaders",
+            "Brokers that lead partitions and have no Kafka address of their own, in a cluster that serves Kafka "
+                    + "clients."),
+    OLDEST_PROBLEM(
+            Section.CLUSTER,
+            Type.GAUGE,
+            "lograft_oldest_problem_seconds",
+            "The age of the oldest current problem, or 0. A problem is a missing controller or voter, a broker "
+                    + "that is down or unreachable, a full or offline log directory, or a partition in trouble. The value "
+                    + "never exceeds the broker's uptime."),
+    METADATA_VERSION(Section.CLUSTER, Type.GAUGE, "lograft_metadata_version", "The cluster's metadata version."),
+    METADATA_INDEX(
+            Section.CLUSTER,
+            Type.GAUGE,
+            "lograft_metadata_index",
+            "The last metadata change that this broker has. A broker that is far behind the others is cut off "
+                    + "from the controller."),
+    VERSION(Section.BROKER, Type.GAUGE, "lograft_version", "Always 1. The label has the broker's version.", "version"),
+    IS_CONTROLLER(Section.BROKER, Type.GAUGE, "lograft_is_controller", "1 while this broker is the controller."),
+    IS_FENCED(Section.BROKER, Type.GAUGE, "lograft_is_fenced", "1 while this broker is fenced."),
+    LEADERS(Section.BROKER, Type.GAUGE, "lograft_leader_partitions", "Partitions that this broker leads."),
+    REPLICAS(Section.BROKER, Type.GAUGE, "lograft_replica_partitions", "Replicas that this broker holds."),
+    UNCLEAN_ELECTIONS(
+            Section.BROKER,
+            Type.COUNTER,
+            "lograft_unclean_leader_elections",
+            "How often this broker became a leader by an unclean election."),
+    STALLED_VOTERS(Section.BROKER, Type.GAUGE, "lograft_stalled_voters", "Voters whose metadata log does not advance."),
+    IS_WITHOUT_ITS_VOTE(
+            Section.BROKER,
+            Type.GAUGE,
+            "lograft_is_without_its_vote",
+            "1 while this broker does not vote, and /healthz has a note that says why."),
+    SILENT_VOTERS(
+            Section.BROKER,
+            Type.GAUGE,
+            "lograft_silent_voters",
+            "At the controller: voters that it does not hear although their brokers are live. A hanging disk can "
+                    + "cause that."),
+    IS_CLOCK_SOUND(
+            Section.BROKER,
+            Type.GAUGE,
+            "lograft_is_clock_sound",
+            "0 while this broker cannot trust its clock. It deletes no records by age then."),
+    PRODUCED_RECORDS(
+            Section.RECORDS, Type.COUNTER, "lograft_produced_records", "Records that were appended for clients."),
+    PRODUCED_BYTES(Section.RECORDS, Type.COUNTER, "lograft_produced_bytes", "Bytes that were appended for clients."),
+    PRODUCE_REFUSED(
+            Section.RECORDS,
+            Type.COUNTER,
+            "lograft_produce_refused_batches",
+            "Batches from clients that were refused."),
+    REFUSED_BY_REASON(
+            Section.RECORDS,
+            Type.COUNTER,
+            "lograft_refused_batches",
+            "Batches from clients that were refused, by error code.",
+            "reason"),
+    FETCHED_BYTES(Section.RECORDS, Type.COUNTER, "lograft_fetched_bytes", "Bytes that were sent to consumers."),
+    REPLICATED_BYTES(
+            Section.RECORDS,
+            Type.COUNTER,
+            "lograft_replicated_bytes",
+            "Bytes that this broker appended as a follower."),
+    COMMIT_TIME(
+            Section.RECORDS,
+            Type.SUMMARY,
+            "lograft_commit_seconds",
+            "The time from a batch's arrival to its acknowledgement, with acks=all."),
+    APPEND_TIME(Section.RECORDS, Type.SUMMARY, "lograft_append_seconds", "The time of one append to the page cache."),
+    FLUSH_TIME(
+            Section.RECORDS, Type.SUMMARY, "lograft_flush_seconds", "The time of one round of fsyncs of a partition."),
+    TOPIC_RECORDS(
+            Section.TOPICS,
+            Type.COUNTER,
+            "lograft_topic_produced_records",
+            "Records that clients wrote at this broker.",
+            "topic"),
+    TOPIC_PRODUCED(
+            Section.TOPICS,
+            Type.COUNTER,
+            "lograft_topic_produced_bytes",
+            "Bytes that clients wrote at this broker.",
+            "topic"),
+    TOPIC_FETCHED(
+            Section.TOPICS,
+            Type.COUNTER,
+            "lograft_topic_fetched_bytes",
+            "Bytes that clients read at this broker.",
+            "topic"),
+    TOPIC_BYTES(
+            Section.TOPICS,
+            Type.GAUGE,
+            "lograft_topic_size_bytes",
+            "Bytes in this broker's replicas of the topic.",
+            "topic"),
+    GROUP_LAG_RECORDS(
+            Section.GROUPS,
+            Type.GAUGE,
+            "lograft_group_lag_records",
+            "Records after the committed offsets. Deleted records do not count.",
+            "group",
+            "topic"),
+    GROUP_LAG_TIME(
+            Section.GROUPS,
+            Type.GAUGE,
+            "lograft_group_lag_seconds",
+            "The age of the oldest record after the committed offsets, by its timestamp.",
+            "group",
+            "topic"),
+    GROUP_MEMBERS(Section.GROUPS, Type.GAUGE, "lograft_group_members", "The number of members.", "group"),
+    DIRECTORY_FREE_BYTES(
+            Section.DISKS,
+            Type.GAUGE,
+            "lograft_log_directory_free_bytes",
+            "The free bytes of a log directory's disk.",
+            "directory"),
+    DIRECTORY_DISK_BYTES(
+            Section.DISKS,
+            Type.GAUGE,
+            "lograft_log_directory_disk_bytes",
+            "The total bytes of a log directory's disk.",
+            "directory"),
+    OFFLINE_DIRECTORIES(
+            Section.DISKS, Type.GAUGE, "lograft_offline_log_directories", "Log directories that cannot be used."),
+    FULL_DIRECTORIES(
+            Section.DISKS,
+            Type.GAUGE,
+            "lograft_full_log_directories",
+            "Log directories that refuse records until there is room."),
+    LOG_BYTES(Section.DISKS, Type.GAUGE, "lograft_log_size_bytes", "Bytes in all logs of this broker."),
+    DELETED_SEGMENTS(
+            Section.DISKS,
+            Type.COUNTER,
+            "lograft_log_deleted_segments",
+            "Segments that were removed, by retention or on request."),
+    DELETED_BYTES(
+            Section.DISKS,
+            Type.COUNTER,
+            "lograft_log_deleted_bytes",
+            "Bytes that were removed, by retention or on request."),
+    COMPACTION_DIRTY_RATIO(
+            Section.COMPACTION,
+            Type.GAUGE,
+            "lograft_compaction_dirty_ratio",
+            "The greatest share of a partition that waits for compaction."),
+    COMPACTION_LAG(
+            Section.COMPACTION,
+            Type.GAUGE,
+            "lograft_compaction_lag_seconds",
+            "The age of the oldest record that waits for compaction."),
+    COMPACTION_SET_ASIDE(
+            Section.COMPACTION,
+            Type.GAUGE,
+            "lograft_compaction_set_aside_partitions",
+            "Partitions whose last compaction failed."),
+    COMPACTION_LAST_RUN(
+            Section.COMPACTION,
+            Type.GAUGE,
+            "lograft_compaction_last_run_seconds",
+            "How long the last compaction took."),
+    COMPACTION_RUNS(Section.COMPACTION, Type.COUNTER, "lograft_compaction_runs", "Compactions that finished."),
+    COMPACTION_FAILURES(Section.COMPACTION, Type.COUNTER, "lograft_compaction_failures", "Compactions that failed."),
+    COMPACTION_BYTES_READ(
+            Section.COMPACTION, Type.COUNTER, "lograft_compaction_read_bytes", "Bytes that compactions read."),
+    COMPACTION_BYTES_WRITTEN(
+            Section.COMPACTION, Type.COUNTER, "lograft_compaction_written_bytes", "Bytes that compactions wrote."),
+    COMPACTION_RECORDS_READ(
+            Section.COMPACTION, Type.COUNTER, "lograft_compaction_read_records", "Records that compactions read."),
+    COMPACTION_RECORDS_KEPT(
+            Section.COMPACTION, Type.COUNTER, "lograft_compaction_kept_records", "Records that compactions kept."),
+    CERTIFICATE_LIFE(
+            Section.SECURITY,
+            Type.GAUGE,
+            "lograft_certificate_expiry_seconds",
+            "The time until the broker's certificate or its CA expires. It is infinite if there is no "
+                    + "certificate."),
+    RELOAD_FAILURES(
+            Section.SECURITY,
+            Type.COUNTER,
+            "lograft_certificate_reload_failures",
+            "How often new certificate files could not be used."),
+    FAILED_LOGINS(Section.SECURITY, Type.COUNTER, "lograft_failed_logins", "Logins that were refused."),
+    DENIALS(Section.SECURITY, Type.COUNTER, "lograft_denials", "Operations that were denied for lack of a permission."),
+    THROTTLED_TIME(
+            Section.SECURITY,
+            Type.COUNTER,
+            "lograft_throttled_seconds",
+            "The time for which clients were held back, or told to wait, because of their quotas."),
+    CONNECTIONS(
+            Section.LIMITS,
+            Type.GAUGE,
+            "lograft_connections",
+            "Open connections. The kinds are client, broker, http, and new for one that has not signed in yet.",
+            "kind"),
+    CONNECTIONS_LIMIT(
+            Section.LIMITS,
+            Type.GAUGE,
+            "lograft_connections_limit",
+            "How many connections of clients this broker accepts."),
+    LIMIT_REFUSALS(
+            Section.LIMITS,
+            Type.COUNTER,
+            "lograft_limit_refusals",
+            "Connections and calls that a limit refused or ended.",
+            "limit");
+
+    /** The part of the reference that lists a metric. */
+    enum Section {
+        CLUSTER,
+        BROKER,
+        RECORDS,
+        TOPICS,
+        GROUPS,
+        DISKS,
+        COMPACTION,
+        SECURITY,
+        LIMITS
+    }
+
+    /** The types of Prometheus. */
+    enum Type {
+        GAUGE,
+        COUNTER,
+        SUMMARY
+    }
+
+    private final Section section;
+    private final Type type;
+    private final String baseName;
+    private final String description;
+
+    @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
+    private final List<String> labels;
+
+    Metric(Section section, Type type, String baseName, String description, String... labels) {
+        this.section = section;
+        this.type = type;
+        this.baseName = baseName;
+        this.description = description;
+        this.labels = List.of(labels);
+    }
+
+    Section section() {
+        return section;
+    }
+
+    Type type() {
+        return type;
+    }
+
+    /** The name without the suffix that a counter gets. */
+    String baseName() {
+        return baseName;
+    }
+
+    String description() {
+        return description;
+    }
+
+    List<String> labels() {
+        return labels;
+    }
+}

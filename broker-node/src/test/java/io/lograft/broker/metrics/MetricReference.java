@@ -1,0 +1,67 @@
+package io.lograft.broker.metrics;
+
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Writes the reference of metrics from {@link Metric}. */
+final class MetricReference {
+    private static final String INTRODUCTION = """
+            # Metrics
+
+            <!-- DocumentedMetricsTest writes this page from Metric.java. Do not edit it. -->
+
+            Every broker serves these metrics at `GET /metrics` on its HTTP port (7402), in Prometheus's text format.
+            [Monitoring and alerts](../operations/monitoring.md) covers the alert rules and the dashboard.
+
+            - The names of counters get the suffix `_total`.
+            - Summaries have the quantiles 0.5, 0.99 and 0.999.
+            - The metrics of the JVM, the process and the gRPC server have Micrometer's names, and are not listed here.
+            """;
+
+    private MetricReference() {}
+
+    static String page() {
+        StringBuilder page = new StringBuilder(INTRODUCTION);
+        for (Metric.Section section : Metric.Section.values()) {
+            page.append("\n## ")
+                    .append(opening(section))
+                    .append("\n\n| metric | type | labels | meaning |\n|---|---|---|---|\n");
+            Stream.of(Metric.values())
+                    .filter(metric -> metric.section() == section)
+                    .map(MetricReference::row)
+                    .forEach(page::append);
+        }
+        return page.toString();
+    }
+
+    private static String opening(Metric.Section section) {
+        return switch (section) {
+            case CLUSTER ->
+                "Cluster\n\nEvery broker reports these cluster-wide values. Aggregate them with `max()`, not `sum()`.";
+            case BROKER -> "Broker";
+            case RECORDS -> "Records";
+            case TOPICS ->
+                "Topics\n\nYou get these only from `/metrics?detail=topic`. Aggregate them over brokers with `sum()`.";
+            case GROUPS -> """
+                    Groups
+
+                    A group's metrics come from its coordinator, which asks the partitions' leaders at each scrape. A partition adds
+                    nothing to the lag if the group has no offset in it, or if its leader does not answer within two seconds. A broker
+                    that cannot reach a controller reports no groups.""";
+            case DISKS -> "Disks";
+            case COMPACTION -> "Compaction";
+            case SECURITY -> "Security";
+            case LIMITS -> "Connections and limits\n\n[Limits](../operations/limits.md) explains each limit.";
+        };
+    }
+
+    private static String row(Metric metric) {
+        return "| `%s` | %s | %s | %s |\n"
+                .formatted(
+                        metric.baseName(),
+                        metric.type().name().toLowerCase(Locale.ROOT),
+                        metric.labels().stream().map(label -> "`" + label + "`").collect(Collectors.joining(", ")),
+                        metric.description());
+    }
+}
