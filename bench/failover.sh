@@ -22,6 +22,8 @@ data=$dir/failover-data
 name=lgf$$   # of our network namespaces
 net=10.99.77 # of the hosts in them; never routed outside
 broker_pids=()
+# Each trial waits until the broker of the one before has its leaderships back.
+export LOGRAFT_LEADER_REBALANCE_DELAY_MS=0
 
 lograft() { "$home/bin/lograft" "$@"; }
 

@@ -9,10 +9,12 @@ import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three files for Kafka's dynamic quorum. The first node is a controller only, and loses its disk. */
+@Tag("kafka")
 class KafkaFilesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int NODES = 3;

@@ -6,10 +6,12 @@ import io.lograft.testing.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compose allows host names such as {@code kafka_1}, which URIs and TLS do not. */
+@Tag("clients")
 class UnderscoreHostsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 

@@ -24,12 +24,14 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A group of Kafka's Java consumers changes to the consumer protocol and back, one member at a time. */
+@Tag("groups")
 class GroupMigrationTest {
     private static final int PARTITIONS = 6;
     private static final Duration LONG = Duration.ofMinutes(2);

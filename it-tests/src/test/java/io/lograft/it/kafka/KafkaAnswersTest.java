@@ -28,12 +28,15 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What Kafka's Java clients make of the answers of one broker, which all tests share. */
+@Tag("kafka")
+@Tag("quick")
 class KafkaAnswersTest {
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration LONG = Duration.ofSeconds(60);
