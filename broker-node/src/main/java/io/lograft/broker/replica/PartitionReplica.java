@@ -300,7 +300,7 @@ public final class PartitionReplica {
         if (configuration == null) {
             return "the metadata of the partition is not known yet";
         }
-        return "leader is " + leaderId().map(BrokerId::toString).orElse("nobody") + " with epoch "
+        return "leader is " + leaderId().map(BrokerId::toString).orElse("none") + " with epoch "
                 + configuration.leaderEpoch() + ", asked of broker " + configuration.self() + " for epoch "
                 + askedEpoch;
     }
