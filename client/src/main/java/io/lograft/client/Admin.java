@@ -107,7 +107,7 @@ public final class Admin {
     /**
      * Changes settings of a topic, which its replicas take up without a restart; returns the topic. Throws {@link
      * LograftException} with INVALID_CONFIG, and nothing has changed then, for an unknown setting, a value that is not
-     * allowed, or one to be taken away that each topic has of its own (min.insync.replicas, flush.mode).
+     * allowed. If min.insync.replicas or flush.mode is removed, the topic gets the broker's present value.
      *
      * @param set new values by key
      * @param remove keys whose settings are taken away, so that the brokers' defaults hold again
