@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Checks a client's batch by the rules of its topic, in two steps: {@link #checkFrame} is as quick as a checksum,
@@ -82,17 +83,18 @@ public final class ProduceCheck {
         String untimely = "the record's timestamp is not between " + earliestMs + " and " + latestMs
                 + "; the broker's clock says " + wallMs;
         List<RecordFault> faults = new ArrayList<>();
-        RecordCursor records = batch.records(PLAIN_BYTES_MAX);
-        for (int i = 0; faults.size() < RecordFault.NAMED_MAX && records.advance(); i++) {
-            long timestampMs = records.record().timestampMs();
+        AtomicInteger count = new AtomicInteger();
+        Optional<BatchFault> damage = batch.outline((offset, timestampMs, hasKey) -> {
+            int index = count.getAndIncrement();
             if (timestampMs != NO_TIMESTAMP && (timestampMs < earliestMs || timestampMs > latestMs)) {
-                faults.add(new RecordFault(i, untimely));
-            } else if (rules.areKeysNeeded() && !records.record().hasKey()) {
-                faults.add(new RecordFault(i, "the record has no key, and the topic is compacted"));
+                faults.add(new RecordFault(index, untimely));
+            } else if (rules.areKeysNeeded() && !hasKey) {
+                faults.add(new RecordFault(index, "the record has no key, and the topic is compacted"));
             }
-        }
+            return faults.size() < RecordFault.NAMED_MAX;
+        });
         // In a malformed batch no record can be blamed alone.
-        return records.fault().isPresent() ? List.of() : faults;
+        return damage.isPresent() ? List.of() : faults;
     }
 
     private BatchVerdict recode(RecordBatch batch) {

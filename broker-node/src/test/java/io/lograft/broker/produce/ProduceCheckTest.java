@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.record.BatchBuilder;
@@ -15,6 +16,7 @@ import io.lograft.record.Compression;
 import io.lograft.record.RecordBatch;
 import io.lograft.record.RecordCursor;
 import io.lograft.record.RecordFault;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,6 +76,25 @@ class ProduceCheckTest {
         });
         assertThat(check.finish(RecordBatch.at(batch(codec, NOW), 0), NOW).fault())
                 .isEmpty();
+    }
+
+    @Test
+    void recordsAreBlamedWithoutDecompressingTheBatchAsAWhole() {
+        byte[] value = new byte[1 << 20];
+        BatchBuilder builder = new BatchBuilder(Integer.MAX_VALUE);
+        for (int i = 0; i < 8; i++) {
+            builder.append(i == 7 ? NOW + 86_400_000 : NOW, null, value);
+        }
+        RecordBatch batch = RecordBatch.at(ByteBuffer.wrap(builder.build(BatchOptions.plain(Compression.GZIP))), 0);
+        ProduceCheck check = new ProduceCheck(BROKER);
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+        long before = threads.getCurrentThreadAllocatedBytes();
+        List<RecordFault> faults = check.faultyRecords(batch, NOW);
+        long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+
+        assertThat(faults).extracting(RecordFault::index).containsExactly(7);
+        assertThat(allocated).isLessThan(4 << 20);
     }
 
     private static List<String> values(ByteBuffer batch) {
