@@ -79,7 +79,7 @@ final class ConfigHandlers {
                     .thenApply(reply -> new AlterConfigsResponseData.AlterConfigsResourceResponse()
                             .setResourceType(resource.resourceType())
                             .setResourceName(resource.resourceName())
-                            .setErrorCode(KafkaErrors.code(ApiKeys.INCREMENTAL_ALTER_CONFIGS, reply.error()))
+                            .setErrorCode(KafkaErrors.code(ApiKeys.ALTER_CONFIGS, reply.error()))
                             .setErrorMessage(reply.isOk() ? null : reply.message())));
         }
         batch.send();
@@ -126,7 +126,7 @@ final class ConfigHandlers {
         return new IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse()
                 .setResourceType(resource.resourceType())
                 .setResourceName(resource.resourceName())
-                .setErrorCode(KafkaErrors.code(ApiKeys.ALTER_CONFIGS, reply.error()))
+                .setErrorCode(KafkaErrors.code(ApiKeys.INCREMENTAL_ALTER_CONFIGS, reply.error()))
                 .setErrorMessage(reply.isOk() ? null : reply.message());
     }
 

@@ -106,7 +106,7 @@ public final class PartitionChanges {
                     + " are allowed");
         }
         if (numbers.stream().anyMatch(number -> number < 0)) {
-            return Optional.of("a partition is not negative");
+            return Optional.of("a partition must not be negative");
         }
         return new HashSet<>(numbers).size() < numbers.size()
                 ? Optional.of("a partition is named twice")

@@ -308,7 +308,7 @@ final class CoordinatorShard {
     private void refuseWaiting(ErrorCode code, String message) {
         GroupReply refused = new GroupReply.Refused(
                 ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                partition.name() + " , which stores the group, cannot be written now: " + code + ": " + message);
+                partition.name() + ", which stores the group, cannot be written now: " + code + ": " + message);
         List<Waiting> late = List.copyOf(waiting);
         waiting.clear();
         late.forEach(next -> requests.remove(next.requestId()).accept(refused));

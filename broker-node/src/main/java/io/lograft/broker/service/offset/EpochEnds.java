@@ -18,8 +18,7 @@ final class EpochEnds {
             int leaderEpoch, PartitionRuntime partition, FetchVerdict.Committed committed) {
         if (leaderEpoch < 0 || leaderEpoch > committed.leaderEpoch()) {
             // The barrier has shown that this leader is the newest, so the epoch is one of a deleted topic or of
-            // another
-            // cluster. Clients reset their position after this answer, and would ask for ever after an error.
+            // another cluster. Clients reset their position after this answer, and would ask for ever after an error.
             return CompletableFuture.completedFuture(Found.nothing(committed.leaderEpoch()));
         }
         CompletableFuture<OffsetFinding> told = new CompletableFuture<>();
