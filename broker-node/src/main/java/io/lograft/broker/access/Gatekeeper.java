@@ -108,7 +108,12 @@ public final class Gatekeeper {
 
     /** Present until the first metadata have come; clients try again then, which they would not after a denial. */
     public Optional<Refusal> lackOfMetadata() {
-        return image.get().index() == 0 ? Optional.of(NO_METADATA) : Optional.empty();
+        return lackOfMetadata(image.get());
+    }
+
+    /** The same for this image. */
+    public static Optional<Refusal> lackOfMetadata(ClusterImage image) {
+        return image.index() == 0 ? Optional.of(NO_METADATA) : Optional.empty();
     }
 
     /**

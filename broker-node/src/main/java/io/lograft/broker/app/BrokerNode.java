@@ -162,7 +162,7 @@ public final class BrokerNode implements AutoCloseable {
         NodeServices.Threads threads = new NodeServices.Threads(
                 metadataLoop, fetchLoops, systemThreads.loops("codec", LOOPS, member.clocks()));
         sharedServices = SharedServices.of(serviceParts, threads);
-        insight = new NodeInsight(serviceParts, sharedServices, metrics, fatal);
+        insight = new NodeInsight(serviceParts, sharedServices, security, metrics, fatal);
         console = new ConsoleHandler(
                 new ConsoleAccess(
                         config.operations().hasConsole(),

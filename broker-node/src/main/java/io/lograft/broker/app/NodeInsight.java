@@ -43,7 +43,12 @@ final class NodeInsight implements AutoCloseable {
     private final Workers worker;
     private final OperationsServiceApi service;
 
-    NodeInsight(NodeServices.Parts parts, SharedServices shared, MicrometerMetrics metrics, Consumer<Throwable> fatal) {
+    NodeInsight(
+            NodeServices.Parts parts,
+            SharedServices shared,
+            NodeSecurity security,
+            MicrometerMetrics metrics,
+            Consumer<Throwable> fatal) {
         this.parts = parts;
         this.state = shared.state();
         this.metrics = metrics;
@@ -56,6 +61,7 @@ final class NodeInsight implements AutoCloseable {
         service = new OperationsServiceApi(
                 new OperationsServiceApi.Knowledge(shared.state(), journal, settings, parts.registry()),
                 parts.session()::submit,
+                security::upgradeObstacle,
                 peers,
                 worker);
         metrics.register(Metric.OLDEST_PROBLEM, () -> journal.oldestProblemMs(clock.wallMs()) / 1_000.0);

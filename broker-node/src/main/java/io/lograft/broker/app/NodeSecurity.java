@@ -89,7 +89,7 @@ final class NodeSecurity implements AutoCloseable {
                 .map(named -> Optional.of(named.resolve("broker-" + config.brokerId()))
                         .filter(Files::isDirectory)
                         .orElse(named));
-        certificates = directory.isPresent() ? Optional.of(read(directory.get(), config)) : Optional.empty();
+        certificates = directory.isPresent() ? Optional.of(read(directory.get(), config, image)) : Optional.empty();
         auditOutput = directory.isPresent() ? Optional.of(new AuditOutput(security.auditFile())) : Optional.empty();
         gatekeeper = new Gatekeeper(
                 mode,
@@ -122,12 +122,14 @@ final class NodeSecurity implements AutoCloseable {
         survey = new ProtectionSurvey(config, image, transport);
     }
 
-    private static BrokerCertificates read(Path directory, BrokerConfig config) throws ConfigException {
+    private static BrokerCertificates read(Path directory, BrokerConfig config, Supplier<ClusterImage> image)
+            throws ConfigException {
         try {
             BrokerCertificates read = new BrokerCertificates(
                     new TlsFiles(directory, BrokerCertificates.demandOf(config.brokerId())),
                     new PublicFiles(directory),
                     config.security().subjectNames(),
+                    image,
                     Clock.SYSTEM);
             read.adviceOnNames()
                     .ifPresent(advice ->
@@ -189,6 +191,15 @@ final class NodeSecurity implements AutoCloseable {
 
     BindableService service(CommandSubmitter controller) {
         return new SecurityServiceApi(gatekeeper, new AccessChanges(controller), survey::askAll);
+    }
+
+    /** Why the metadata version must not be raised yet, by the first broker that knows a reason. */
+    CompletableFuture<Optional<String>> upgradeObstacle() {
+        return survey.askAll()
+                .thenApply(brokers -> brokers.stream()
+                        .filter(broker -> !broker.getUpgradeObstacle().isEmpty())
+                        .map(broker -> "at broker " + broker.getBrokerId() + ", " + broker.getUpgradeObstacle())
+                        .findFirst());
     }
 
     KafkaService.Security forKafka(CommandSubmitter controller) {
@@ -254,6 +265,9 @@ final class NodeSecurity implements AutoCloseable {
                 .setCertificateExpiresMs(
                         certificates.map(own -> own.expiry().toEpochMilli()).orElse(0L))
                 .setNote(note())
+                .setUpgradeObstacle(certificates
+                        .flatMap(BrokerCertificates::upgradeObstacle)
+                        .orElse(""))
                 .addAllAnonymousHosts(gatekeeper.anonymousHosts())
                 .build();
     }

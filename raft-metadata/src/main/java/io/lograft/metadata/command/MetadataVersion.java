@@ -21,7 +21,8 @@ import java.util.Set;
  *   <tr><td>5</td><td>negative offsets, their retention times and groups with members of both protocols in the groups' log, a group's heartbeat interval, {@link MetadataCommand.ChangeTopics},
  *       Kafka's further topic settings, an empty cleanup policy, topic defaults of one running broker,
  *       the roles, listener names and {@code delete.topic.enable} that brokers announce,
- *       named producers' sequences by user, ACLs that reserve producers' names by prefix, and
+ *       named producers' sequences by user, ACLs that reserve producers' names by prefix,
+ *       whole subjects as the names of users of an operator's own CA, and
  *       what else refers to {@link #KAFKA_PARITY}</td></tr>
  * </table>
  */

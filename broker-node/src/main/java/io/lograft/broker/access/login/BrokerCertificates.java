@@ -1,13 +1,17 @@
 package io.lograft.broker.access.login;
 
 import io.lograft.access.Names;
+import io.lograft.broker.access.Gatekeeper;
 import io.lograft.broker.access.Identity;
+import io.lograft.broker.access.Refusal;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.client.tls.Authorities;
 import io.lograft.client.tls.Certificates;
 import io.lograft.client.tls.PublicFiles;
 import io.lograft.client.tls.TlsFiles;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Amount;
 import io.lograft.model.BrokerId;
 import java.io.IOException;
@@ -19,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -30,20 +35,29 @@ import org.slf4j.LoggerFactory;
 public final class BrokerCertificates {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerCertificates.class);
     private static final Duration SOON = Duration.ofDays(30);
+    private static final String CHOOSE_NAMES = "Set ssl.principal.mapping.rules on every broker: a rule such as"
+            + " RULE:^CN=([^,]+),OU=Lograft,O=Shop$/$1/,DEFAULT keeps common names, and DEFAULT alone chooses whole subjects";
 
     private final TlsFiles files;
     private final PublicFiles publicFiles;
     private final SubjectNames subjectNames;
+    private final Supplier<ClusterImage> image;
     private final Clock clock;
     private final LongAdder reloadFailures = new LongAdder();
     private volatile String reloadTrouble = "";
     private String lastTrouble = "";
     private String loggedNote = "";
 
-    public BrokerCertificates(TlsFiles files, PublicFiles publicFiles, SubjectNames subjectNames, Clock clock) {
+    public BrokerCertificates(
+            TlsFiles files,
+            PublicFiles publicFiles,
+            SubjectNames subjectNames,
+            Supplier<ClusterImage> image,
+            Clock clock) {
         this.files = files;
         this.publicFiles = publicFiles;
         this.subjectNames = subjectNames;
+        this.image = image;
         this.clock = clock;
     }
 
@@ -71,15 +85,39 @@ public final class BrokerCertificates {
 
     /** What an operator must know if {@code ca.crt} has an authority of their own and no rules name its users. */
     public Optional<String> adviceOnNames() {
+        return authorityWithoutRules()
+                .map(authority -> "users with a certificate of " + authority
+                        + " are named by their common name at metadata version " + MetadataVersion.ACCESS
+                        + " (Lograft 0.2.0), and otherwise by their whole subject, such as User:CN=admin,O=Shop. "
+                        + CHOOSE_NAMES);
+    }
+
+    /** Why the metadata version must not be raised yet: this broker would then know its users by other names. */
+    public Optional<String> upgradeObstacle() {
+        return authorityWithoutRules()
+                .filter(any -> keepsCommonNames())
+                .map(authority -> "users with a certificate of " + authority
+                        + " would be named by their whole subject instead of their common name, and lose their rights. "
+                        + CHOOSE_NAMES);
+    }
+
+    private Optional<String> authorityWithoutRules() {
         return content().authorities().certificates().stream()
-                .filter(authority ->
-                        subjectNames.equals(SubjectNames.WHOLE_SUBJECT) && !Certificates.isLograftAuthority(authority))
-                .findFirst()
-                .map(authority -> "users with a certificate of "
-                        + authority.getSubjectX500Principal().getName()
-                        + " are named by their whole subject, such as User:CN=admin,O=Shop; up to version 0.2.0 only the"
-                        + " common name counted. Name them so in super.users and in ACLs, or set"
-                        + " ssl.principal.mapping.rules, such as RULE:^CN=([^,]+),OU=Lograft,O=Shop$/$1/,DEFAULT");
+                .filter(authority -> !hasRules() && !Certificates.isLograftAuthority(authority))
+                .map(authority -> authority.getSubjectX500Principal().getName())
+                .findFirst();
+    }
+
+    private boolean hasRules() {
+        return !subjectNames.equals(SubjectNames.WHOLE_SUBJECT);
+    }
+
+    /**
+     * Lograft 0.2.0 knows all users of {@code ca.crt} by their common name. Earlier metadata versions do not count,
+     * because every new cluster begins with the first one.
+     */
+    private boolean keepsCommonNames() {
+        return !hasRules() && image.get().metadataVersion() == MetadataVersion.ACCESS;
     }
 
     /** Empty where the other side has shown no certificate. */
@@ -95,7 +133,8 @@ public final class BrokerCertificates {
 
     /**
      * Whose a chain is. Only the authority of {@code lograft security} signs for this cluster alone, so only its users
-     * are known by their common name. Those of other authorities are named by {@link SubjectNames}.
+     * are known by their common name. Those of other authorities are named by {@link SubjectNames}, but see {@link
+     * #keepsCommonNames}.
      *
      * @throws CertificateException with the cause, where the chain proves no identity
      */
@@ -113,12 +152,7 @@ public final class BrokerCertificates {
             return Identity.broker(broker.getAsInt(), host);
         }
         try {
-            boolean isOurs = other.isEmpty()
-                    && now.authorities()
-                            .signerOf(leaf)
-                            .filter(Certificates::isLograftAuthority)
-                            .isPresent();
-            String name = isOurs
+            String name = other.isEmpty() && (isSignedByLograft(leaf, now) || keepsCommonNames())
                     ? Certificates.commonName(leaf)
                     : subjectNames.userOf(leaf.getSubjectX500Principal().getName());
             return new Identity(Names.checkUser(name), Identity.Proof.CERTIFICATE, host);
@@ -127,13 +161,38 @@ public final class BrokerCertificates {
         }
     }
 
-    /** The same for a session, with {@link RefusedException}. */
+    /**
+     * The same for a session, with {@link RefusedException}. A connection keeps its name, so a user whose name depends
+     * on the metadata version has to try again until the first metadata have come.
+     */
     public Identity identify(SSLSession session, String host) {
+        // Asked first, as the metadata may come between the two steps.
+        Optional<Refusal> lackOfMetadata = Gatekeeper.lackOfMetadata(image.get());
         try {
-            return identify(chainOf(session), host);
+            List<X509Certificate> chain = chainOf(session);
+            Identity who = identify(chain, host);
+            lackOfMetadata
+                    .filter(any -> !who.isBroker() && isNamedByVersion(chain))
+                    .ifPresent(Refusal::raise);
+            return who;
         } catch (CertificateException refused) {
             throw RefusedException.unauthenticated(refused.getMessage());
         }
+    }
+
+    private boolean isNamedByVersion(List<X509Certificate> chain) {
+        TlsFiles.Content now = files.content();
+        return !hasRules()
+                && !chain.isEmpty()
+                && !now.authorities().namedBy(chain).isEmpty()
+                && !isSignedByLograft(chain.getFirst(), now);
+    }
+
+    private static boolean isSignedByLograft(X509Certificate leaf, TlsFiles.Content now) {
+        return now.authorities()
+                .signerOf(leaf)
+                .filter(Certificates::isLograftAuthority)
+                .isPresent();
     }
 
     /**

@@ -42,9 +42,11 @@ import io.lograft.proto.v1.UpgradeMetadataRequest;
 import io.lograft.proto.v1.UpgradeMetadataResponse;
 import io.lograft.wire.GrpcErrors;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Serves operators' requests to a running cluster. Safe for use by several threads. */
 public final class OperationsServiceApi extends OperationsServiceGrpc.OperationsServiceImplBase {
@@ -55,14 +57,21 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
     private final Knowledge known;
     private final ClusterState state;
     private final CommandSubmitter controller;
+    private final Supplier<CompletableFuture<Optional<String>>> upgradeObstacle;
     private final PeerCalls peers;
     private final Executor worker;
 
     /** {@code worker} walks over all partitions, which must not hold up a network thread. */
-    public OperationsServiceApi(Knowledge known, CommandSubmitter controller, PeerCalls peers, Executor worker) {
+    public OperationsServiceApi(
+            Knowledge known,
+            CommandSubmitter controller,
+            Supplier<CompletableFuture<Optional<String>>> upgradeObstacle,
+            PeerCalls peers,
+            Executor worker) {
         this.known = known;
         this.state = known.state();
         this.controller = controller;
+        this.upgradeObstacle = upgradeObstacle;
         this.peers = peers;
         this.worker = worker;
     }
@@ -186,8 +195,12 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                 .build();
         answerLater(
                 client,
-                controller
-                        .submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST))
+                upgradeObstacle
+                        .get()
+                        .thenCompose(obstacle -> obstacle.isPresent()
+                                ? CompletableFuture.completedFuture(
+                                        CommandReply.refused(ErrorCode.UNSAFE_CHANGE, obstacle.get()))
+                                : controller.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST)))
                         .thenApply(reply -> unlessRefused(reply, raised)));
     }
 

@@ -3,6 +3,7 @@ package io.lograft.broker.access.login;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
 import io.lograft.broker.kafka.PrincipalRules;
@@ -11,8 +12,11 @@ import io.lograft.cli.security.Issuer;
 import io.lograft.cli.security.SecurityDirectory;
 import io.lograft.client.tls.PublicFiles;
 import io.lograft.client.tls.TlsFiles;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +28,7 @@ import java.time.Duration;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.SSLSession;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.Extension;
@@ -54,6 +59,7 @@ class BrokerCertificatesTest {
                 new TlsFiles(files.broker(1), BrokerCertificates.demandOf(new BrokerId(1))),
                 new PublicFiles(files.broker(1)),
                 names,
+                clock.gatekeeper::image,
                 clock);
     }
 
@@ -68,6 +74,58 @@ class BrokerCertificatesTest {
         assertThat(userOf(signed("CN=admin,OU=Wiki,O=Shop", company))).isEqualTo("CN=admin,OU=Wiki,O=Shop");
         assertThat(certificates.adviceOnNames().orElseThrow())
                 .contains("CN=Root,O=Shop", "ssl.principal.mapping.rules");
+    }
+
+    @Test
+    void aClusterOfTheFormerVersionKeepsCommonNamesAndMustChooseBeforeItIsUpgraded() throws Exception {
+        TlsFiles.Own alice = signed("CN=alice,O=Shop", trustCompany());
+        TlsFiles.Own partner = signed("CN=Root,O=Partner", null);
+        new HolderFiles(files.broker(1), "clients-ca").hold(partner);
+        certificates = read(SubjectNames.WHOLE_SUBJECT);
+
+        clock.raiseMetadataVersion(MetadataVersion.ACCESS);
+        assertThat(userOf(alice)).isEqualTo("alice");
+        assertThat(userOf(signed("CN=admin,O=Partner", partner))).isEqualTo("CN=admin,O=Partner");
+        assertThat(certificates.upgradeObstacle().orElseThrow())
+                .contains("CN=Root,O=Shop", "ssl.principal.mapping.rules");
+
+        BrokerCertificates chosen = read(new PrincipalRules("DEFAULT"));
+        assertThat(chosen.identify(alice.chain(), "").name()).isEqualTo("CN=alice,O=Shop");
+        assertThat(chosen.upgradeObstacle()).isEmpty();
+
+        clock.raiseMetadataVersion(MetadataVersion.KAFKA_PARITY);
+        assertThat(userOf(alice)).isEqualTo("CN=alice,O=Shop");
+        assertThat(certificates.upgradeObstacle()).isEmpty();
+    }
+
+    @Test
+    void lograftsOwnAuthorityIsNoObstacleToAnUpgrade() {
+        clock.raiseMetadataVersion(MetadataVersion.ACCESS);
+        assertThat(certificates.upgradeObstacle()).isEmpty();
+    }
+
+    @Test
+    void aConnectionGetsNoNameThatTheFirstMetadataCouldChange() throws Exception {
+        SSLSession alice = sessionOf(signed("CN=alice,O=Shop", trustCompany()));
+        SSLSession admin = sessionOf(files.issuer().user("admin", Issuer.newKeys(), YEAR));
+        certificates = read(SubjectNames.WHOLE_SUBJECT);
+
+        assertThat(certificates.identify(admin, "").name()).isEqualTo("admin");
+        assertThatThrownBy(() -> certificates.identify(alice, ""))
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal().code()).isEqualTo(ErrorCode.UNAVAILABLE));
+
+        clock.raiseMetadataVersion(MetadataVersion.ACCESS);
+        assertThat(certificates.identify(alice, "").name()).isEqualTo("alice");
+    }
+
+    /** A session that knows only its peer's certificates. */
+    private static SSLSession sessionOf(TlsFiles.Own peer) {
+        return (SSLSession) Proxy.newProxyInstance(
+                BrokerCertificatesTest.class.getClassLoader(),
+                new Class<?>[] {SSLSession.class},
+                (session, method, arguments) -> peer.chain().toArray(X509Certificate[]::new));
     }
 
     @Test
