@@ -105,6 +105,7 @@ public final class MetadataQuorum implements AutoCloseable {
         Parameters parameters = new Parameters();
         VoterLobby lobby = new VoterLobby();
         GrpcServices.Customizer port = (builder, types) -> requests.customize(builder, types)
+                .channelFactory(PacedAccepts::newPort)
                 .protocolNegotiator(lobby.before(InternalProtocolNegotiators.serverPlaintext()))
                 .intercept(lobby);
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, port);

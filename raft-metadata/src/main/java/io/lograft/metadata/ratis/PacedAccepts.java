@@ -1,0 +1,44 @@
+package io.lograft.metadata.ratis;
+
+import org.apache.ratis.thirdparty.io.netty.channel.Channel;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
+import org.apache.ratis.thirdparty.io.netty.channel.ServerChannel;
+import org.apache.ratis.thirdparty.io.netty.channel.epoll.Epoll;
+import org.apache.ratis.thirdparty.io.netty.channel.epoll.EpollServerSocketChannel;
+import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioServerSocketChannel;
+
+/**
+ * Pauses the Raft port while its workers are behind. Ratis accepts connections on a thread of its own, which could use up
+ * the process's descriptors before a worker has shown them to the {@link VoterLobby}. Owned by: the accepting thread.
+ */
+final class PacedAccepts extends ChannelInboundHandlerAdapter {
+    private static final int UNSEEN_MAX = 8;
+
+    private int unseen;
+
+    private PacedAccepts() {}
+
+    /** A listening socket of the kind that Ratis chooses for its threads. */
+    static ServerChannel newPort() {
+        ServerChannel port = Epoll.isAvailable() ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+        port.pipeline().addFirst(new PacedAccepts());
+        return port;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext port, Object accepted) {
+        // This queues the connection's setup at a worker, so the task below runs after it.
+        port.fireChannelRead(accepted);
+        Channel connection = (Channel) accepted;
+        if (connection.isOpen()) {
+            count(port, 1);
+            connection.eventLoop().execute(() -> port.executor().execute(() -> count(port, -1)));
+        }
+    }
+
+    private void count(ChannelHandlerContext port, int change) {
+        unseen += change;
+        port.channel().config().setAutoRead(unseen < UNSEEN_MAX);
+    }
+}
