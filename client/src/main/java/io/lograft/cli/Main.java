@@ -11,6 +11,7 @@ import io.lograft.cli.storage.PartitionCommand;
 import io.lograft.client.Acks;
 import io.lograft.client.Credentials;
 import io.lograft.client.LograftException;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -151,7 +152,7 @@ public final class Main implements Callable<Integer> {
         commandLine.setErr(new PrintWriter(err, true, StandardCharsets.UTF_8));
         commandLine.setParameterExceptionHandler(Main::onWrongUsage);
         commandLine.setExecutionExceptionHandler((e, line, parsed) -> onFailure(e));
-        int status = commandLine.execute(FamiliarNames.translate(asked(args), commandLine.getCommandSpec()));
+        int status = commandLine.execute(words(args, commandLine));
         try {
             out.deliver();
         } catch (CliFailure e) {
@@ -177,8 +178,8 @@ public final class Main implements Callable<Integer> {
                 commandLine.addSubcommand(noun, command.get());
             }
         });
-        // Separators and names may begin with @, which is no file of arguments here.
-        commandLine.setExpandAtFiles(false);
+        // Credentials come from Kafka's commands, which know no files of arguments.
+        commandLine.setExpandAtFiles(credentials.isEmpty());
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         commandLine.registerConverter(Acks.class, Main::acks);
         return commandLine;
@@ -187,7 +188,7 @@ public final class Main implements Callable<Integer> {
     /** Reads a command line without running it, and returns the command that it names; throws ParameterException. */
     static CommandSpec parse(String... args) {
         CommandLine commandLine = new Main(Map.of(), null, null, null).commandLine(args);
-        ParseResult parsed = commandLine.parseArgs(FamiliarNames.translate(asked(args), commandLine.getCommandSpec()));
+        ParseResult parsed = commandLine.parseArgs(words(args, commandLine));
         while (parsed.hasSubcommand()) {
             parsed = parsed.subcommand();
         }
@@ -198,6 +199,19 @@ public final class Main implements Callable<Integer> {
     @Override
     public Integer call() {
         throw new ParameterException(spec.commandLine(), "a command is missing");
+    }
+
+    /** The words for the parser. It reads {@code @FILE} as a file of arguments, and takes one @ off {@code @@TEXT}. */
+    private static String[] words(String[] args, CommandLine commandLine) {
+        String[] words = FamiliarNames.translate(asked(args), commandLine.getCommandSpec());
+        for (int i = 0; i < words.length && commandLine.isExpandAtFiles(); i++) {
+            if (words[i].startsWith("@")) {
+                File file = new File(words[i].replaceFirst("^@+", ""));
+                boolean isText = i > 0 && words[i - 1].matches("--[a-z-]*(separator|delimiter|marker|format)");
+                words[i] = isText || !file.exists() || file.isDirectory() ? "@" + words[i] : words[i];
+            }
+        }
+        return words;
     }
 
     /** {@code help topic create} is {@code topic create --help}. */

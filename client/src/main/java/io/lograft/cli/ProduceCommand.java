@@ -160,10 +160,9 @@ final class ProduceCommand extends ClusterVerb {
             throw new ParameterException(
                     spec.commandLine(), "--key-separator is for --input text; in JSON the key has a field of its own");
         }
-        if ((nullMarker != null || lineHeaders != null) && input == RecordLines.Form.JSON) {
+        if (lineHeaders != null && input == RecordLines.Form.JSON) {
             throw new ParameterException(
-                    spec.commandLine(),
-                    "--null-marker and --headers-delimiter are for --input text; JSON has null and \"headers\"");
+                    spec.commandLine(), "--headers-delimiter is for --input text; JSON has \"headers\"");
         }
         if (lineHeaders != null && lineHeaders.delimiter().isEmpty()) {
             throw new ParameterException(spec.commandLine(), "--headers-delimiter is empty");

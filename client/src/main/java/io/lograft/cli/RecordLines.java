@@ -82,12 +82,23 @@ final class RecordLines {
         if (options.form == Form.JSON && new String(line, StandardCharsets.ISO_8859_1).isBlank()) {
             return Optional.empty();
         }
-        ProducerRecord record = options.form == Form.JSON ? json.record(line) : withHeaders(line);
+        ProducerRecord record = options.form == Form.JSON ? ofJson(line) : withHeaders(line);
         for (String header : options.headers) {
             int equals = header.indexOf('=');
             record = record.withHeader(header.substring(0, equals), utf8(header.substring(equals + 1)));
         }
         return Optional.of(options.partition == null ? record : record.withPartition(options.partition));
+    }
+
+    /** JSON has its own null. A line with the null marker is refused, as it may mean that text or a tombstone. */
+    private ProducerRecord ofJson(byte[] line) {
+        ProducerRecord record = json.record(line);
+        if (nullMarker != null
+                && (Arrays.equals(record.key(), nullMarker) || Arrays.equals(record.value(), nullMarker))) {
+            throw new IllegalArgumentException(
+                    "it has the text of --null-marker; in JSON write null, or leave that option out to write the text");
+        }
+        return record;
     }
 
     private ProducerRecord withHeaders(byte[] line) {

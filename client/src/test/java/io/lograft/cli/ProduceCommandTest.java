@@ -10,10 +10,12 @@ import io.lograft.client.fake.FakeCluster;
 import io.lograft.client.fake.Fault;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code produce} makes of its input, and what it says of it. */
 @Timeout(60)
@@ -69,6 +72,27 @@ class ProduceCommandTest {
         assertThat(produce("a@@1\nb@2\nc@@3\n", "--key-separator", "@@", "--strict"))
                 .isOne();
         assertThat(err).endsWith("error: INPUT: line 2: it has no key separator \"@@\"\n");
+        assertThat(records()).containsExactly("a|1");
+    }
+
+    @Test
+    void argumentsMayComeFromAFileButASeparatorIsText(@TempDir Path directory) throws IOException {
+        String file = "@" + Files.writeString(directory.resolve("arguments"), "--key-separator :\n");
+
+        assertThat(produce("a:1\n", file)).isZero();
+        assertThat(produce("b" + file + "2\n", "--key-separator", file)).isZero();
+        assertThat(produce("c@3\n", "--key-separator", "@")).isZero();
+
+        assertThat(records()).containsExactly("a|1", "b|2", "c|3");
+    }
+
+    @Test
+    void withJsonANullMarkerStopsOnlyALineThatHasIt() {
+        String lines = "{\"key\":\"a\",\"value\":\"1\"}\n{\"key\":\"a\",\"value\":\"NULL\"}\n";
+
+        assertThat(produce(lines, "--input", "json", "--null-marker", "NULL")).isOne();
+
+        assertThat(err).contains("line 2: it has the text of --null-marker");
         assertThat(records()).containsExactly("a|1");
     }
 
