@@ -10,6 +10,8 @@ import java.util.TreeMap;
  */
 final class ClientOptions {
     static final String BY_ITSELF = "the client here does that by itself";
+    private static final String INTERCEPTORS = "interceptor.classes";
+    private static final String NO_CLASSES = "these commands load no classes";
 
     private final ToolLine line;
     /** The settings that are not dealt with yet. */
@@ -22,7 +24,6 @@ final class ClientOptions {
                 left.put(name, value.strip());
             }
         });
-        refuse("interceptor.classes", "", "these commands load no classes");
     }
 
     /** Takes a setting out. */
@@ -41,12 +42,17 @@ final class ClientOptions {
         });
     }
 
-    /** Adds the options that {@code produce} and {@code perf produce} share. */
-    void addProducerOptions(ToolLine.Command command) {
-        refuse("transactional.id", "", "there are no transactions");
+    /** Refuses the settings without which a user's records would differ. */
+    void checkRecordsAreTheSame() {
+        refuse(INTERCEPTORS, "", NO_CLASSES);
         String byKey = "records with a key go to the partition that Kafka's default gives them";
         refuse("partitioner.class", "|.*[.]DefaultPartitioner", byKey);
         refuse("partitioner.ignore.keys", "(?i)false", byKey);
+    }
+
+    /** Adds the options that {@code produce} and {@code perf produce} share. */
+    void addProducerOptions(ToolLine.Command command) {
+        refuse("transactional.id", "", "there are no transactions");
         Optional<String> acks = take("acks");
         Optional<String> codec = take("compression.type");
         command.with("--acks", line.one("request-required-acks").or(() -> acks))
@@ -59,6 +65,9 @@ final class ClientOptions {
 
     /** Names the settings that are left. */
     void noteTheRest() {
+        take(INTERCEPTORS)
+                .filter(classes -> !classes.isEmpty())
+                .ifPresent(classes -> line.notes().add(INTERCEPTORS + " ignored: " + NO_CLASSES));
         if (!left.isEmpty()) {
             line.notes().add(String.join(", ", left.keySet()) + " ignored: " + BY_ITSELF);
         }

@@ -24,7 +24,7 @@ final class ClusterTools {
             .alias("i", "id")
             .refused(ToolSyntax.NO_CONTROLLERS, "bootstrap-controller", "C");
 
-    private static final ToolSyntax VERSIONS = new ToolSyntax("kafka-broker-api-versions.sh");
+    private static final ToolSyntax VERSIONS = new ToolSyntax("kafka-broker-api-versions.sh").readOnly();
 
     private ClusterTools() {}
 
@@ -44,6 +44,10 @@ final class ClusterTools {
                 boolean isWithFenced = line.has("include-fenced-brokers");
                 return Translation.by(line, (clients, out) -> printEndpoints(clients, isWithFenced, out));
             }
+            case "api-versions" -> {
+                line.only(action);
+                return Translation.by(line, ClusterTools::printVersions);
+            }
             case "unregister" -> {
                 line.only(action, "id");
                 String id = line.needed("id");
@@ -54,7 +58,8 @@ final class ClusterTools {
                                 new Shape.Whole(output -> "Broker " + id + " is no longer registered.\n")));
             }
             default ->
-                throw new WrongToolUsageException("kafka-cluster.sh needs cluster-id, list-endpoints or unregister");
+                throw new WrongToolUsageException(
+                        "kafka-cluster.sh needs cluster-id, list-endpoints, api-versions or unregister");
         }
     }
 

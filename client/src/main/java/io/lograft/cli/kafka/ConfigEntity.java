@@ -1,8 +1,10 @@
 package io.lograft.cli.kafka;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * An owner of settings, as a command line of {@code kafka-configs.sh} names it. Pure.
@@ -19,7 +21,7 @@ record ConfigEntity(String type, Optional<String> name) {
 
     /** One entity, or a user and a client. */
     static List<ConfigEntity> of(ToolLine line) {
-        List<ConfigEntity> entities = byType(line);
+        Set<ConfigEntity> entities = new LinkedHashSet<>(byType(line));
         for (String type : TYPES) {
             String option = type.equals("client-metrics") ? type : singular(type);
             line.all(option).forEach(name -> entities.add(new ConfigEntity(type, Optional.of(named(option, name)))));
@@ -38,7 +40,7 @@ record ConfigEntity(String type, Optional<String> name) {
         if (types.size() > 1 && !types.equals(List.of("clients", "users"))) {
             throw new WrongToolUsageException("kafka-configs.sh takes one entity, or a user and a client");
         }
-        return entities;
+        return List.copyOf(entities);
     }
 
     /** Types and names belong together in the order of the line. */

@@ -43,6 +43,7 @@ final class GroupTools {
     }
 
     private static Translation list(ToolLine line) {
+        line.ignoreWith("list", "members", "offsets", "all-topics", "dry-run", "execute", "export");
         line.only("list", "state", "all-groups", "verbose");
         Set<String> states = line.all("state").stream()
                 .flatMap(list -> Stream.of(list.split(",", -1)))
@@ -53,8 +54,10 @@ final class GroupTools {
     }
 
     private static Translation describe(ToolLine line, ToolLookups surroundings) {
+        line.ignoreWith("describe", "dry-run", "execute", "export");
         line.only("describe", "group", "all-groups", "all-topics", "state", "members", "offsets", "verbose");
-        line.atMostOne("state", "members", "offsets");
+        line.ignoreWith("state", "members", "offsets");
+        line.ignoreWith("members", "offsets");
         if (!line.all("state").isEmpty()) {
             throw new WrongToolUsageException("--state takes a value only with --list");
         }
@@ -68,6 +71,7 @@ final class GroupTools {
     }
 
     private static Translation delete(ToolLine line, ToolLookups surroundings) {
+        line.ignoreWith("delete", "verbose");
         line.only("delete", "group", "all-groups", "all-topics", "execute");
         return each(
                 line,
@@ -95,8 +99,9 @@ final class GroupTools {
     }
 
     private static Translation reset(ToolLine line, ToolLookups surroundings) {
-        List.of("state", "members").forEach(name -> line.atMostOne("reset-offsets", name));
-        line.atMostOne("execute", "dry-run");
+        line.atMostOne("reset-offsets", "state");
+        line.ignoreWith("reset-offsets", "members");
+        line.ignoreWith("dry-run", "execute");
         line.atMostOne("topic", "all-topics");
         String target = line.action(TARGETS);
         List<String> groups = named(line, surroundings);

@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 /** {@code kafka-get-offsets.sh}. */
 final class OffsetTool {
     private static final ToolSyntax OFFSETS = new ToolSyntax("kafka-get-offsets.sh")
+            .readOnly()
             .values("topic", "partitions", "topic-partitions", "time")
             .flags("exclude-internal-topics")
             .alias("broker-list", "bootstrap-server")
@@ -56,9 +57,10 @@ final class OffsetTool {
     private static Map<String, IntPredicate> partitions(ToolLine line, TopicChoice topics) {
         Map<String, IntPredicate> asked = new TreeMap<>();
         if (!line.has("topic-partitions")) {
-            IntPredicate numbers = line.one("partitions")
+            IntPredicate numbers = line.all("partitions").stream()
                     .filter(list -> !list.isBlank())
                     .<IntPredicate>map(list -> numbers(list)::contains)
+                    .reduce(IntPredicate::or)
                     .orElse(number -> true);
             topics.names().forEach(name -> asked.put(name, numbers));
             return asked;

@@ -61,20 +61,33 @@ final class PartitionFile {
         }
     }
 
+    /** Refuses a partition that stands twice in the file. */
     static List<Item> read(String file, ToolLookups surroundings) {
+        return read(file, surroundings, false);
+    }
+
+    /** For a file whose entries only name partitions, so that a repeated one contradicts nothing. */
+    static List<Item> readDistinct(String file, ToolLookups surroundings) {
+        return read(file, surroundings, true);
+    }
+
+    private static List<Item> read(String file, ToolLookups surroundings, boolean mayRepeat) {
+        int count = 0;
         List<Item> items = new ArrayList<>();
         Set<String> seen = new HashSet<>();
         for (JsonElement element : partitions(file, surroundings.read(file))) {
-            String place = file + ": entry " + (items.size() + 1);
+            count++;
+            String place = file + ": entry " + count;
             if (!element.isJsonObject()) {
                 throw new WrongToolUsageException(place + " is not an object");
             }
             Item item = new Item(place, element.getAsJsonObject());
             String name = item.topic() + "-" + item.partition();
-            if (!seen.add(name)) {
+            if (seen.add(name)) {
+                items.add(item);
+            } else if (!mayRepeat) {
                 throw new WrongToolUsageException(file + " names partition " + name + " twice");
             }
-            items.add(item);
         }
         return items;
     }

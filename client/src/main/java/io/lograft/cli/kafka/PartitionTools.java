@@ -35,7 +35,7 @@ final class PartitionTools {
         }
         return Translation.of(
                 line,
-                PartitionFile.read(line.needed(scope), surroundings).stream()
+                PartitionFile.readDistinct(line.needed(scope), surroundings).stream()
                         .map(item -> elect(line, item.topic(), Optional.of(Long.toString(item.partition()))))
                         .toList());
     }

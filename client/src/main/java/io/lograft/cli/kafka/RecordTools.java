@@ -30,6 +30,7 @@ final class RecordTools {
                     "line-reader");
 
     private static final ToolSyntax CONSUMER = new ToolSyntax("kafka-console-consumer.sh")
+            .readOnly()
             .values("topic", "include", "partition", "offset", "max-messages", "timeout-ms", "group", "property")
             .values("command-property", "formatter", "formatter-config", "key-deserializer", "value-deserializer")
             .flags("from-beginning")
@@ -52,13 +53,14 @@ final class RecordTools {
             .refused("records are sent as they are due", "warmup-records");
 
     private static final ToolSyntax CONSUMER_PERFORMANCE = new ToolSyntax("kafka-consumer-perf-test.sh")
+            .readOnly()
             .values("topic", "num-records", "timeout", "command-property")
             .flags("hide-header")
             .alias("messages", "num-records")
             .alias("broker-list", "bootstrap-server")
             .ignored(BY_ITSELF, "fetch-size", "socket-buffer-size", "threads", "num-fetch-threads")
             .ignored("it reads without a group, and commits nothing", "group")
-            .refused("it reads from the beginning; \"lograft perf latency\" measures new records", "from-latest")
+            .ignored("it reads from the beginning; \"lograft perf latency\" measures new records", "from-latest")
             .ignored("the figures are printed at the end", "print-metrics", "show-detailed-stats")
             .ignored("the figures are printed at the end", "reporting-interval", "date-format")
             .alias("consumer.config", "command-config")
@@ -72,8 +74,9 @@ final class RecordTools {
         ToolLine line = PRODUCER.parse(arguments, surroundings);
         String topic = line.needed("topic");
         ToolLine.Command command = line.command("produce", topic);
-        addReaderOptions(line, command, properties(line, "reader-config", surroundings));
+        addReaderOptions(line, command, properties(line.one("reader-config"), line.all("property"), surroundings));
         ClientOptions producer = new ClientOptions(line);
+        producer.checkRecordsAreTheSame();
         producer.addProducerOptions(command);
         command.with(
                 "--delivery-timeout",
@@ -83,10 +86,10 @@ final class RecordTools {
     }
 
     /** Those of a file, and then those of {@code --property}. */
-    private static Map<String, String> properties(ToolLine line, String fileOption, ToolLookups surroundings) {
+    private static Map<String, String> properties(Optional<String> file, List<String> words, ToolLookups surroundings) {
         Map<String, String> properties = new LinkedHashMap<>();
-        line.one(fileOption).ifPresent(file -> properties.putAll(ToolSettings.ofFile(file, surroundings)));
-        properties.putAll(ToolSettings.ofWords(line.all("property")));
+        file.ifPresent(name -> properties.putAll(ToolSettings.ofFile(name, surroundings)));
+        properties.putAll(ToolSettings.ofWords(words));
         return properties;
     }
 
@@ -120,14 +123,14 @@ final class RecordTools {
         if (line.has("topic") == line.has("include")) {
             throw new WrongToolUsageException("kafka-console-consumer.sh needs --topic or --include, and not both");
         }
-        line.atMostOne("from-beginning", "offset");
+        line.ignoreWith("offset", "from-beginning");
         ClientOptions consumer = new ClientOptions(line);
         Optional<String> group = group(line, consumer);
         ConsoleFormat format = format(line, surroundings);
         ToolLine.Command command = line.command("consume")
                 .with(line.all("topic").toArray(String[]::new))
                 .with("--include", line.one("include"))
-                .withIf(isFromBeginning(line, consumer) && !line.has("offset"), "--from-beginning")
+                .withIf(isFromBeginning(line, consumer, group.isPresent()), "--from-beginning")
                 .with("--partition", line.one("partition"))
                 .with("--offset", line.one("offset"))
                 .with("--max-messages", line.one("max-messages"))
@@ -154,10 +157,15 @@ final class RecordTools {
         return option.or(() -> setting);
     }
 
-    private static boolean isFromBeginning(ToolLine line, ClientOptions consumer) {
-        String reset = consumer.take("auto.offset.reset")
-                .map(value -> value.toLowerCase(Locale.ROOT))
-                .orElse(line.has("from-beginning") ? "earliest" : "latest");
+    private static boolean isFromBeginning(ToolLine line, ClientOptions consumer, boolean hasGroup) {
+        Optional<String> setting = consumer.take("auto.offset.reset").map(value -> value.toLowerCase(Locale.ROOT));
+        // Without a group nothing is committed, so an option may override the setting.
+        if (!hasGroup && (line.has("offset") || line.has("from-beginning"))) {
+            setting.filter(value -> line.has("offset") || !value.equals("earliest"))
+                    .ifPresent(value -> line.notes().add("auto.offset.reset ignored: an option says where to begin"));
+            return line.has("from-beginning");
+        }
+        String reset = setting.orElse(line.has("from-beginning") ? "earliest" : "latest");
         if (!reset.equals("earliest") && !reset.equals("latest")) {
             throw new WrongToolUsageException("auto.offset.reset=" + reset + ": only earliest and latest are supported;"
                     + " \"lograft consume TOPIC --timestamp T\" begins at a time");
@@ -165,7 +173,7 @@ final class RecordTools {
         if (line.has("from-beginning") && reset.equals("latest")) {
             throw new WrongToolUsageException("--from-beginning and auto.offset.reset=latest exclude each other");
         }
-        return reset.equals("earliest");
+        return reset.equals("earliest") && !line.has("offset");
     }
 
     private static ConsoleFormat format(ToolLine line, ToolLookups surroundings) {
@@ -175,7 +183,11 @@ final class RecordTools {
                     throw new WrongToolUsageException("--formatter " + name + " is not supported: leave it out, or use"
                             + " \"lograft consume TOPIC --format F\"");
                 });
-        Map<String, String> properties = properties(line, "formatter-config", surroundings);
+        // As in Kafka, a name alone has an empty value.
+        List<String> words = line.all("property").stream()
+                .map(word -> word.contains("=") ? word : word + "=")
+                .toList();
+        Map<String, String> properties = properties(line.one("formatter-config"), words, surroundings);
         for (String name : List.of("key", "value")) {
             line.one(name + "-deserializer").ifPresent(type -> properties.put(name + ".deserializer", type));
         }

@@ -27,6 +27,9 @@ final class ReplicaTools {
     static Translation reassign(List<String> arguments, ToolLookups surroundings) {
         ToolLine line = REASSIGNMENT.parse(arguments, surroundings);
         String action = line.action("generate", "execute", "verify", "cancel", "list");
+        line.ignoreWith("generate", "reassignment-json-file", "throttle");
+        line.ignoreWith("verify", "topics-to-move-json-file", "broker-list");
+        line.ignoreWith("list", "throttle");
         switch (action) {
             case "generate" -> line.only(action, "topics-to-move-json-file", "broker-list");
             case "list" -> line.only(action);

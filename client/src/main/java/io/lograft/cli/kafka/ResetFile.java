@@ -1,7 +1,7 @@
 package io.lograft.cli.kafka;
 
-import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -21,9 +21,9 @@ final class ResetFile {
         return " *\"?(" + content + ")\"? *";
     }
 
-    /** Lines without a group are for the one group that the command line names. */
+    /** Lines without a group are for the groups that the command line names. */
     static List<Row> read(String file, String text, List<String> groups) {
-        List<Row> rows = new ArrayList<>();
+        Set<Row> rows = new LinkedHashSet<>();
         Set<Row> places = new HashSet<>();
         for (String line :
                 text.lines().map(String::strip).filter(each -> !each.isEmpty()).toList()) {
@@ -32,19 +32,20 @@ final class ResetFile {
                 throw new WrongToolUsageException(
                         file + " has a line '" + line + "', which is neither like orders,0,4 nor billing,orders,0,4");
             }
-            if (cells.group(1) == null && groups.size() != 1) {
+            if (cells.group(1) == null && groups.isEmpty()) {
                 throw new WrongToolUsageException(
-                        file + " has a line '" + line + "' without a group; name one --group");
+                        file + " has a line '" + line + "' without a group; name it by --group");
             }
-            String group = cells.group(1) == null ? groups.get(0) : unquoted(cells.group(1));
-            Row row = new Row(group, cells.group(2), Integer.parseInt(cells.group(3)), Long.parseLong(cells.group(4)));
-            if (!places.add(new Row(group, row.topic(), row.partition(), 0))) {
-                throw new WrongToolUsageException(
-                        file + " names " + row.topic() + "-" + row.partition() + " of group " + group + " twice");
+            for (String group : cells.group(1) == null ? groups : List.of(unquoted(cells.group(1)))) {
+                Row row = new Row(
+                        group, cells.group(2), Integer.parseInt(cells.group(3)), Long.parseLong(cells.group(4)));
+                if (rows.add(row) && !places.add(new Row(group, row.topic(), row.partition(), 0))) {
+                    throw new WrongToolUsageException(file + " has two offsets for " + row.topic() + "-"
+                            + row.partition() + " of group " + group);
+                }
             }
-            rows.add(row);
         }
-        return rows;
+        return List.copyOf(rows);
     }
 
     private static String unquoted(String cell) {

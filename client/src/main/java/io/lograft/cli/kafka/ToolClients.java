@@ -19,6 +19,7 @@ import java.util.concurrent.CompletionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.utils.Utils;
 
@@ -115,8 +116,17 @@ final class ToolClients implements AutoCloseable {
         return port(Utils.getHost(address), Utils.getPort(address));
     }
 
-    /** False for a cluster that answers by gRPC only. */
+    /** False if only gRPC works: the cluster has no such listener, or these credentials do not open it. */
     boolean hasKafkaPort() {
+        try {
+            return search();
+        } catch (CliFailure | AuthenticationException onlyForGrpc) {
+            // A directory with a token has no settings for Kafka's client. If gRPC fails too, it names the cause.
+            return false;
+        }
+    }
+
+    private boolean search() {
         if (!isSearched) {
             isSearched = true;
             List<String> given = List.of(line.bootstrap().orElse("").split("\\s*,\\s*", -1));
@@ -130,7 +140,7 @@ final class ToolClients implements AutoCloseable {
     }
 
     private Answer answer() {
-        if (!hasKafkaPort()) {
+        if (!search()) {
             throw new CliFailure(
                     "UNAVAILABLE",
                     line.tool() + " needs a listener for Kafka's clients, and none of this cluster answers; name one"

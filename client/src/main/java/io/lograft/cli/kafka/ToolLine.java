@@ -24,6 +24,27 @@ record ToolLine(
         List<String> notes) {
     private static final Set<String> OF_EVERY_ACTION = Set.of("bootstrap-server", "zookeeper", "command-config");
 
+    /** Options that choose no topic, group or file, so a script may override them by repeating them. */
+    private static final Set<String> LAST_COUNTS = Set.of(
+            "bootstrap-server",
+            "command-config",
+            "partitions",
+            "replication-factor",
+            "throttle",
+            "time",
+            "offset",
+            "max-messages",
+            "timeout-ms",
+            "timeout",
+            "formatter",
+            "key-deserializer",
+            "value-deserializer",
+            "compression-codec",
+            "request-required-acks",
+            "num-records",
+            "record-size",
+            "throughput");
+
     boolean has(String name) {
         return options.containsKey(name);
     }
@@ -35,13 +56,19 @@ record ToolLine(
                 .toList();
     }
 
-    /** The value of an option that takes one. A second, other value is refused, since one of them would be ignored. */
+    /** The value of an option that takes one. A second, other value is refused unless it may override the first. */
     Optional<String> one(String... names) {
-        List<String> values = all(names).stream().distinct().toList();
-        if (values.size() > 1) {
-            throw new WrongToolUsageException(tool + " takes --" + names[0] + " only once");
+        List<String> values = all(names);
+        if (values.stream().distinct().count() > 1) {
+            if (!LAST_COUNTS.contains(names[0])) {
+                throw new WrongToolUsageException(tool + " takes --" + names[0] + " only once");
+            }
+            String note = "--" + names[0] + " is repeated; its last value counts";
+            if (!notes.contains(note)) {
+                notes.add(note);
+            }
         }
-        return values.stream().findFirst();
+        return values.stream().reduce((former, later) -> later);
     }
 
     /** The same of one that has to be there. */
@@ -56,6 +83,15 @@ record ToolLine(
             throw new WrongToolUsageException(tool + " needs exactly one of --" + String.join(", --", names));
         }
         return given.get(0);
+    }
+
+    /** Beside this option the others narrow nothing and ask for no change, so they are dropped with a note. */
+    void ignoreWith(String option, String... harmless) {
+        for (String name : harmless) {
+            if (has(option) && options.remove(name) != null) {
+                notes.add("--" + name + " ignored: it has no effect with --" + option);
+            }
+        }
     }
 
     /** Refuses all options but these, which are those that the action heeds. */

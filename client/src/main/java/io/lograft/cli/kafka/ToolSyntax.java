@@ -35,6 +35,7 @@ final class ToolSyntax {
     private final SortedMap<String, Option> options = new TreeMap<>();
     private final Map<String, String> otherNames = new HashMap<>();
     private boolean takesWords;
+    private boolean isReadOnly;
     private String wordsOption;
 
     /** Knows the options that all tools have. */
@@ -72,6 +73,12 @@ final class ToolSyntax {
         return this;
     }
 
+    /** The tool changes no topic and writes no record. */
+    ToolSyntax readOnly() {
+        isReadOnly = true;
+        return this;
+    }
+
     /** Words that belong to no option are further values of this one. */
     ToolSyntax manyValues(String name) {
         wordsOption = name;
@@ -99,7 +106,10 @@ final class ToolSyntax {
         for (int i = 0; i < arguments.size(); i++) {
             String argument = arguments.get(i);
             if (!isOption(argument)) {
-                plain.add(argument);
+                // An empty variable of a script leaves an empty word.
+                if (!argument.isBlank() && !argument.equals("--")) {
+                    plain.add(argument);
+                }
                 continue;
             }
             String[] parts = argument.replaceFirst("--?", "").split("=", 2);
@@ -140,12 +150,12 @@ final class ToolSyntax {
                 }
             }
         }
+        ToolLine line = new ToolLine(tool, values, plain, new TreeMap<>(), new ArrayList<>());
         if (values.containsKey(wordsOption)) {
             values.get(wordsOption).addAll(plain);
-        } else if (!takesWords && !plain.isEmpty()) {
-            throw new WrongToolUsageException("'" + plain.get(0) + "' is not the value of any option of " + tool);
+        } else if (!takesWords) {
+            plain.forEach(word -> checkStray(word, line));
         }
-        ToolLine line = new ToolLine(tool, values, plain, new TreeMap<>(), new ArrayList<>());
         line.one("command-config").ifPresent(file -> line.settings().putAll(ToolSettings.ofFile(file, surroundings)));
         line.settings().putAll(ToolSettings.ofWords(line.all("command-property")));
         if (line.has("zookeeper")) {
@@ -157,6 +167,19 @@ final class ToolSyntax {
         }
         ignored.forEach((why, names) -> line.notes().add(String.join(", ", names) + " ignored: " + why));
         return line;
+    }
+
+    /**
+     * A word without an option may be a second topic, a second setting, or the "false" after a flag. It is ignored only
+     * by a command that changes nothing, and only if it is neither of the last two.
+     */
+    private void checkStray(String word, ToolLine line) {
+        boolean changesNothing = isReadOnly
+                || Stream.of("list", "describe", "generate", "verify").anyMatch(line::has);
+        if (!changesNothing || word.contains("=") || word.equalsIgnoreCase("false")) {
+            throw new WrongToolUsageException("'" + word + "' is not the value of any option of " + tool);
+        }
+        line.notes().add("'" + word + "' ignored: it is not the value of any option");
     }
 
     private static boolean isOption(String word) {

@@ -25,6 +25,9 @@ final class TopicTools {
             .ignored("all topics come in one answer", "partition-size-limit-per-response")
             .refused("topics are named here, by --topic", "topic-id", "topic-id-type");
 
+    /** These are often left over from the line that created the topic. */
+    private static final String[] OF_CREATION = {"partitions", "replication-factor", "config", "if-not-exists"};
+
     private TopicTools() {}
 
     static Translation topics(List<String> arguments, ToolLookups surroundings) {
@@ -40,6 +43,7 @@ final class TopicTools {
     }
 
     private static Translation create(ToolLine line) {
+        line.ignoreWith("create", "if-exists", "exclude-internal", "delete-config");
         line.only(
                 "create", "topic", "partitions", "replication-factor", "replica-assignment", "config", "if-not-exists");
         String name = line.needed("topic");
@@ -83,6 +87,8 @@ final class TopicTools {
     }
 
     private static Translation list(ToolLine line) {
+        line.ignoreWith("list", OF_CREATION);
+        line.ignoreWith("list", "if-exists");
         line.only("list", "topic", "exclude-internal");
         Pattern asked = TopicChoice.pattern(line.one("topic").orElse(".*"));
         boolean isWithInternal = !line.has("exclude-internal");
@@ -94,6 +100,7 @@ final class TopicTools {
     }
 
     private static Translation describe(ToolLine line, TopicChoice topics) {
+        line.ignoreWith("describe", OF_CREATION);
         line.only(
                 "describe",
                 "topic",
@@ -116,6 +123,7 @@ final class TopicTools {
     }
 
     private static Translation alter(ToolLine line, TopicChoice topics) {
+        line.ignoreWith("alter", "if-not-exists");
         line.only(
                 "alter",
                 "topic",
@@ -172,6 +180,7 @@ final class TopicTools {
     }
 
     private static Translation delete(ToolLine line, TopicChoice topics) {
+        line.ignoreWith("delete", "if-not-exists", "replication-factor");
         line.only("delete", "topic", "if-exists", "exclude-internal");
         if (!line.has("topic")) {
             throw new WrongToolUsageException("kafka-topics.sh needs --topic");

@@ -55,6 +55,20 @@ class ToolOutputTest {
     }
 
     @Test
+    void aDirectoryWithoutSettingsForKafkasClientFallsBackToGrpc() {
+        ToolLine line = new ToolLine(
+                "kafka-configs.sh",
+                Map.of("bootstrap-server", List.of(cluster.bootstrap())),
+                List.of(),
+                Map.of(),
+                List.of());
+
+        try (ToolClients clients = new ToolClients(line, Map.of("LOGRAFT_SECURITY", directory.toString()))) {
+            assertThat(clients.hasKafkaPort()).isFalse();
+        }
+    }
+
+    @Test
     void topicsAreCreatedListedAndDescribed() {
         assertThat(run("kafka-topics.sh", "--create", "--topic", "orders", "--partitions", "2"))
                 .isZero();

@@ -41,6 +41,8 @@ class TranslationTest {
                 case "delete.json" ->
                     "{\"partitions\":[{\"topic\":\"orders\",\"partition\":1,\"offset\":-1}],\"version\":1}";
                 case "offsets.csv" -> "orders,0,4\norders,1,10\n";
+                case "again.csv" -> "orders,0,4\norders,0,4\n";
+                case "two.csv" -> "orders,0,4\norders,0,5\n";
                 case "twice.json" -> partitions("\"orders\",\"partition\":1", "\"orders\",\"partition\":1.0");
                 case "null.json" -> partitions("\"orders\",\"partition\":0", "null,\"partition\":1");
                 case "half.json" -> partitions("\"orders\",\"partition\":0.5");
@@ -82,6 +84,29 @@ class TranslationTest {
                 "kafka-topics --delete --topic orders --if-exists | topic delete orders --if-exists",
                 "kafka-topics --delete --topic orders,payments | topic delete orders; topic delete payments",
                 "kafka-topics --topic orders --create --partitions 3 --replicati 2 | topic create orders --partitions 3 --replicas 2",
+                // what is left over on a line, and does no harm
+                "kafka-topics --create --topic orders --exclude-internal '' | topic create orders",
+                "kafka-topics --describe --topic orders --partitions 3 --replication-factor 1 | topic describe orders --output json",
+                "kafka-topics --list topics --if-exists | topic list --output json",
+                "kafka-topics --list --bootstrap-server a:1 --bootstrap-server b:1 | --bootstrap b:1 topic list --output json",
+                "kafka-configs --entity-name orders --topic orders --alter --add-config a=1 | topic alter orders --config a=1",
+                "kafka-consumer-groups --describe --group g --members --offsets --dry-run | group describe g --output json",
+                "kafka-consumer-groups --reset-offsets --group g --all-topics --to-latest --execute --dry-run"
+                        + "| group reset-offsets g --to-latest --all-topics --dry-run --output json",
+                "kafka-consumer-groups --reset-offsets --group a --group b --from-file again.csv"
+                        + "| group reset-offsets a --to-offsets orders:0=4 --dry-run --output json;"
+                        + " group reset-offsets b --to-offsets orders:0=4 --dry-run --output json",
+                "kafka-reassign-partitions --verify --reassignment-json-file p --broker-list 1"
+                        + "| partition reassign status --file p --output json",
+                "kafka-leader-election --election-type preferred --path-to-json-file twice.json"
+                        + "| topic elect-leader orders --partition 1 --output json",
+                "kafka-console-consumer --topic t --partition 0 --offset 5 --from-beginning --property print.key"
+                        + "| consume t --partition 0 --offset 5 --output json",
+                "kafka-console-consumer --topic t --from-beginning --consumer-property auto.offset.reset=latest --consumer-property interceptor.classes=my.Monitor"
+                        + "| consume t --from-beginning --output json",
+                "kafka-consumer-perf-test --topic t --messages 9 --from-latest | perf consume t --records 9 --output json",
+                "kafka-producer-perf-test --topic t --num-records 9 --producer-props partitioner.class=my.Own"
+                        + "| perf produce t --records 9 --output json",
                 // settings
                 "kafka-configs --entity-type topics --entity-name orders --alter --add-config retention.ms=1,cleanup.policy=[compact,delete]"
                         + "| topic alter orders --config retention.ms=1 --config cleanup.policy=compact,delete",
@@ -209,6 +234,11 @@ class TranslationTest {
                 "kafka-console-consumer --topic orders --property print.colour=true | property print.colour is not known",
                 "kafka-console-consumer --topic orders --value-deserializer my.Avro | deserializer my.Avro is not supported",
                 "kafka-console-consumer --from-beginning | needs --topic or --include",
+                "kafka-console-consumer --topic t --from-beginning false | is not the value of any option",
+                "kafka-console-consumer --topic t --consumer-property group.id=g enable.auto.commit=false | is not the value of any option",
+                "kafka-console-consumer --topic t --group g --from-beginning --consumer-property auto.offset.reset=latest | exclude each other",
+                "kafka-console-producer --topic t --producer-property interceptor.classes=my.Own | load no classes",
+                "kafka-consumer-groups --reset-offsets --group g --from-file two.csv | two offsets for orders-0",
                 "kafka-consumer-groups --describe | needs exactly one of --group, --all-groups",
                 "kafka-consumer-groups --delete-offsets --group g | needs --topic",
                 "kafka-get-offsets --topic orders --time yesterday | is not one of latest",
@@ -231,6 +261,11 @@ class TranslationTest {
                 .containsExactly(
                         "--sync, --timeout ignored: the client here does that by itself",
                         "linger.ms ignored: the client here does that by itself");
+        assertThat(notes("kafka-topics --list all --partitions 3 --bootstrap-server a:1 --bootstrap-server b:1"))
+                .containsExactly(
+                        "'all' ignored: it is not the value of any option",
+                        "--partitions ignored: it has no effect with --list",
+                        "--bootstrap-server is repeated; its last value counts");
         assertThat(notes("kafka-topics --list --bootstrap-server localhost:9092"))
                 .isEmpty();
     }
