@@ -34,7 +34,7 @@ public final class DescribeTopicCommand extends ClusterVerb {
     @Parameters(paramLabel = "NAME", arity = "0..*", description = "Names of topics. Default: all.")
     private List<String> names = new ArrayList<>();
 
-    @Option(names = "--all", description = "All topics, as without a name.")
+    @Option(names = "--all", description = "All topics, unless you name some.")
     private boolean isAll;
 
     @Option(names = "--partition", paramLabel = "P", description = "Only the partition of this number.")
@@ -63,7 +63,7 @@ public final class DescribeTopicCommand extends ClusterVerb {
             throw new CliFailure(CliFailure.USAGE, "a partition can be given only with a single topic");
         }
         Admin admin = cluster.admin();
-        List<TopicDescription> topics = isAll || names.isEmpty()
+        List<TopicDescription> topics = names.isEmpty()
                 ? admin.describeReplicas(List.of()).stream()
                         .filter(topic -> !shown(topic).isEmpty())
                         .sorted(Comparator.comparing(TopicDescription::name))

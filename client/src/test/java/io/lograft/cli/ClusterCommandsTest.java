@@ -42,6 +42,16 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void aNameNarrowsADescriptionOfAllTopics() {
+        fake.createTopic("orders", 1);
+        fake.createTopic("payments", 1);
+
+        assertThat(run("topic", "describe", "orders", "--all")).isZero();
+
+        assertThat(out).contains("orders").doesNotContain("payments");
+    }
+
+    @Test
     void topicsAreCreatedListedDescribedAndDeleted() {
         assertThat(run("topic", "create", "orders", "-p", "3")).isZero();
         assertThat(out).isEqualTo("created topic orders with 3 partitions of 1 replica\n");
