@@ -4,6 +4,7 @@ import static io.lograft.cli.kafka.ToolClients.await;
 
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.kafka.Translation.Work;
+import io.lograft.client.Operations;
 import io.lograft.client.TopicListing;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -28,8 +29,8 @@ record ResourceConfigs(ConfigEntity entity) {
     /** Prints the entity's own settings, or all that hold for it. */
     Work description(boolean isAll) {
         return (clients, out) -> {
-            if (type() == ConfigResource.Type.TOPIC && !isAll && !clients.hasKafkaPort()) {
-                describeByGrpc(clients, out);
+            if (type() == ConfigResource.Type.TOPIC && !clients.hasKafkaPort()) {
+                describeByGrpc(clients, isAll, out);
                 return;
             }
             List<ConfigResource> resources = entity.name()
@@ -46,17 +47,21 @@ record ResourceConfigs(ConfigEntity entity) {
     }
 
     /** For a cluster without a listener for Kafka's clients. */
-    private void describeByGrpc(ToolClients clients, PrintStream out) {
+    private void describeByGrpc(ToolClients clients, boolean isAll, PrintStream out) {
         io.lograft.client.Admin admin = clients.lograft().admin();
         for (String name : entity.name()
                 .map(List::of)
                 .orElseGet(() ->
                         admin.listTopics().stream().map(TopicListing::name).toList())) {
-            out.println(heading(name, false));
-            admin.operations().topicSettings(name).stream()
-                    .filter(setting -> setting.source().equals("topic"))
-                    .map(setting -> setting.name() + "=" + setting.value())
-                    .forEach(text -> out.println(row(text, false, ConfigSource.DYNAMIC_TOPIC_CONFIG + ":" + text)));
+            out.println(heading(name, isAll));
+            for (Operations.Setting setting : admin.operations().topicSettings(name)) {
+                String text = setting.name() + "=" + setting.value();
+                if (setting.source().equals("topic")) {
+                    out.println(row(text, false, ConfigSource.DYNAMIC_TOPIC_CONFIG + ":" + text));
+                } else if (isAll) {
+                    out.println(row(text, false, ""));
+                }
+            }
         }
     }
 

@@ -103,6 +103,16 @@ class ToolOutputTest {
     }
 
     @Test
+    void allSettingsOfATopicAreDescribedWithoutAKafkaListener() {
+        cluster.createTopic("orders", 1);
+
+        int status = run("kafka-configs.sh", "--topic", "orders", "--describe", "--all");
+
+        assertThat(status).as(err).isZero();
+        assertThat(out).startsWith("All configs for topic orders are:\n  log.dirs=");
+    }
+
+    @Test
     void settingsAreChanged() {
         cluster.createTopic("orders", 1);
         assertThat(run(
