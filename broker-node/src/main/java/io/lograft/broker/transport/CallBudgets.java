@@ -127,7 +127,10 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
         private final Place place;
         private final boolean isUnary;
         private final boolean givesRecords;
-        /** The simple API counts its requests itself, because its work outlives a cancelled call. */
+        /**
+         * The simple API counts its requests itself, because its work outlives a cancelled call. A relayed request
+         * counts here, because it reaches the other broker over a connection without limits.
+         */
         private final boolean countsRequest;
 
         private final AtomicLong unreadBytes = new AtomicLong();
@@ -142,7 +145,9 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
             this.isUnary = call.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY;
             this.givesRecords =
                     method.endsWith("/Fetch") || method.endsWith("/Subscribe") || method.endsWith("/FetchOne");
-            this.countsRequest = isUnary && !method.startsWith(LogServiceGrpc.SERVICE_NAME);
+            MethodDescriptor<?, ?> served = RelayRegistry.served(call.getMethodDescriptor());
+            this.countsRequest = served.getType() == MethodDescriptor.MethodType.UNARY
+                    && !LogServiceGrpc.SERVICE_NAME.equals(served.getServiceName());
         }
 
         @Override

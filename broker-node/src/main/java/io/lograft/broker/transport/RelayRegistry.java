@@ -50,18 +50,32 @@ public final class RelayRegistry extends HandlerRegistry {
                     GroupServiceGrpc.getServiceDescriptor(),
                     LogServiceGrpc.getServiceDescriptor())
             .flatMap(service -> service.getMethods().stream())
-            .map(MethodDescriptor::getFullMethodName)
-            .collect(Collectors.toUnmodifiableMap(
-                    name -> name, name -> new Method(descriptor(PREFIX + name), descriptor(name))));
+            .collect(Collectors.toUnmodifiableMap(MethodDescriptor::getFullMethodName, Method::of));
 
     /** A method that is relayed: as it comes in, for any broker, and as it goes out. */
-    private record Method(MethodDescriptor<byte[], byte[]> inbound, MethodDescriptor<byte[], byte[]> outbound) {}
+    private record Method(
+            MethodDescriptor<?, ?> original,
+            MethodDescriptor<byte[], byte[]> inbound,
+            MethodDescriptor<byte[], byte[]> outbound) {
+        static Method of(MethodDescriptor<?, ?> original) {
+            String name = original.getFullMethodName();
+            return new Method(original, descriptor(PREFIX + name), descriptor(name));
+        }
+    }
 
     private final Function<BrokerId, Optional<? extends Channel>> channels;
 
     /** Relays through these channels; an unknown broker's calls end with UNKNOWN_BROKER. */
     public RelayRegistry(Function<BrokerId, Optional<? extends Channel>> channels) {
         this.channels = channels;
+    }
+
+    /** The method that serves a call in the end: another broker's if the call is relayed, or else its own. */
+    static MethodDescriptor<?, ?> served(MethodDescriptor<?, ?> called) {
+        String name = called.getFullMethodName();
+        return name.startsWith(PREFIX)
+                ? METHODS.get(name.substring(PREFIX.length())).original()
+                : called;
     }
 
     @Override

@@ -3,9 +3,15 @@ package io.lograft.broker.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -16,6 +22,9 @@ import io.lograft.broker.budget.Limit;
 import io.lograft.broker.budget.LimitCounts;
 import io.lograft.broker.budget.Pool;
 import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.GroupServiceGrpc;
+import io.lograft.proto.v1.JoinGroupRequest;
+import io.lograft.proto.v1.JoinGroupResponse;
 import io.lograft.proto.v1.LogRecord;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.NewRecord;
@@ -68,6 +77,7 @@ final class DoorsTest {
                 .addTransportFilter(calls)
                 .intercept(calls)
                 .addService(new Unhurried())
+                .fallbackHandlerRegistry(new RelayRegistry(broker -> Optional.of(new SilentBroker())))
                 .build()
                 .start();
         channel = transport.channel("127.0.0.1", server.getPort());
@@ -164,6 +174,22 @@ final class DoorsTest {
         assertThat(budgets.responses().held()).isZero();
     }
 
+    @Test
+    void aRelayedRequestCountsAtTheBrokerThatRelaysIt() throws Exception {
+        start(NEVER);
+        MethodDescriptor<JoinGroupRequest, JoinGroupResponse> join = GroupServiceGrpc.getJoinGroupMethod();
+        Client<JoinGroupRequest, JoinGroupResponse> client = new Client<>();
+        ClientCalls.asyncUnaryCall(
+                channel.newCall(
+                        join.toBuilder()
+                                .setFullMethodName(RelayRegistry.PREFIX + "2." + join.getFullMethodName())
+                                .build(),
+                        CallOptions.DEFAULT),
+                JoinGroupRequest.newBuilder().setGroupId("g".repeat(8 << 10)).build(),
+                client);
+        assertEnded(client, ErrorCode.BUSY, "(limit queued-requests)");
+    }
+
     private StreamObserver<PublishRequest> publish(Client<PublishRequest, PublishResponse> client) {
         return LogServiceGrpc.newStub(channel).publish(client);
     }
@@ -178,6 +204,34 @@ final class DoorsTest {
         RemoteError error = GrpcErrors.of(client.failure.join());
         assertThat(error.message()).contains(part);
         assertThat(error.code()).isEqualTo(code);
+    }
+
+    /** Takes every call, and answers none. */
+    private static final class SilentBroker extends Channel {
+        @Override
+        public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+            return new ClientCall<>() {
+                @Override
+                public void start(Listener<R> responses, Metadata headers) {}
+
+                @Override
+                public void request(int messages) {}
+
+                @Override
+                public void cancel(String message, Throwable cause) {}
+
+                @Override
+                public void halfClose() {}
+
+                @Override
+                public void sendMessage(Q message) {}
+            };
+        }
+
+        @Override
+        public String authority() {
+            return "silent";
+        }
     }
 
     /** Reads only when the test says so. */
