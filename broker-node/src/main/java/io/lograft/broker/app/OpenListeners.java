@@ -7,6 +7,7 @@ import io.lograft.broker.app.config.HostPort;
 import io.lograft.broker.app.config.KafkaConfig;
 import io.lograft.broker.app.config.NetworkConfig;
 import io.lograft.broker.app.config.SecurityConfig;
+import io.lograft.broker.app.config.StorageConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,8 +50,9 @@ record OpenListeners(BrokerConfig config) {
     /** For a broker that starts, before its logs are opened. */
     void markAndTell() {
         SecurityConfig security = config.security();
+        boolean mayReadVariables = !anyDirectoryHas("meta.properties") || anyDirectoryHas(StorageConfig.VARIABLES_MARK);
         if (security.mode() == SecurityMode.REQUIRED || !isFromBefore()) {
-            config.storage().directories().forEach(this::mark);
+            config.storage().directories().forEach(directory -> mark(directory, mayReadVariables));
         }
         if (security.mode() == SecurityMode.REQUIRED) {
             LOG.info("clients need TLS, an identity and ACLs");
@@ -66,8 +68,11 @@ record OpenListeners(BrokerConfig config) {
         }
     }
 
-    private void mark(Path directory) {
+    private void mark(Path directory, boolean mayReadVariables) {
         try {
+            if (mayReadVariables) {
+                create(directory.resolve(StorageConfig.VARIABLES_MARK));
+            }
             create(directory.resolve(MARK));
             if (config.security().mode() == SecurityMode.REQUIRED) {
                 create(directory.resolve(SECURED));

@@ -118,7 +118,7 @@ public final class LogDump {
 
     /** Files without content to show. */
     private static boolean isOurs(String name) {
-        return Set.of(".lock", ".reserve", ".security", ".secured", "broker.out")
+        return Set.of(".lock", ".reserve", ".security", ".secured", ".kafka-variables", "broker.out")
                         .contains(name)
                 || name.endsWith(".tmp");
     }

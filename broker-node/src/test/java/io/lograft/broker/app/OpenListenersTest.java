@@ -1,5 +1,6 @@
 package io.lograft.broker.app;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.app.config.ConfigException;
@@ -42,6 +43,31 @@ class OpenListenersTest {
         assertThatThrownBy(this::start).hasMessageContaining("was secure when it last ran");
         start("security.mode=open");
         start();
+    }
+
+    @Test
+    void kafkasVariablesOpenANewBrokerAlsoAtItsLaterStarts() throws Exception {
+        start();
+        start();
+        assertThat(isOpenedByAVariable()).isTrue();
+    }
+
+    @Test
+    void kafkasVariablesNeverOpenABrokerOfTheSecondRelease() throws Exception {
+        Files.writeString(logs.resolve("meta.properties"), "");
+        Files.writeString(logs.resolve(".security"), "");
+        assertThat(isOpenedByAVariable()).isFalse();
+        start();
+        assertThat(isOpenedByAVariable()).isFalse();
+    }
+
+    private boolean isOpenedByAVariable() throws ConfigException {
+        Map<String, String> environment =
+                Map.of("LOGRAFT_LOG_DIRS", logs.toString(), "KAFKA_LISTENERS", "PLAINTEXT://:9092");
+        return ConfigLoader.load(Optional.empty(), environment, List.of())
+                .network()
+                .grpc()
+                .isAllInterfaces();
     }
 
     @ParameterizedTest

@@ -611,10 +611,10 @@ public final class SettingTable {
             .described("With text, the broker logs lines for people. With json, it logs one JSON document a line.");
 
     public static final Setting<Boolean> READS_KAFKA_VARIABLES = broker(OPERATIONS, "kafka.variables.enable", flag())
-            .byDefault(true)
             .described(
                     "If true, the broker also reads the variables of Kafka's images, such as KAFKA_NUM_PARTITIONS and"
-                            + " KAFKA_CFG_NUM_PARTITIONS. Every other source overrides them.");
+                            + " KAFKA_CFG_NUM_PARTITIONS. Every other source overrides them. The default is true, unless"
+                            + " the broker is started with a file or has data from version 0.2.0 or earlier.");
 
     public static final Setting<Boolean> HAS_CONSOLE = broker(OPERATIONS, "console.enable", flag())
             .byDefault(true)

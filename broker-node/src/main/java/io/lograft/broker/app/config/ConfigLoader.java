@@ -86,7 +86,7 @@ public final class ConfigLoader {
         }
         loader.readEnvironment();
         loader.readSets(sets);
-        loader.readKafkaVariables();
+        loader.readKafkaVariables(file.isPresent());
         return loader.finish();
     }
 
@@ -136,13 +136,10 @@ public final class ConfigLoader {
         });
     }
 
-    private void readKafkaVariables() throws ConfigException {
+    private void readKafkaVariables(boolean hasFile) throws ConfigException {
         Map<String, String> own = new HashMap<>();
         settings.forEach((key, setting) -> own.put(key, WrittenValue.plain(setting.text())));
-        if ("false".equalsIgnoreCase(own.get(SettingTable.READS_KAFKA_VARIABLES.key()))) {
-            return;
-        }
-        KafkaVariables variables = KafkaVariables.read(environment, own, OwnMachine.real());
+        KafkaVariables variables = KafkaVariables.read(environment, own, hasFile, OwnMachine.real());
         variables.settings().forEach((key, text) -> put(key, key, text, KafkaVariables.ORIGIN));
         notes.addAll(variables.notes());
         isPlaintextMeant = variables.namesListeners();

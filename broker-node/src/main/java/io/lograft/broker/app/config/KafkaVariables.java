@@ -1,6 +1,7 @@
 package io.lograft.broker.app.config;
 
 import io.lograft.metadata.setting.Setting;
+import io.lograft.metadata.setting.SettingSection;
 import io.lograft.metadata.setting.SettingTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,10 @@ import java.util.regex.Pattern;
  * The settings in the variables of Kafka's images, {@code KAFKA_NUM_PARTITIONS} or {@code KAFKA_CFG_NUM_PARTITIONS}.
  * They mean what they mean in a {@link KafkaServerFile}, and fill in what Lograft's own sources leave open. A variable
  * that names no setting of a Kafka broker belongs to a tool or a client, and is not read.
+ *
+ * <p>Versions up to 0.2.0 ignored them. So that an upgrade changes neither addresses nor retention, a broker with the
+ * data of such a version, or with a properties file, reads them only if it is told to. {@code docker/lograft} follows
+ * the same rules when it withdraws the image's defaults.
  *
  * @param settings by the keys here
  * @param namesListeners the variables say where to listen, which they can only do in plaintext
@@ -39,28 +44,57 @@ record KafkaVariables(SortedMap<String, String> settings, List<String> notes, bo
             "controller.quorum.voters",
             "controller.quorum.bootstrap.servers");
 
-    /** {@code own}: the values from Lograft's own sources, by key. */
-    static KafkaVariables read(Map<String, String> environment, Map<String, String> own, OwnMachine machine)
+    /**
+     * Reads the variables, if they are meant for this broker.
+     *
+     * @param own the values from Lograft's own sources, by key
+     * @param hasFile the broker was started with a properties file
+     */
+    static KafkaVariables read(
+            Map<String, String> environment, Map<String, String> own, boolean hasFile, OwnMachine machine)
             throws ConfigException {
         Map<String, String> kafka = brokerSettings(environment);
-        boolean setsAddresses =
-                !own.containsKey(LISTENERS) && OF_A_BROKER.stream().anyMatch(kafka::containsKey);
-        // Data must not be left behind because a variable names another directory.
-        String logs = own.getOrDefault(
-                SettingTable.LOG_DIRS.key(), SettingTable.LOG_DIRS.defaultText().orElseThrow());
-        boolean hasData = machine.exists(logs.split(",", -1)[0].strip() + "/meta.properties");
+        String enabled = own.getOrDefault(SettingTable.READS_KAFKA_VARIABLES.key(), "");
+        if (kafka.isEmpty() || enabled.equalsIgnoreCase("false")) {
+            return new KafkaVariables(new TreeMap<>(), List.of(), false);
+        }
+        List<String> directories = directories(environment, own, machine);
+        boolean hasData = directories.stream().anyMatch(logs -> machine.exists(logs + "/meta.properties"));
+        boolean hasOlderData = hasData
+                && directories.stream().noneMatch(logs -> machine.exists(logs + "/" + StorageConfig.VARIABLES_MARK));
+        if (enabled.isEmpty() && (hasFile || hasOlderData)) {
+            String note = "ignored in " + ORIGIN + ", as this broker has "
+                    + (hasFile ? "a file of its own" : "the data of a version that ignored them") + ": "
+                    + String.join(", ", kafka.keySet()) + ". To use them, set "
+                    + SettingTable.READS_KAFKA_VARIABLES.key() + "=true";
+            return new KafkaVariables(new TreeMap<>(), List.of(note), false);
+        }
+        boolean setsAddresses = KafkaAddresses.KEYS.stream().noneMatch(own::containsKey)
+                && OF_A_BROKER.stream().anyMatch(kafka::containsKey);
         List<String> ignored = kafka.keySet().stream()
                 .filter(name -> KafkaAddresses.SETTINGS.contains(name)
                         ? !setsAddresses
-                        : own.containsKey(keyOf(name))
+                        : isSetIn(own, keyOf(name))
                                 || isTopicKey(name)
+                                || isAboutSecurity(name)
+                                // Data must not be left behind because a variable names another directory.
                                 || (hasData && ConfigLoader.isPath(keyOf(name))))
                 .toList();
+        return translate(kafka, ignored, own, setsAddresses, machine);
+    }
+
+    private static KafkaVariables translate(
+            Map<String, String> kafka,
+            List<String> ignored,
+            Map<String, String> own,
+            boolean setsAddresses,
+            OwnMachine machine)
+            throws ConfigException {
         ignored.forEach(kafka::remove);
         List<String> notes = new ArrayList<>();
         if (!ignored.isEmpty()) {
             notes.add("ignored in " + ORIGIN + ", as Lograft's own settings or existing data override them, or they are"
-                    + " those of a client or topic: " + String.join(", ", ignored));
+                    + " about a client, a topic or security: " + String.join(", ", ignored));
         }
         if (kafka.isEmpty()) {
             return new KafkaVariables(new TreeMap<>(), notes, false);
@@ -102,6 +136,31 @@ record KafkaVariables(SortedMap<String, String> settings, List<String> notes, bo
             }
         });
         return kafka;
+    }
+
+    /** The log directories by Lograft's own sources. */
+    private static List<String> directories(
+            Map<String, String> environment, Map<String, String> own, OwnMachine machine) {
+        String written = own.getOrDefault(
+                SettingTable.LOG_DIRS.key(), SettingTable.LOG_DIRS.defaultText().orElseThrow());
+        try {
+            return List.of(new WrittenValue(environment, machine::exists)
+                    .paths(written)
+                    .split(" *, *"));
+        } catch (IllegalArgumentException ambiguous) {
+            return List.of(); // The loader reports a bad value.
+        }
+    }
+
+    /** A time in milliseconds would override the broker's own time in hours. */
+    private static boolean isSetIn(Map<String, String> own, String key) {
+        return own.containsKey(key) || own.containsKey(key.replaceFirst("\\.ms$", ".hours"));
+    }
+
+    /** Only Lograft's own sources decide who has access. */
+    private static boolean isAboutSecurity(String name) {
+        Setting<?> setting = ConfigKeys.ALL.get(name);
+        return setting != null && setting.section() == SettingSection.SECURITY;
     }
 
     private static String keyOf(String name) {

@@ -28,6 +28,9 @@ public record StorageConfig(
     /** The key of {@link #directories}, for messages about them. */
     public static final String DIRECTORIES_KEY = SettingTable.LOG_DIRS.key();
 
+    /** This file in a log directory marks a broker that was created by a version that reads Kafka's variables. */
+    public static final String VARIABLES_MARK = ".kafka-variables";
+
     /** The key of {@link #openFilesMax}. */
     public static final String OPEN_FILES_KEY = SettingTable.OPEN_FILES_MAX.key();
 

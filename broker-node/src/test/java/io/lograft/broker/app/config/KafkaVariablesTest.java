@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The environment of a compose file that was written for Kafka. */
 final class KafkaVariablesTest {
@@ -54,6 +57,7 @@ final class KafkaVariablesTest {
     @Test
     void ownSettingsOverrideThem(@TempDir Path data) throws Exception {
         Files.createFile(data.resolve("meta.properties"));
+        Files.createFile(data.resolve(StorageConfig.VARIABLES_MARK));
         ConfigReading reading =
                 read(COMPOSE, "num.partitions=2", "log.dirs=" + data, "listeners=grpc://a:1,raft://a:2,http://a:3");
         assertThat(reading.changes())
@@ -67,6 +71,49 @@ final class KafkaVariablesTest {
         assertThat(reading.config().topics().partitionCount()).isEqualTo(2);
         assertThat(reading.notes().getFirst()).contains("ignored", "advertised.listeners", "log.dirs");
         assertThat(read(COMPOSE, "kafka.variables.enable=false").changes()).hasSize(1);
+    }
+
+    @Test
+    void aBrokerWithAFileIgnoresThem(@TempDir Path directory) throws Exception {
+        Optional<Path> file = Optional.of(Files.writeString(directory.resolve("broker.properties"), "broker.id=1"));
+        ConfigReading reading = ConfigLoader.read(file, COMPOSE, List.of());
+        assertThat(reading.config()).isEqualTo(ConfigLoader.load(file, Map.of(), List.of()));
+        assertThat(reading.notes()).singleElement().asString().contains("listeners", "kafka.variables.enable=true");
+    }
+
+    @Test
+    void aBrokerWithOlderDataReadsThemOnlyIfItIsToldTo(@TempDir Path data) throws Exception {
+        Files.createFile(data.resolve("meta.properties"));
+        Map<String, String> environment = new HashMap<>(COMPOSE);
+        environment.put("DATA", data.toString());
+        String directories = "log.dirs=/no/disk,$DATA";
+        assertThat(read(environment, directories).changes()).containsOnlyKeys("log.dirs");
+        assertThat(read(environment, directories, "kafka.variables.enable=true").changes())
+                .containsKeys("listeners", "log.retention.hours");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"metadata.voters=3@a:7401", "advertised.address=a:7400", "advertised.listeners=kafka://a:1"})
+    void anAddressOfItsOwnKeepsThemFromOpeningABroker(String address) throws Exception {
+        BrokerConfig config = read(COMPOSE, address).config();
+        assertThat(config.network())
+                .isEqualTo(read(Map.of(), address, "auto.create.topics.enable=false")
+                        .config()
+                        .network());
+        assertThat(config.security().isPlaintextMeant()).isFalse();
+    }
+
+    @Test
+    void theyGrantNoAccessAndShortenNoRetentionOfItsOwn() throws Exception {
+        Map<String, String> environment = Map.of(
+                "KAFKA_SECURITY_MODE", "optional",
+                "KAFKA_SUPER_USERS", "User:ANONYMOUS",
+                "KAFKA_LOG_RETENTION_MS", "1000",
+                "KAFKA_LOG_RETENTION_MINUTES", "1");
+        assertThat(read(environment, "security.dir=/no/security", "log.retention.hours=-1")
+                        .changes())
+                .containsOnlyKeys("security.dir", "log.retention.hours");
     }
 
     @Test
