@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -86,13 +87,16 @@ final class MetadataHandler implements RequestHandler {
         if (topic.isPresent() && refusal.isEmpty()) {
             return described(topic.get(), reachable);
         }
+        // Java's clients send an empty name with an id, others none.
+        boolean isById = asked.name() == null
+                || (asked.name().isEmpty() && !asked.topicId().equals(Uuid.ZERO_UUID));
         MetadataResponseTopic unknown =
                 new MetadataResponseTopic().setName(asked.name()).setTopicId(asked.topicId());
         if (refusal.isPresent()) {
             return unknown.setErrorCode(
-                    KafkaErrors.code(ApiKeys.METADATA, refusal.get().code(), asked.name() == null));
+                    KafkaErrors.code(ApiKeys.METADATA, refusal.get().code(), isById));
         }
-        if (asked.name() == null) {
+        if (isById) {
             return unknown.setErrorCode(Errors.UNKNOWN_TOPIC_ID.code());
         }
         return unknown.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());

@@ -6,6 +6,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsAssignment;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullAndEmptySource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A request about many topics is served as one. */
@@ -99,6 +101,17 @@ final class ManyTopicsTest {
                 .allMatch(topic -> topic.errorCode() == Errors.LEADER_NOT_AVAILABLE.code());
         assertThat(partitionCounts()).hasSize(100);
         assertThat(broker.submitted()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @NullAndEmptySource
+    void anUnknownIdIsNotTakenForANameToCreate(String name) {
+        MetadataRequestData request = new MetadataRequestData().setAllowAutoTopicCreation(true);
+        request.topics().add(new MetadataRequestTopic().setName(name).setTopicId(new Uuid(404, 404)));
+
+        assertThat(((MetadataResponseData) broker.ask(ApiKeys.METADATA, request)).topics())
+                .singleElement()
+                .matches(topic -> topic.errorCode() == Errors.UNKNOWN_TOPIC_ID.code());
     }
 
     @ParameterizedTest
