@@ -15,7 +15,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Checks a client's batch by the rules of its topic, in two steps: {@link #checkFrame} is as quick as a checksum,
@@ -83,9 +82,9 @@ public final class ProduceCheck {
         String untimely = "the record's timestamp is not between " + earliestMs + " and " + latestMs
                 + "; the broker's clock says " + wallMs;
         List<RecordFault> faults = new ArrayList<>();
-        AtomicInteger count = new AtomicInteger();
+        int[] count = {0};
         Optional<BatchFault> damage = batch.outline((offset, timestampMs, hasKey) -> {
-            int index = count.getAndIncrement();
+            int index = count[0]++;
             if (timestampMs != NO_TIMESTAMP && (timestampMs < earliestMs || timestampMs > latestMs)) {
                 faults.add(new RecordFault(index, untimely));
             } else if (rules.areKeysNeeded() && !hasKey) {
