@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * All that is asked to judge a cluster, for {@code cluster health} and the console.
  *
  * @param quorum empty where neither the leader nor the broker that was asked can tell
- * @param since when each kind of trouble began; brokers of the first release do not tell
+ * @param since when each kind of trouble began; brokers of version 0.1.0 do not tell
  */
 public record HealthReport(
         ClusterDescription cluster, Optional<QuorumDescription> quorum, Map<Problem, Instant> since) {
