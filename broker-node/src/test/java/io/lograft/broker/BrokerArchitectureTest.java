@@ -54,6 +54,7 @@ final class BrokerArchitectureTest {
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
                     ROOT + "produce",
+                    "io.lograft.broker.log.config",
                     "io.lograft.model",
                     "io.lograft.metadata.setting",
                     RECORD,

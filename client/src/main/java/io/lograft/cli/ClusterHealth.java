@@ -25,8 +25,9 @@ final class ClusterHealth {
      */
     static List<String> troubles(
             ClusterDescription cluster, Optional<QuorumDescription> quorum, Map<Problem, Duration> ages) {
-        Function<Problem, String> age =
-                problem -> ages.containsKey(problem) ? " for " + Amount.of(ages.get(problem)) : "";
+        Function<Problem, String> age = problem -> ages.containsKey(problem)
+                ? " for " + Amount.ofSeconds(ages.get(problem).toSeconds())
+                : "";
         List<String> troubles = new ArrayList<>();
         if (cluster.controllerId() < 0) {
             troubles.add("there is no controller" + age.apply(Problem.NO_CONTROLLER));
@@ -136,7 +137,8 @@ final class ClusterHealth {
         }
         for (QuorumDescription.Clock clock : quorum.wrongClocks()) {
             troubles.add("the clock of broker " + clock.brokerId() + " is "
-                    + Amount.of(clock.ahead().abs()) + (clock.ahead().isNegative() ? " behind" : " ahead"));
+                    + Amount.ofSeconds(clock.ahead().abs().toSeconds())
+                    + (clock.ahead().isNegative() ? " behind" : " ahead"));
         }
     }
 

@@ -1,6 +1,5 @@
 package io.lograft.model;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,11 +13,11 @@ public final class Amount {
     }
 
     /** Such as {@code 90 s}, {@code 7 min} and {@code 2 h}. */
-    public static String of(Duration time) {
-        if (time.toHours() >= 2) {
-            return time.toHours() + " h";
+    public static String ofSeconds(long seconds) {
+        if (seconds >= 2 * 3600) {
+            return seconds / 3600 + " h";
         }
-        return time.toMinutes() >= 2 ? time.toMinutes() + " min" : time.toSeconds() + " s";
+        return seconds >= 2 * 60 ? seconds / 60 + " min" : seconds + " s";
     }
 
     /** Such as {@code 1 partition is} and {@code 2 partitions are}. */

@@ -19,13 +19,6 @@ public final class RecordCursor {
     /** The usual bound on the decompressed size of one batch. */
     public static final int DECOMPRESSED_BYTES_MAX = 64 << 20;
 
-    /**
-     * The bound for a batch that this process writes anew, by compaction or with another codec. That takes up to five
-     * times the size, so the bound is lower if the heap has less than 448 MiB.
-     */
-    public static final int REWRITTEN_BYTES_MAX = (int) Math.max(
-            4 << 20, Math.min(DECOMPRESSED_BYTES_MAX, (Runtime.getRuntime().maxMemory() - (128 << 20)) / 5));
-
     private final BatchHeader header;
     /** The decompressed size; 0 if it is not known. */
     private final int knownBytes;

@@ -7,6 +7,7 @@ import io.lograft.broker.log.compact.OffsetMap;
 import io.lograft.broker.log.compact.SegmentGroups;
 import io.lograft.broker.log.compact.SegmentShape;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.config.RewriteLimit;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.DecodedRecord;
@@ -242,7 +243,7 @@ public final class Compaction {
         if ((header.attributes() & OPAQUE_ATTRIBUTES) != 0 || header.recordCount() == 0) {
             return -1;
         }
-        RecordCursor records = RecordBatch.at(bytes, bytes.position()).records(RecordCursor.REWRITTEN_BYTES_MAX);
+        RecordCursor records = RecordBatch.at(bytes, bytes.position()).records(RewriteLimit.DECOMPRESSED_BYTES_MAX);
         while (records.advance()) {
             DecodedRecord record = records.record();
             if (record.offset() >= from && record.hasKey()) {

@@ -1,5 +1,6 @@
 package io.lograft.broker.produce;
 
+import io.lograft.broker.log.config.RewriteLimit;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.record.BatchFault;
@@ -60,7 +61,7 @@ public final class ProduceCheck {
     public BatchVerdict finish(RecordBatch batch, long wallMs) {
         TimestampRules times = rules.timestamps();
         boolean isRewritten = rules.areKeysNeeded() || changesCodec(batch.header());
-        int plainBytesMax = isRewritten ? RecordCursor.REWRITTEN_BYTES_MAX : PLAIN_BYTES_MAX;
+        int plainBytesMax = isRewritten ? RewriteLimit.DECOMPRESSED_BYTES_MAX : PLAIN_BYTES_MAX;
         Optional<BatchFault> fault =
                 validator.checkRecords(batch, plainBytesMax, times.earliestMs(wallMs), times.latestMs(wallMs));
         if (fault.isEmpty() && rules.areKeysNeeded()) {

@@ -125,7 +125,7 @@ final class GroupFindings {
                         : "")
                 + partition
                         .lagTime()
-                        .map(age -> " (the next record has waited " + Amount.of(age) + ")")
+                        .map(age -> " (the next record has waited " + Amount.ofSeconds(age.toSeconds()) + ")")
                         .orElse("");
     }
 

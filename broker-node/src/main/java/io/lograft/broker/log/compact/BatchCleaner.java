@@ -1,5 +1,6 @@
 package io.lograft.broker.log.compact;
 
+import io.lograft.broker.log.config.RewriteLimit;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.model.ErrorCode;
 import io.lograft.record.BatchHeader;
@@ -80,7 +81,7 @@ public final class BatchCleaner {
         kept.clear();
         boolean hasTombstones = false;
         long goneBelow = 0;
-        RecordCursor records = RecordBatch.at(bytes, bytes.position()).records(RecordCursor.REWRITTEN_BYTES_MAX);
+        RecordCursor records = RecordBatch.at(bytes, bytes.position()).records(RewriteLimit.DECOMPRESSED_BYTES_MAX);
         while (records.advance()) {
             DecodedRecord record = records.record();
             if (isNewest(record)) {
