@@ -33,8 +33,8 @@ final class BackupCommands {
     /** {@code metadata save}. */
     @Command(
             name = "save",
-            description =
-                    "Write the metadata to a file: topics, replicas, brokers, settings, users, ACLs; no records. Needs no controller.",
+            description = "Save topics, replicas, brokers, settings, users and ACLs to a file. Records are not"
+                    + " saved. This works without a controller.",
             footer = {"", "Example:", "  lograft metadata save metadata.backup"})
     static final class Save extends ClusterVerb {
         @Parameters(
@@ -216,8 +216,8 @@ final class BackupCommands {
                 names = "--without",
                 paramLabel = "ID",
                 split = ",",
-                description =
-                        "Brokers that do not come back, or not with all disks. RECORDS THAT ONLY THEY HAVE ARE LOST.")
+                description = "Do not wait for these brokers, which are gone or have lost a disk. RECORDS THAT ONLY"
+                        + " THEY HAVE ARE LOST.")
         private List<Integer> gone = new ArrayList<>();
 
         @Override

@@ -75,8 +75,8 @@ final class ConsumeCommand extends ClusterVerb {
 
     @Option(
             names = "--until-end",
-            description =
-                    "Stop at the high watermarks found at the start. Begins at the oldest record by" + " default.")
+            description = "Stop after the records that are committed when the command starts. Begins at the oldest"
+                    + " record by default.")
     private boolean isUntilEnd;
 
     @Option(
@@ -96,8 +96,8 @@ final class ConsumeCommand extends ClusterVerb {
         @Option(
                 names = "--offset",
                 paramLabel = "N",
-                description =
-                        "Begin at this offset; -N: with the last N records of each partition. Also earliest, latest.")
+                description = "Begin at this offset, or at earliest or latest. With -N, begin with the last N records"
+                        + " of each partition.")
         private String offset;
 
         @Option(names = "--last", paramLabel = "N", description = "Begin with the last N records of each partition.")

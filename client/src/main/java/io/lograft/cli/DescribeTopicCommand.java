@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
         name = "describe",
         description = {
             "Show the partitions of topics: leader, replicas, ISR and log.",
-            "With --output json one named topic is one document, anything else an array."
+            "With --output json, you get an object if you name one topic, and otherwise an array."
         },
         footer = {
             "",

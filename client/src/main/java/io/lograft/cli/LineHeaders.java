@@ -15,16 +15,20 @@ final class LineHeaders {
             names = "--headers-delimiter",
             paramLabel = "S",
             required = true,
-            description = "Each line begins with headers like a:1,b:2, and this text follows them; \\t for a tab.")
+            description = "The text that ends the headers, if each line begins with headers like a:1,b:2. Write \\t"
+                    + " for a tab.")
     private String delimiter;
 
-    @Option(names = "--headers-separator", paramLabel = "REGEX", description = "Between headers. Default: a comma.")
+    @Option(
+            names = "--headers-separator",
+            paramLabel = "REGEX",
+            description = "The text between headers. Default: a comma.")
     private Pattern separator = Pattern.compile(",");
 
     @Option(
             names = "--headers-key-separator",
             paramLabel = "S",
-            description = "Between the key and the value of a header. Default: a colon.")
+            description = "The text between the key and the value of a header. Default: a colon.")
     private String keySeparator = ":";
 
     String delimiter() {

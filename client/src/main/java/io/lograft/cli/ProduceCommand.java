@@ -47,7 +47,8 @@ final class ProduceCommand extends ClusterVerb {
     @Option(
             names = "--key-separator",
             paramLabel = "S",
-            description = "Text between key and value, \\t for a tab; a line without it has no key. Default: no keys.")
+            description = "The text between key and value. Write \\t for a tab. A line without it has no key."
+                    + " Default: no keys.")
     private String keySeparator;
 
     @Option(names = "--strict", description = "Stop at a line that lacks a separator. Default: write it as a value.")

@@ -33,8 +33,8 @@ final class VoterCommands {
                 names = "--timeout",
                 paramLabel = "SECONDS",
                 defaultValue = "300",
-                description =
-                        "How long it may take, 1 to 300. It fails sooner if a voter stops answering. Default: 300.")
+                description = "How many seconds it may take, from 1 to 300. It fails sooner if a voter stops answering."
+                        + " Default: 300.")
         private int timeoutSeconds;
 
         @Spec
@@ -132,7 +132,8 @@ final class VoterCommands {
                 names = "--timeout",
                 paramLabel = "SECONDS",
                 defaultValue = "30",
-                description = "How long it may take, 1 to 300. The metadata cannot be changed meanwhile. Default: 30.")
+                description = "How many seconds it may take, from 1 to 300. The metadata cannot be changed meanwhile."
+                        + " Default: 30.")
         private int timeoutSeconds;
 
         @Spec
@@ -191,7 +192,7 @@ final class VoterCommands {
     @Command(
             name = "replace-voter",
             description = {
-                "Let a live broker vote again after it lost its metadata directory, or its voter stalled.",
+                "Replace a voter that has lost its metadata directory or is stalled. Its broker must be" + " running.",
                 "A voter that works is left alone. If the command is interrupted, run it again."
             },
             footer = {"", "Example:", "  lograft metadata replace-voter 2"})

@@ -51,8 +51,8 @@ public enum Metric {
             Section.CLUSTER,
             Type.GAUGE,
             "lograft_metadata_index",
-            "The last metadata change that this broker has. A broker that is far behind the others is cut off "
-                    + "from the controller."),
+            "The index of the last metadata change that this broker has. A broker that is far behind"
+                    + " the others is cut off from the controller."),
     VERSION(Section.BROKER, Type.GAUGE, "lograft_version", "Always 1. The label has the broker's version.", "version"),
     IS_CONTROLLER(Section.BROKER, Type.GAUGE, "lograft_is_controller", "1 while this broker is the controller."),
     IS_FENCED(Section.BROKER, Type.GAUGE, "lograft_is_fenced", "1 while this broker is fenced."),
@@ -68,13 +68,14 @@ public enum Metric {
             Section.BROKER,
             Type.GAUGE,
             "lograft_is_without_its_vote",
-            "1 while this broker does not vote, and /healthz has a note that says why."),
+            "1 while this broker cannot vote, for example because it lost its metadata directory, was"
+                    + " removed as a voter, or is stalled. /healthz says why."),
     SILENT_VOTERS(
             Section.BROKER,
             Type.GAUGE,
             "lograft_silent_voters",
-            "At the controller: voters that it does not hear although their brokers are live. A hanging disk can "
-                    + "cause that."),
+            "Voters that do not answer the controller although their brokers are live. Only the"
+                    + " controller counts them. A hanging disk can cause that."),
     IS_CLOCK_SOUND(
             Section.BROKER,
             Type.GAUGE,

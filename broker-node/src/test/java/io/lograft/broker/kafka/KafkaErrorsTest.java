@@ -93,7 +93,7 @@ final class KafkaErrorsTest {
         }
     }
 
-    /** The manual's table has requests, causes and the code, where "passing trouble" stands for the transient causes. */
+    /** The manual's table has requests, causes and the code, where "temporary failure" stands for a transient cause. */
     @Test
     void theManualsTableIsTrue() throws IOException {
         List<String[]> rows = Files.readAllLines(Path.of("../docs/reference/kafka-compatibility.md")).stream()
@@ -110,7 +110,7 @@ final class KafkaErrorsTest {
                         .findFirst()
                         .orElseThrow();
                 Stream.of(row[2].split(", ", -1))
-                        .flatMap(cause -> cause.equals("passing trouble")
+                        .flatMap(cause -> cause.equals("temporary failure")
                                 ? KafkaErrors.TRANSIENT.stream()
                                 : Stream.of(ErrorCode.valueOf(cause)))
                         .filter(cause -> !isDecidedEarlier(rows, row, name, cause))

@@ -21,7 +21,8 @@ import picocli.CommandLine.Spec;
 /** {@code group explain}. */
 @Command(
         name = "explain",
-        description = "Explain why a group makes no progress, and what to do. Samples the group twice.",
+        description = "Explain why a group makes no progress, and what to do. The command compares two samples"
+                + " of the group's state.",
         footer = {"", "Example:", "  lograft group explain billing"})
 public final class ExplainGroupCommand implements Callable<Integer> {
     @Spec

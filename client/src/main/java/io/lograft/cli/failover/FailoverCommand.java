@@ -158,7 +158,11 @@ public final class FailoverCommand implements Callable<Integer> {
         @Option(names = "--rate", defaultValue = "1000", description = "Records per second. Default: 1000.")
         private int rate;
 
-        @Option(names = "--size", paramLabel = "BYTES", defaultValue = "1024", description = "Size. Default: 1024.")
+        @Option(
+                names = "--size",
+                paramLabel = "BYTES",
+                defaultValue = "1024",
+                description = "Size of a value. Default: 1024.")
         private int sizeBytes;
 
         @Option(

@@ -43,7 +43,7 @@ import picocli.CommandLine.Option;
         description = {
             "Move a group's committed offsets. The group must have no members.",
             "A target outside a partition's log is moved to its start or end.",
-            "On a terminal it asks before it changes anything, in a script it does not."
+            "On a terminal the command asks for confirmation. In a script it does not."
         },
         footer = {"", "Example:", "  lograft group reset-offsets billing --topic orders:3 --to-earliest --dry-run"})
 final class ResetOffsetsCommand extends GroupCommand.Verb {
@@ -102,7 +102,7 @@ final class ResetOffsetsCommand extends GroupCommand.Verb {
                 names = "--to-datetime",
                 required = true,
                 paramLabel = "T",
-                description = "The same, but a time without a zone means UTC.")
+                description = "Like --to-timestamp, but a time without a zone means UTC.")
         private String datetime;
 
         @Option(

@@ -71,8 +71,8 @@ public final class LocalCommand implements Callable<Integer> {
                             names = "--kafka-port",
                             paramLabel = "K",
                             description =
-                                    "Port of broker 1 for Kafka clients; the other brokers use the next ports. 0 turns"
-                                            + " it off. Default: 9092, with --port the gRPC port + 3 of each broker.")
+                                    "Kafka port of broker 1. The other brokers use the following ports. With 0, there is no"
+                                            + " Kafka listener. Default: 9092. If you pass --port, each broker uses its gRPC port + 3.")
                     Integer kafkaPort,
             @Option(
                             names = "--secure",

@@ -23,7 +23,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "join",
         description = {
-            "Join new groups on a topic of its own, and measure the time from connecting to the first record.",
+            "Create a topic, join new groups that read it, and measure the time from connecting to"
+                    + " the first record.",
             "Each run is a new connection and a new group; the first one may have to create __consumer_offsets."
         },
         footer = {"", "Example:", "  lograft perf join --runs 10"})
@@ -36,7 +37,7 @@ final class PerfJoinCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--runs", paramLabel = "N", defaultValue = "10", description = "New groups. Default: 10.")
+    @Option(names = "--runs", paramLabel = "N", defaultValue = "10", description = "Number of new groups. Default: 10.")
     private int runs;
 
     @Override

@@ -28,8 +28,8 @@ import picocli.CommandLine.Spec;
         name = "produce",
         description = {
             "Write records of one size, or the lines of a file, and measure it.",
-            "At a rate, latency counts from the moment at which a record was due. Without a rate, it counts from the"
-                    + " call that sends it."
+            "With --rate, latency counts from the moment at which a record was due. Otherwise it"
+                    + " counts from the call that sends it."
         },
         footer = {"", "Example:", "  lograft perf produce load --create --records 1000000 --size 200"})
 final class PerfProduceCommand implements Callable<Integer> {
@@ -41,7 +41,10 @@ final class PerfProduceCommand implements Callable<Integer> {
     @Parameters(paramLabel = "TOPIC", description = "Topic to write to.")
     private String topic;
 
-    @Option(names = "--records", paramLabel = "N", description = "Records to write. Default: 1,000,000; a whole file.")
+    @Option(
+            names = "--records",
+            paramLabel = "N",
+            description = "Records to write. Default: 1,000,000, or all lines of --file.")
     private Long records;
 
     @Option(
@@ -69,7 +72,7 @@ final class PerfProduceCommand implements Callable<Integer> {
     @Option(names = "--keyed", description = "Give the records 65,536 keys in turn. Default: no keys.")
     private boolean isKeyed;
 
-    @Option(names = "--named", description = "Write as a producer with a name, which numbers its records.")
+    @Option(names = "--named", description = "Write as a named producer, which gives each record a sequence.")
     private boolean isNamed;
 
     @Mixin

@@ -32,8 +32,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "decommission",
         description = {
-            "Move all replicas of a broker, live or stopped, to the others; at the end it is drained, so that it gets"
-                    + " no new ones.",
+            "Move all replicas of a broker to the other brokers. The broker may be running or"
+                    + " stopped. It is then drained, so that it gets no new replicas.",
             "The command changes nothing if a partition would have fewer replicas, or has no leader.",
             "If this command ends early, the moves continue. Run it again to wait for them and finish."
         },

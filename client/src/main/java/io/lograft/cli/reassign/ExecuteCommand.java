@@ -35,8 +35,9 @@ final class ExecuteCommand extends ReassignVerb {
             names = {"--file", "--reassignment-json-file"},
             required = true,
             paramLabel = "FILE",
-            description = "JSON like {\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0,"
-                    + "\"replicas\":[1,2,4]}]}; - reads standard input.")
+            description = "JSON like"
+                    + " {\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0,\"replicas\":[1,2,4]}]}."
+                    + " Pass - to read it from standard input.")
     private String file;
 
     @Option(

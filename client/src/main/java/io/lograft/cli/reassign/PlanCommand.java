@@ -31,8 +31,8 @@ import picocli.CommandLine.Option;
         name = "plan",
         description = {
             "Propose replicas that spread topics evenly over brokers, and change nothing.",
-            "Replicas that need not move stay where they are. With --output json only the proposal is printed, for"
-                    + " partition reassign execute --file."
+            "Replicas that need not move stay where they are. With --output json, it prints a plan"
+                    + " that 'partition reassign execute --file' can read."
         },
         footer = {"", "Example:", "  lograft partition reassign plan --topic orders --brokers 1,2,4"})
 final class PlanCommand extends ReassignVerb {
@@ -59,7 +59,8 @@ final class PlanCommand extends ReassignVerb {
                 names = {"--topics-file", "--topics-to-move-json-file"},
                 required = true,
                 paramLabel = "FILE",
-                description = "JSON like {\"version\":1,\"topics\":[{\"topic\":\"orders\"}]}; - reads standard input.")
+                description = "JSON like {\"version\":1,\"topics\":[{\"topic\":\"orders\"}]}. Pass - to read it from"
+                        + " standard input.")
         private String file;
 
         @Option(names = "--topic", required = true, paramLabel = "NAME", description = "A topic; may be repeated.")

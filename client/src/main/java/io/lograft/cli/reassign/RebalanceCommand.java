@@ -41,8 +41,8 @@ public final class RebalanceCommand extends ReassignVerb {
     @Option(
             names = "--throttle",
             paramLabel = "BYTES_PER_SECOND",
-            description =
-                    "The total rate at which each leader sends to new replicas. Default: 50 MB more than clients write to them.")
+            description = "The total rate at which each leader sends to new replicas. Default: the rate at which"
+                    + " clients write to those partitions, plus 50 MB a second.")
     private Long throttle;
 
     /** The replicas, leaderships and load of a broker. */

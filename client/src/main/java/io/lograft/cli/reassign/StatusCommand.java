@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
         name = "status",
         description = {
             "Show the reassignments in progress.",
-            "With --file: exit status 1 if a partition neither matches the file nor is being reassigned."
+            "With --file, the exit status is 1 if a partition differs from the file and is not being" + " reassigned."
         },
         footer = {"", "Example:", "  lograft partition reassign status --wait"})
 final class StatusCommand extends ReassignVerb {
@@ -33,7 +33,7 @@ final class StatusCommand extends ReassignVerb {
     @Option(
             names = {"--file", "--reassignment-json-file"},
             paramLabel = "FILE",
-            description = "The partitions of this file, and whether they have the replicas that it lists.")
+            description = "Show whether the partitions in this file have the replicas that it lists.")
     private String file;
 
     @Option(names = "--topic", paramLabel = "NAME", description = "Partitions of this topic; may be repeated.")

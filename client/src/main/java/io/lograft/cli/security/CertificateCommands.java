@@ -78,7 +78,8 @@ final class CertificateCommands {
 
     @Command(
             name = "add-broker",
-            description = "Issue the certificate of one more broker, or of a known one for other hosts.",
+            description =
+                    "Issue a certificate for a new broker, or for an existing broker whose hosts have" + " changed.",
             footer = {"", "Example:", "  lograft security add-broker 4@host4"})
     static final class AddBroker extends SecurityVerb {
         @Mixin

@@ -13,7 +13,7 @@ final class IssueOptions {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description = "The directory of the CA. Default: that of --security, or ./security.")
+            description = "The directory of the CA. Default: the directory in --security, or ./security.")
     private Path directory;
 
     @Option(

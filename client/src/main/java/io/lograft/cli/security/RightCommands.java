@@ -84,7 +84,8 @@ final class RightCommands {
 
     @Command(
             name = "revoke",
-            description = "Remove an ACL, with the arguments that granted it. Open streams lose it within a second.",
+            description = "Remove an ACL. Pass the same arguments as to grant. The change applies to open streams"
+                    + " within a second.",
             footer = {"", "Example:", "  lograft security revoke alice read topic:orders"})
     static final class Revoke extends SecurityVerb {
         @Mixin

@@ -78,14 +78,15 @@ final class UserCommands extends NounCommand {
 
         @Option(
                 names = "--certificate",
-                description = "Write the user's files with a certificate; needs ca.key, and no cluster.")
+                description = "Issue a certificate, and write the user's files with it. This needs ca.key, but no"
+                        + " running cluster.")
         private boolean certifies;
 
         @Option(
                 names = "--out",
                 paramLabel = "DIR",
-                description =
-                        "Where the user's files go. Default: users/USER in --dir; none for a password of your own. renew does not update files elsewhere.")
+                description = "The directory for the user's files. Default: users/USER in --dir, or no files if you"
+                        + " choose the password. 'security renew' updates only files in the default place.")
         private Path out;
 
         @Override

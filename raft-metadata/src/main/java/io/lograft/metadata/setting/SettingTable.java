@@ -85,8 +85,9 @@ public final class SettingTable {
             .byDefault("broker,controller")
             .changes(AT_START_AND_ANNOUNCED)
             .newInMetadata()
-            .described("With controller alone, this node gets no replicas and only serves the metadata quorum. The"
-                    + " other values make no difference, because metadata.voters decides which brokers vote.");
+            .described("If the value is controller, this node gets no replicas and only serves the metadata"
+                    + " quorum. The other values make no difference, because metadata.voters decides which"
+                    + " brokers vote.");
 
     public static final Setting<String> LISTENERS = broker(
                     NETWORK,
@@ -121,15 +122,15 @@ public final class SettingTable {
                             "a name for each kafka:// listener, in the same order, with commas between"))
             .changes(AT_START_AND_ANNOUNCED)
             .newInMetadata()
-            .described(
-                    "The names of the kafka:// listeners. A client is told the other brokers' listeners that have the"
-                            + " same name as the one that it connected to. Without names, listeners match by their order.");
+            .described("The names of the kafka:// listeners. A client that connects to a listener gets the"
+                    + " addresses of the other brokers' listeners with the same name. Without names, listeners"
+                    + " match by their order.");
 
     public static final Setting<Duration> GATHER_MAX = broker(NETWORK, "kafka.produce.gather.ms", millis(0, 1_000))
             .byDefault(50)
-            .described(
-                    "The longest time that a large produce request of a Kafka client waits for the next ones, so that"
-                            + " they share an fsync. A request waits only while all cores are busy. 0 turns this off.");
+            .described("The longest time that a large produce request of a Kafka client waits for the next ones,"
+                    + " so that they share an fsync. A request waits only while the cores are more than 70"
+                    + " percent busy. 0 turns this off.");
 
     public static final Setting<Integer> CONNECTIONS_MAX = broker(NETWORK, "max.connections", intsFrom(0))
             .described("How many connections clients may have to the gRPC and Kafka listeners together. Connections of"
@@ -142,7 +143,7 @@ public final class SettingTable {
 
     public static final Setting<String> CONNECTIONS_PER_IP_OVERRIDES = broker(
                     NETWORK, "max.connections.per.ip.overrides", text("HOST:COUNT, with commas between them"))
-            .described("Other values of max.connections.per.ip for single hosts. Names are resolved when the broker"
+            .described("Overrides max.connections.per.ip for single hosts. Names are resolved when the broker"
                     + " starts.");
 
     public static final Setting<Integer> CONNECTION_RATE_MAX = broker(
@@ -169,19 +170,20 @@ public final class SettingTable {
                     "metadata.voters",
                     list("ID@HOST:PORT[/GRPC_PORT],… for up to 7 brokers, best an odd number"))
             .described("The brokers that store the metadata, with their Raft addresses, such as"
-                    + " 1@host1:7401,2@host2:7401,3@host3:7401. Give every broker the same list. If a gRPC port is not"
-                    + " the one before the Raft port, add it after a slash: 1@host1:9001/9500. The default is this"
-                    + " broker alone. These voters form the quorum together. To change it later, run \"lograft metadata"
-                    + " add-voter\" or \"remove-voter\", and copy the list that it prints here.");
+                    + " 1@host1:7401,2@host2:7401,3@host3:7401. Give every broker the same list. If a gRPC port"
+                    + " is not the one before the Raft port, add it after a slash: 1@host1:9001/9500. The"
+                    + " default is this broker alone. A new quorum forms when all these voters are up. To change"
+                    + " the voters later, run \"lograft metadata add-voter\" or \"remove-voter\", and set this"
+                    + " key to the list that the command prints.");
 
     public static final Setting<String> BOOTSTRAP_SERVERS = broker(
                     QUORUM,
                     "metadata.bootstrap.servers",
                     list("HOST:RAFT_PORT[/GRPC_PORT], several with commas between"))
-            .described(
-                    "Further addresses at which a broker without metadata looks for its cluster. A broker that"
-                            + " finds a cluster there joins it, and does not found a new one. If the gRPC port is left out,"
-                            + " 7400, 7410 and so on are tried. A Kafka file sets this by controller.quorum.bootstrap.servers.");
+            .described("Further addresses at which a broker without metadata looks for its cluster. A broker"
+                    + " that finds a cluster there joins it, and does not create a new one. If the gRPC port is"
+                    + " left out, 7400, 7410 and so on are tried. In a Kafka file,"
+                    + " controller.quorum.bootstrap.servers sets this key.");
 
     public static final Setting<String> METADATA_DIR = broker(QUORUM, "metadata.dir", text("a directory"))
             .kafkaKey("metadata.log.dir")
@@ -213,12 +215,12 @@ public final class SettingTable {
 
     public static final Setting<Integer> NUM_PARTITIONS = broker(TOPICS, "num.partitions", ints(1, 10_000))
             .byDefault(1)
-            .described("The number of partitions of a topic that is created without one.");
+            .described("The default number of partitions of a new topic.");
 
     public static final Setting<Integer> REPLICATION_FACTOR = broker(TOPICS, "default.replication.factor", ints(1, 15))
             .byDefault(3)
-            .described("The number of replicas of a topic that is created without one. The topic gets fewer if fewer"
-                    + " brokers are live.");
+            .described("The default number of replicas of a new topic. The topic gets fewer if fewer brokers are"
+                    + " live.");
 
     public static final Setting<Integer> MIN_INSYNC_REPLICAS = broker(
                     TOPICS, "min.insync.replicas", ints(1, Short.MAX_VALUE))
@@ -309,8 +311,8 @@ public final class SettingTable {
             .topicKey("retention.bytes")
             .byDefault(-1)
             .changes(AT_RUN_TIME)
-            .described("A partition's oldest closed segments are deleted as long as the rest has this size, if the"
-                    + " cleanup policy includes delete. -1 means no limit.");
+            .described("A partition's oldest closed segments are deleted as long as the remaining ones have at"
+                    + " least this size. This applies if the cleanup policy includes delete. -1 means no limit.");
 
     public static final Setting<Duration> RETENTION_CHECK_INTERVAL = broker(
                     RETENTION,
@@ -466,9 +468,9 @@ public final class SettingTable {
                     "broker.session.timeout.ms",
                     millis(200, Integer.MAX_VALUE).adjustedTo(200, 600_000))
             .byDefault(3_000)
-            .described("The controller fences a broker that sends no heartbeat for this long. A fenced broker leads no"
-                    + " partition. If the default is shorter than two heartbeat intervals, four and a half intervals are"
-                    + " used.");
+            .described("The controller fences a broker that sends no heartbeat for this long. A fenced broker"
+                    + " leads no partition. If you leave this unset and the default is shorter than two"
+                    + " heartbeat intervals, the timeout is 4.5 intervals.");
 
     public static final Setting<Duration> HEARTBEAT_INTERVAL = broker(
                     REPLICATION,
@@ -498,8 +500,9 @@ public final class SettingTable {
     public static final Setting<Duration> LEADER_RETURN_DELAY = broker(
                     REPLICATION, "leader.rebalance.delay.ms", millis(0, Integer.MAX_VALUE))
             .byDefault(30_000)
-            .described("How long a broker that has come back follows before it gets its leaderships back. The time"
-                    + " counts from when it is in sync, and lets it warm up. The controller's value applies.");
+            .described("How long a restarted broker stays a follower before it gets its leaderships back. The"
+                    + " time starts when the broker is in sync, and lets it warm up. The controller's value"
+                    + " applies.");
 
     public static final Setting<Long> LEADER_RATE = broker(
                     REPLICATION, "leader.replication.throttled.rate", longsFrom(1))
@@ -535,8 +538,8 @@ public final class SettingTable {
     public static final Setting<Integer> OFFSETS_RETENTION_MINUTES = broker(
                     GROUPS, "offsets.retention.minutes", intsFrom(1).orNoLimit())
             .byDefault(10_080)
-            .described(
-                    "A group's offsets are deleted when it has had no member for this long. So are older offsets of topics that no member subscribes to.");
+            .described("A group's offsets are deleted when it has had no member for this long. In a group with"
+                    + " members, offsets of this age are deleted if no member subscribes to their topic.");
 
     public static final Setting<Integer> OFFSET_METADATA_BYTES_MAX = broker(
                     GROUPS, "offset.metadata.max.bytes", intsFrom(0).adjustedTo(0, 1 << 20))
@@ -583,8 +586,8 @@ public final class SettingTable {
                     "group.consumer.migration.policy",
                     oneOf("bidirectional", "upgrade", "downgrade", "disabled"))
             .byDefault("bidirectional")
-            .described(
-                    "Whether a group with members may change from the classic protocol to the consumer protocol (upgrade), and back (downgrade).");
+            .described("In which directions a running group may change its protocol. An upgrade goes from the"
+                    + " classic protocol to the consumer protocol, and a downgrade goes back.");
 
     // ---- Operations
 
@@ -644,9 +647,9 @@ public final class SettingTable {
                     SECURITY,
                     "ssl.principal.mapping.rules",
                     text("RULE:PATTERN/REPLACEMENT/[LU] or DEFAULT, several with commas"))
-            .described("Kafka's rules that turn the subject of a certificate into a user's name. By default the name is"
-                    + " the whole subject. Certificates of the authority from \"lograft security init\" are always named by"
-                    + " their common name.");
+            .described("Kafka's rules that turn the subject of a certificate into a user's name. By default the"
+                    + " name is the whole subject. Certificates of the CA from \"lograft security init\" are"
+                    + " always named by their common name.");
 
     public static final Setting<String> AUDIT_FILE = broker(SECURITY, "security.audit.file", text("a file"))
             .described("The file for the audit log. Ten files of 100 MB are kept. By default the audit log goes to"

@@ -29,9 +29,9 @@ final class SettingsReference {
         shows how to set them for a broker, and [Topics and partitions](../concepts/topics.md#change-a-topics-settings) for a topic.
 
         - A topic's own value overrides the broker's.
-        - The settings of topics and groups change at run time.
-        - A broker key changes at a restart, unless its row says "at run time". You change such a key for one broker or for
-          all with `lograft broker config --set`.
+        - You can change the settings of topics and groups at run time.
+        - A change of a broker's setting needs a restart, unless its row says "at run time". Change those with
+          `lograft broker config --set`, for one broker or for all.
         - A time or a size may have a unit: `30s`, `15min`, `12h`, `7d`; `512KB`, `10MB`, `1GB` (powers of 1024).
         """;
 
@@ -124,7 +124,9 @@ final class SettingsReference {
     /** The head of the page explains the units once. */
     private static String allowed(Setting<?> setting) {
         return setting.values().type().name().toLowerCase(Locale.ROOT) + ": "
-                + text(setting.allowed().replaceFirst(" \\((\\w+), or with a unit[^)]*\\)", " ($1)"));
+                + text(setting.allowed()
+                        .replaceFirst(" \\((\\w+), or with a unit[^)]*\\)", " ($1)")
+                        .replaceAll("; a value (below|above) (\\d+) is \\w+ to that", ". Values $1 $2 count as $2"));
     }
 
     /** Commands become code, and other signs of Markdown are escaped. */
