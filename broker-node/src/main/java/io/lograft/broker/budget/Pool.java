@@ -35,7 +35,15 @@ public final class Pool {
 
     /** What a tenant gets that has the pool to itself. */
     public long shareMax() {
+        return shareOf(size);
+    }
+
+    static long shareOf(long size) {
         return size * HELD_PER_FREE / (HELD_PER_FREE + 1);
+    }
+
+    static boolean isWithinShare(long ofTenant, long free) {
+        return ofTenant <= HELD_PER_FREE * free;
     }
 
     public long size() {
@@ -68,7 +76,7 @@ public final class Pool {
     }
 
     private boolean allows(long ofTenant, long ofAll) {
-        return ofTenant <= HELD_PER_FREE * (size - ofAll);
+        return isWithinShare(ofTenant, size - ofAll);
     }
 
     /** What one connection or call holds of its tenant's share. Once it is closed, it counts and refuses nothing. */
@@ -113,6 +121,18 @@ public final class Pool {
         public boolean hasRoom(long more) {
             Account own = account;
             return own == null || allows(own.held.get() + more, held.get() + more);
+        }
+
+        /** What all leases of the tenant hold. Takes no lock. */
+        public long heldByTenant() {
+            Account own = account;
+            return own == null ? 0 : own.held.get();
+        }
+
+        /** How much more the tenant could take now. Takes no lock. */
+        public long room() {
+            long own = heldByTenant();
+            return Math.max(0, shareOf(size - held.get() + own) - own);
         }
 
         /** Counts the lease for another tenant from now on. */

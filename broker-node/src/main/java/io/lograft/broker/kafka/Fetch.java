@@ -3,6 +3,8 @@ package io.lograft.broker.kafka;
 import io.lograft.access.Operation;
 import io.lograft.access.Quota;
 import io.lograft.broker.access.Refusal;
+import io.lograft.broker.budget.Pool;
+import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.log.ReadLimit;
@@ -49,6 +51,7 @@ final class Fetch {
     private final IncrementalFetch session;
     private final RecordSearch records;
     private final ReadBuffers.Loan loan;
+    private final Pool.Lease lease;
     private final FetchResponseData response = new FetchResponseData();
     private final List<Position> positions = new ArrayList<>();
     private final AtomicBoolean isLookQueued = new AtomicBoolean();
@@ -89,10 +92,12 @@ final class Fetch {
         this.request = call.request();
         this.records = new RecordSearch(call.version());
         this.loan = environment.memory().loan();
+        this.lease = environment.memory().lease(Tenant.of(call.caller().identity()));
         this.session = call.connection().fetchSession();
     }
 
     void begin() {
+        call.over().thenRun(() -> loop.execute(this::release));
         Errors refusal = session.begin(request);
         if (refusal != Errors.NONE) {
             call.answer(response.setErrorCode(refusal.code()));
@@ -121,7 +126,6 @@ final class Fetch {
             }
         }
         isWaitOver = request.maxWaitMs() <= 0 || response.responses().isEmpty();
-        call.over().thenRun(() -> loop.execute(this::release));
         look();
     }
 
@@ -277,16 +281,16 @@ final class Fetch {
 
     /**
      * Only the first batch of an answer may exceed the client's limits (KIP-74). Without that exception a large batch
-     * would stop its reader for good.
+     * would stop its reader for good. It waits only while its user's other answers leave no room for it.
      */
     private void readBelow(long highWatermark, Position position) {
         PartitionRuntime partition = position.partition;
-        int allowed = environment.memory().answerBytesMax();
+        int allowed = environment.memory().answerBytesMax(lease);
         int room = Math.min(position.bytesLeft, Math.clamp(request.maxBytes(), 0, allowed) - bytesRead);
         if (allowed == 0 || (room <= 0 && bytesRead > 0)) {
             return;
         }
-        int takenMax = bytesRead == 0 ? Integer.MAX_VALUE : room;
+        int takenMax = bytesRead == 0 ? environment.memory().firstBatchBytesMax(lease) : room;
         RecordSearch.Source log = (offset, bytesMax, end) ->
                 partition.log().read(offset, new ReadLimit(bytesMax, takenMax), end, loan::buffer);
         try {
@@ -311,7 +315,7 @@ final class Fetch {
         position.bytesLeft -= batches.sizeBytes();
         position.offset = batches.nextOffset();
         bytesRead += batches.sizeBytes();
-        environment.memory().take(batches.sizeBytes());
+        lease.take(batches.sizeBytes());
     }
 
     private void answer() {
@@ -349,6 +353,6 @@ final class Fetch {
     private void release() {
         end();
         loan.close();
-        environment.memory().release(bytesRead);
+        lease.close();
     }
 }

@@ -1,11 +1,13 @@
 package io.lograft.broker.kafka;
 
+import io.lograft.broker.budget.Pool;
+import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.service.ReadBuffers;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Bounds the records that all fetches have read and not yet sent. A consumer may leave an answer unread for minutes, so
- * answers shrink as the memory fills, and other consumers go on. Safe for use by several threads.
+ * a user's answers shrink as their share fills, and their other consumers go on. Beyond the share they get no records,
+ * and other users go on. Safe for use by several threads.
  */
 final class FetchMemory {
     private static final int ANSWER_BYTES_MAX = 8 << 20;
@@ -15,30 +17,32 @@ final class FetchMemory {
     private static final int SHARES = 8;
 
     private final ReadBuffers buffers = ReadBuffers.offHeap();
-    private final AtomicLong freeBytes;
-    /** For answers of the smallest size only. */
-    private final long reservedBytes;
+    private final Pool pool;
 
     FetchMemory(long bytesMax) {
-        freeBytes = new AtomicLong(bytesMax);
-        reservedBytes = bytesMax / 2;
+        pool = new Pool(bytesMax);
     }
 
-    /** How large an answer may get now; 0 while the memory is used up. */
-    int answerBytesMax() {
-        long free = freeBytes.get();
-        return free <= 0 ? 0 : Math.clamp((free - reservedBytes) / SHARES, ANSWER_BYTES_MIN, ANSWER_BYTES_MAX);
+    /** Counts the records of one answer. The caller closes it. */
+    Pool.Lease lease(Tenant user) {
+        return pool.lease(user);
+    }
+
+    /**
+     * How large an answer may get now; 0 while the user's share is used up. Answers have the smallest size once the
+     * user holds half of the memory, or only an eighth of it is free.
+     */
+    int answerBytesMax(Pool.Lease lease) {
+        long ample = Math.min(pool.size() / 2 - lease.heldByTenant(), pool.size() / 8 * 7 - pool.held());
+        return (int) Math.min(lease.room(), Math.clamp(ample / SHARES, ANSWER_BYTES_MIN, ANSWER_BYTES_MAX));
+    }
+
+    /** How large the first batch of an answer may be. A user who holds nothing can read a batch of any size. */
+    int firstBatchBytesMax(Pool.Lease lease) {
+        return lease.heldByTenant() == 0 ? Integer.MAX_VALUE : Math.clamp(lease.room(), 0, Integer.MAX_VALUE);
     }
 
     ReadBuffers.Loan loan() {
         return buffers.loan();
-    }
-
-    void take(int bytes) {
-        freeBytes.addAndGet(-bytes);
-    }
-
-    void release(int bytes) {
-        freeBytes.addAndGet(bytes);
     }
 }

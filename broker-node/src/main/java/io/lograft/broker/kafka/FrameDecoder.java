@@ -29,8 +29,9 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
     private static final int TLS_HANDSHAKE = 0x16;
 
-    private final FrameMemory memory;
+    private final FrameMemory.Frames memory;
     private final IntSupplier frameBytesMax;
+    private final Runnable granted = this::resumeOnLoop;
     /** Bytes that came behind a size while there was no memory for its frame, or while muted. */
     private ByteBuf held;
 
@@ -45,7 +46,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     private ChannelHandlerContext context;
     private Future<?> progressCheck;
 
-    FrameDecoder(FrameMemory memory, IntSupplier frameBytesMax) {
+    FrameDecoder(FrameMemory.Frames memory, IntSupplier frameBytesMax) {
         this.memory = memory;
         this.frameBytesMax = frameBytesMax;
     }
@@ -60,6 +61,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerRemoved(ChannelHandlerContext removed) {
         progressCheck.cancel(false);
+        memory.close();
     }
 
     /** Reads no more from the connection while too many of its calls are not answered. */
@@ -153,7 +155,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
             context.fireExceptionCaught(new UnreadableRequestException(describe(size, frameBytesMax.getAsInt())));
             return false;
         }
-        if (!memory.take(size, () -> context.executor().execute(this::resume))) {
+        if (!memory.take(size, granted)) {
             held = input;
             readOrNot();
             return false;
@@ -165,6 +167,10 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     private void open() {
         frame = new byte[Math.min(size, FIRST_BYTES)];
         filled = 0;
+    }
+
+    private void resumeOnLoop() {
+        context.executor().execute(this::resume);
     }
 
     /** There is memory now. */

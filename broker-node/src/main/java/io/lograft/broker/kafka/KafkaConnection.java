@@ -41,7 +41,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
     private static final int SESSION_PARTITIONS_MAX = 10_000;
 
     private final RequestHandler handler;
-    private final FrameMemory memory;
+    private final FrameMemory.Frames memory;
     private final FrameDecoder decoder;
     private final int listener;
     private final SignIn signIn;
@@ -66,7 +66,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call
 
     KafkaConnection(
             RequestHandler handler,
-            FrameMemory memory,
+            FrameMemory.Frames memory,
             FrameDecoder decoder,
             int listener,
             SignIn signIn,

@@ -217,9 +217,10 @@ public final class KafkaService {
     /** Has this service answer what comes over a new connection to one of the listeners, which are numbered from 0. */
     void serve(Channel connection, int listener) {
         SignIn signIn = new SignIn(security.logins(), connection);
+        FrameMemory.Frames frames = memory.open(signIn::tenant);
         FrameDecoder decoder =
-                new FrameDecoder(memory, () -> signIn.isAwaited() ? signIn.messageBytesMax() : frameBytesMax);
-        KafkaConnection calls = new KafkaConnection(this::handle, memory, decoder, listener, signIn, gather);
+                new FrameDecoder(frames, () -> signIn.isAwaited() ? signIn.messageBytesMax() : frameBytesMax);
+        KafkaConnection calls = new KafkaConnection(this::handle, frames, decoder, listener, signIn, gather);
         security.tls()
                 .ifPresent(tls ->
                         connection.pipeline().addLast(tls.forKafka(), new SignInWatch(calls, tls.certificates())));

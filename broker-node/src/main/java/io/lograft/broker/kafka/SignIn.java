@@ -8,6 +8,7 @@ import io.lograft.broker.access.Refusal;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.access.login.Logins;
 import io.lograft.broker.access.login.SaslExchange;
+import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.transport.Seat;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -39,6 +40,7 @@ final class SignIn {
     private final Channel connection;
     private final String host;
     private Identity identity;
+    private Tenant tenant;
     private boolean isEncrypted;
     private boolean hasUsedSasl;
     private boolean hasFailed;
@@ -55,7 +57,17 @@ final class SignIn {
         this.host = connection.remoteAddress() instanceof InetSocketAddress internet
                 ? internet.getAddress().getHostAddress()
                 : "";
-        this.identity = Identity.anonymous(host);
+        identify(Identity.anonymous(host));
+    }
+
+    private void identify(Identity who) {
+        identity = who;
+        tenant = Tenant.of(who);
+    }
+
+    /** Whose share of the memory the connection uses: its address's until it has signed in. */
+    Tenant tenant() {
+        return tenant;
     }
 
     String host() {
@@ -80,7 +92,7 @@ final class SignIn {
     void encrypted(Function<String, Identity> certified) {
         isEncrypted = true;
         try {
-            identity = certified.apply(host);
+            identify(certified.apply(host));
             if (!identity.isAnonymous() && gatekeeper.refusalOf(identity).isEmpty()) {
                 gatekeeper.audit().write(Audit.Event.LOGIN, identity, "protocol", PROTOCOL);
                 takeSeat();
@@ -219,7 +231,7 @@ final class SignIn {
         }
         gatekeeper.refusalOf(proven).ifPresent(Refusal::raise);
         gatekeeper.audit().write(Audit.Event.LOGIN, proven, "protocol", PROTOCOL);
-        identity = proven;
+        identify(proven);
         hasUsedSasl = true;
         takesBareMessages = false;
         takeSeat();

@@ -2,6 +2,8 @@ package io.lograft.broker.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.budget.Pool;
+import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchOptions;
@@ -24,10 +26,12 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How much a fetch reads, how long it waits, and how long the broker keeps its records. */
 final class FetchTest {
-    private static final int MEMORY_BYTES = 2_000;
+    private static final int MEMORY_BYTES = 2_700;
     private static final short VERSION = ApiKeys.FETCH.latestVersion(false);
 
     private final ServedBroker broker = new ServedBroker(MEMORY_BYTES);
@@ -66,14 +70,32 @@ final class FetchTest {
         assertThat(read(request())).isEqualTo(bytes);
     }
 
-    @Test
-    void hundredsOfStalledConsumersLeaveRoomForOthers() {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 500})
+    void hundredsOfStalledConsumersLeaveRoomForOthers(int users) {
         FetchMemory memory = new FetchMemory(128 << 20);
-        assertThat(memory.answerBytesMax()).isEqualTo(8 << 20);
+        Pool.Lease reading = memory.lease(new Tenant("user 0"));
+        assertThat(memory.answerBytesMax(reading)).isEqualTo(8 << 20);
         for (int consumer = 0; consumer < 500; consumer++) {
-            memory.take(memory.answerBytesMax());
+            Pool.Lease stalled = memory.lease(new Tenant("user " + consumer % users));
+            stalled.take(memory.answerBytesMax(stalled));
         }
-        assertThat(memory.answerBytesMax()).isPositive();
+        assertThat(memory.answerBytesMax(reading)).isPositive();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1 << 20, 23 << 20, 32 << 20})
+    void unreadBatchesOfOneUserLeaveRoomForLargeAnswersToOthers(int batchBytes) {
+        FetchMemory memory = new FetchMemory(64 << 20);
+        Pool.Lease greedy = memory.lease(new Tenant("greedy"));
+        while (memory.answerBytesMax(greedy) > 0 && batchBytes <= memory.firstBatchBytesMax(greedy)) {
+            greedy.take(batchBytes);
+        }
+        assertThat(greedy.heldByTenant()).isBetween(32L << 20, 48L << 20);
+
+        Pool.Lease other = memory.lease(new Tenant("other"));
+        assertThat(memory.answerBytesMax(other)).isGreaterThanOrEqualTo(1 << 20);
+        assertThat(memory.firstBatchBytesMax(other)).isGreaterThanOrEqualTo(batchBytes);
     }
 
     @Test

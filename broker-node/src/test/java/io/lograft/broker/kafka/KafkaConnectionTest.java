@@ -6,6 +6,7 @@ import io.lograft.access.Quota;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
 import io.lograft.broker.access.login.Logins;
+import io.lograft.broker.budget.Tenant;
 import io.lograft.metadata.image.ClusterImage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -41,8 +42,17 @@ final class KafkaConnectionTest {
     private final FrameMemory memory = new FrameMemory(8 * SMALL_SHARE_BYTES);
 
     private EmbeddedChannel connect() {
-        FrameDecoder decoder = new FrameDecoder(memory, () -> FRAME_BYTES_MAX);
-        return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, memory, decoder, 0, anybody(), NEVER));
+        return connect("anybody");
+    }
+
+    private EmbeddedChannel connect(String user) {
+        FrameMemory.Frames frames = framesOf(user);
+        FrameDecoder decoder = new FrameDecoder(frames, () -> FRAME_BYTES_MAX);
+        return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, frames, decoder, 0, anybody(), NEVER));
+    }
+
+    private FrameMemory.Frames framesOf(String user) {
+        return memory.open(() -> new Tenant(user));
     }
 
     private static ByteBuf request(ApiKeys api, int version, int correlationId, ApiMessage request) {
@@ -158,21 +168,41 @@ final class KafkaConnectionTest {
 
     @Test
     void aConnectionWaitsForMemoryWhileOthersHaveIt() {
-        assertThat(memory.take(SMALL_SHARE_BYTES, () -> {})).isTrue();
+        FrameMemory.Frames others = framesOf("anybody");
+        assertThat(others.take(SMALL_SHARE_BYTES, () -> {})).isTrue();
         EmbeddedChannel channel = connect();
         channel.writeInbound(heartbeat(1), heartbeat(2));
         assertThat(begun).isEmpty();
         assertThat(channel.config().isAutoRead()).isFalse();
 
-        memory.release(SMALL_SHARE_BYTES);
+        others.release(SMALL_SHARE_BYTES);
         channel.runPendingTasks();
         assertThat(begun).extracting(Call::correlationId).containsExactly(1);
         assertThat(channel.config().isAutoRead()).isTrue();
         channel.close();
         channel.runPendingTasks();
-        assertThat(memory.take(SMALL_SHARE_BYTES, () -> {}))
+        assertThat(others.take(SMALL_SHARE_BYTES, () -> {})).isTrue();
+        assertThat(framesOf("other").take(SMALL_SHARE_BYTES / 4, () -> {}))
                 .as("all of it is free again")
                 .isTrue();
+    }
+
+    @Test
+    void framesThatOneUserAnnouncesHoldUpNoOtherUser() {
+        for (int i = 0; i < 50; i++) {
+            connect("greedy").writeInbound(Unpooled.copyInt(SMALL_SHARE_BYTES / 20));
+        }
+        connect("greedy").writeInbound(heartbeat(1));
+        connect("other").writeInbound(heartbeat(2));
+        assertThat(begun).extracting(Call::correlationId).containsExactly(2);
+    }
+
+    @Test
+    void aConnectionCountsForItsAddressUntilItSignsIn() {
+        SignIn signIn = anybody();
+        assertThat(signIn.tenant()).isEqualTo(Tenant.at(signIn.host()));
+        signIn.encrypted(host -> TestAccess.user("alice"));
+        assertThat(signIn.tenant()).isEqualTo(new Tenant("User:alice"));
     }
 
     @ParameterizedTest
@@ -228,10 +258,10 @@ final class KafkaConnectionTest {
 
     @Test
     void framesThatWaitHoldUpNoSmallerOnes() {
-        assertThat(memory.take(50 << 20, () -> {})).isTrue();
-        assertThat(memory.take(50 << 20, () -> {})).isFalse();
-        assertThat(memory.take(1 << 20, () -> {})).isTrue();
-        assertThat(memory.take(1 << 20, () -> {})).isFalse();
+        assertThat(framesOf("anybody").take(50 << 20, () -> {})).isTrue();
+        assertThat(framesOf("anybody").take(50 << 20, () -> {})).isFalse();
+        assertThat(framesOf("anybody").take(1 << 20, () -> {})).isTrue();
+        assertThat(framesOf("anybody").take(1 << 20, () -> {})).isFalse();
         connect().writeInbound(heartbeat(1));
         assertThat(begun).hasSize(1);
     }
@@ -304,7 +334,7 @@ final class KafkaConnectionTest {
     }
 
     private EmbeddedChannel connectWithPlenty(KafkaService.Gather gather) {
-        FrameMemory plenty = new FrameMemory(1 << 30);
+        FrameMemory.Frames plenty = new FrameMemory(1 << 30).open(() -> new Tenant("anybody"));
         FrameDecoder decoder = new FrameDecoder(plenty, () -> 1 << 20);
         return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, plenty, decoder, 0, anybody(), gather));
     }
@@ -347,9 +377,10 @@ final class KafkaConnectionTest {
     private EmbeddedChannel connectInDebt(TestAccess access) {
         access.put(new Quota(new Quota.Owner("", "test"), Quota.Kind.PRODUCER_BYTE_RATE, 100));
         access.caller("any", "test").charge(Quota.Kind.PRODUCER_BYTE_RATE, 1_000);
-        FrameDecoder decoder = new FrameDecoder(memory, () -> FRAME_BYTES_MAX);
+        FrameMemory.Frames frames = framesOf("anybody");
+        FrameDecoder decoder = new FrameDecoder(frames, () -> FRAME_BYTES_MAX);
         SignIn signIn = new SignIn(
                 new Logins(access.gatekeeper, Optional.empty(), Runnable::run, Runnable::run), new EmbeddedChannel());
-        return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, memory, decoder, 0, signIn, NEVER));
+        return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, frames, decoder, 0, signIn, NEVER));
     }
 }

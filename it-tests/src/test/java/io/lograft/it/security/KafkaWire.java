@@ -71,17 +71,8 @@ final class KafkaWire implements AutoCloseable {
      *     records are hexadecimal
      */
     Optional<ApiMessage> ask(ApiKeys api, short version, Map<String, String> fields) throws IOException {
-        Struct request = (Struct) value(api.messageType.requestSchemas()[version], "", fields);
-        ByteBuffer header = MessageUtil.toByteBufferAccessor(
-                        new RequestHeaderData().setRequestApiKey(api.id).setRequestApiVersion(version),
-                        api.requestHeaderVersion(version))
-                .buffer();
-        int size = header.remaining() + request.sizeOf();
-        ByteBuffer frame =
-                ByteBuffer.allocate(Integer.BYTES + size).putInt(size).put(header);
-        request.writeTo(frame);
         try {
-            socket.getOutputStream().write(frame.array());
+            socket.getOutputStream().write(frame(api, version, fields));
             DataInputStream in = new DataInputStream(socket.getInputStream());
             ByteBufferAccessor answer = new ByteBufferAccessor(ByteBuffer.wrap(in.readNBytes(in.readInt())));
             new ResponseHeaderData().read(answer, api.responseHeaderVersion(version));
@@ -91,6 +82,31 @@ final class KafkaWire implements AutoCloseable {
         } catch (EOFException | SocketException | SSLException ended) {
             return Optional.empty();
         }
+    }
+
+    /** Sends a request as {@link #ask} does, and reads only the size of its answer. */
+    int askAndStall(ApiKeys api, short version, Map<String, String> fields) throws IOException {
+        socket.getOutputStream().write(frame(api, version, fields));
+        return new DataInputStream(socket.getInputStream()).readInt();
+    }
+
+    /** Sends only the size of a request. */
+    void announce(int bytes) throws IOException {
+        socket.getOutputStream()
+                .write(ByteBuffer.allocate(Integer.BYTES).putInt(bytes).array());
+    }
+
+    private static byte[] frame(ApiKeys api, short version, Map<String, String> fields) {
+        Struct request = (Struct) value(api.messageType.requestSchemas()[version], "", fields);
+        ByteBuffer header = MessageUtil.toByteBufferAccessor(
+                        new RequestHeaderData().setRequestApiKey(api.id).setRequestApiVersion(version),
+                        api.requestHeaderVersion(version))
+                .buffer();
+        int size = header.remaining() + request.sizeOf();
+        ByteBuffer frame =
+                ByteBuffer.allocate(Integer.BYTES + size).putInt(size).put(header);
+        request.writeTo(frame);
+        return frame.array();
     }
 
     private static Object value(Type type, String name, Map<String, String> fields) {

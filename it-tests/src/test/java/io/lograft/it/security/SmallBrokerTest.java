@@ -29,6 +29,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +43,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -216,6 +218,48 @@ final class SmallBrokerTest {
             assertThat(stream.offsets)
                     .containsExactlyElementsOf(LongStream.range(0, 4).boxed().toList());
         }
+    }
+
+    @Test
+    void stalledKafkaRequestsAndUnreadFetchesTakeOnlyAShare() throws Exception {
+        int recordBytes = 7 << 20;
+        for (String user : List.of("greedy", "other")) {
+            operator.runs("topic create " + user + "-kafka -p 1 -c max.message.bytes=" + (8 << 20));
+        }
+        produceOverKafka("greedy", recordBytes);
+        List<Integer> unread = new ArrayList<>();
+        for (int i = 0; i < 14; i++) {
+            unread.add(kafkaWire("greedy").askAndStall(ApiKeys.FETCH, (short) 4, fetchOf("greedy")));
+        }
+        assertThat(unread.getFirst()).isGreaterThan(recordBytes);
+        assertThat(unread.getLast()).as("an answer without records").isLessThan(1_000);
+        for (int i = 0; i < 48; i++) {
+            kafkaWire("greedy").announce(i < 8 ? 16 << 20 : 2 << 20);
+        }
+
+        produceOverKafka("other", recordBytes);
+        produceOverKafka("other", 900_000);
+        assertThat(kafkaWire("other").askAndStall(ApiKeys.FETCH, (short) 4, fetchOf("other")))
+                .isGreaterThan(recordBytes);
+    }
+
+    private void produceOverKafka(String user, int bytes) throws Exception {
+        Map<String, Object> settings = SecureCluster.kafkaSettings(broker, root.resolve(user));
+        settings.put("max.request.size", 8 << 20);
+        try (var kafka = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+            kafka.send(new org.apache.kafka.clients.producer.ProducerRecord<>(user + "-kafka", new byte[bytes]))
+                    .get(20, TimeUnit.SECONDS);
+        }
+    }
+
+    private static Map<String, String> fetchOf(String user) {
+        return Map.of("*", user + "-kafka", "replica_id", "-1", "max_bytes", "1000", "partition_max_bytes", "1000");
+    }
+
+    private KafkaWire kafkaWire(String user) throws IOException, GeneralSecurityException {
+        KafkaWire wire = new KafkaWire(broker.grpcPort(1) + 3, root.resolve(user));
+        open.add(wire);
+        return wire;
     }
 
     /** Over a new connection. */
