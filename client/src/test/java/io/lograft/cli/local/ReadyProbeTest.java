@@ -51,7 +51,7 @@ class ReadyProbeTest {
         } finally {
             server.stop(0);
         }
-        assertThat(ReadyProbe.state(server.getAddress())).startsWith("its HTTP port does not answer: ");
+        assertThat(ReadyProbe.state(server.getAddress())).isEqualTo("its HTTP port does not answer");
     }
 
     @Test

@@ -137,7 +137,7 @@ final class PowerCutTest {
             assertThatThrownBy(() -> voters.start(1))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("the metadata log of voter 1 is damaged")
-                    .hasMessageContaining("lograft metadata add-voter 1");
+                    .hasMessageContaining("lograft metadata replace-voter 1");
         }
     }
 
@@ -240,7 +240,7 @@ final class PowerCutTest {
             CheckpointStorage.deleteTree(dir.resolve("voter-1/store"));
             assertThatThrownBy(() -> voters.start(1))
                     .hasMessageContaining("store ends at index -1, and the Raft log begins at ")
-                    .hasMessageContaining("lograft metadata add-voter 1");
+                    .hasMessageContaining("lograft metadata replace-voter 1");
         }
     }
 
