@@ -87,7 +87,12 @@ class PlantedTroublesTest {
                 brokerComesBackUnwell(spare);
             }
         }
-        assertThat(fired).isEqualTo(found("alert: Lograft(\\w+)", Prometheus.rules()));
+        assertThat(found("alert: Lograft(\\w+)", Prometheus.rules()))
+                .containsAll(fired)
+                .filteredOn(alert -> !fired.contains(alert))
+                .as("alerts that need another cluster, and fire in rules-test.yml only")
+                .containsExactlyInAnyOrder(
+                        "CertificateAboutToExpire", "CertificateExpiring", "LeaderUnreachable", "VoterMissing");
     }
 
     /**

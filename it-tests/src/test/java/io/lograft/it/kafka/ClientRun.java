@@ -10,6 +10,8 @@ import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
 import io.lograft.client.OffsetReset;
 import io.lograft.it.CommittedEnds;
+import io.lograft.it.Eventually;
+import io.lograft.it.Operator;
 import io.lograft.it.ReplicatedTopics;
 import io.lograft.it.kafka.ExampleProcess.Place;
 import java.io.IOException;
@@ -33,18 +35,18 @@ final class ClientRun implements AutoCloseable {
     private final ExampleClient client;
     private final int count;
     private final Lograft cluster;
-    private final ExampleProcess example;
     private final Thread member;
     private final Map<Place, String> readByMember = new ConcurrentHashMap<>();
+    private ExampleProcess example;
+    private volatile boolean hasJoined;
     private volatile boolean isClosed;
     private volatile RuntimeException failure;
     private Map<Integer, Long> endsAtFault = Map.of();
 
-    private ClientRun(ExampleClient client, int count, Lograft cluster, ExampleProcess example) {
+    private ClientRun(ExampleClient client, int count, Lograft cluster) {
         this.client = client;
         this.count = count;
         this.cluster = cluster;
-        this.example = example;
         this.member = new Thread(this::read, "beside-" + client);
     }
 
@@ -53,9 +55,15 @@ final class ClientRun implements AutoCloseable {
             throws IOException {
         ReplicatedTopics.create(
                 cluster.admin(), NewTopic.of(client.name()).withPartitions(6).withReplication(3));
-        ExampleProcess example = ExampleProcess.start(client, count, kafkaAddress, directory.resolve(client.name()));
-        ClientRun run = new ClientRun(client, count, cluster, example);
+        ClientRun run = new ClientRun(client, count, cluster);
         run.member.start();
+        try {
+            // The first member leads the group, and an old Sarama cannot read the subscriptions of newer clients.
+            Eventually.holds(Operator.WAIT, () -> "the member beside " + client + " has joined", () -> run.hasJoined);
+            run.example = ExampleProcess.start(client, count, kafkaAddress, directory.resolve(client.name()));
+        } finally {
+            run.isClosed = run.example == null;
+        }
         return run;
     }
 
@@ -73,6 +81,7 @@ final class ClientRun implements AutoCloseable {
             consumer.subscribe(client.name());
             while (!isClosed) {
                 consumer.poll(POLL).forEach(record -> readByMember.put(place(record), text(record)));
+                hasJoined = !consumer.assignment().isEmpty();
             }
         } catch (RuntimeException e) {
             failure = e;
