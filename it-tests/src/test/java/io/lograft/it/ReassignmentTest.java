@@ -101,7 +101,7 @@ class ReassignmentTest {
         assertThat(run("partition", "reassign", "status", "--file", plan.toString(), "--wait"))
                 .as(err)
                 .isZero();
-        assertThat(out).startsWith("no reassignment is in progress").doesNotContain("in progress");
+        assertThat(out).startsWith("no reassignment is in progress").containsOnlyOnce("in progress");
         assertThat(replicas(admin).stream().flatMap(List::stream).filter(id -> id == NEW_BROKER))
                 .as("the fourth part of 12 replicas")
                 .hasSize(3);
