@@ -169,7 +169,7 @@ final class BadCommandCases {
         broker("unknown key", "broker.idd", "error: INVALID_CONFIG: unknown key broker.idd from --set", "broker.idd=1");
         broker("negative id", "broker.id=-1", "error: INVALID_CONFIG: broker.id=-1", "broker.id=-1");
         broker("bad value", "commit or os", "error: INVALID_CONFIG: flush.mode=never", "flush.mode=never");
-        broker("too small a limit", "1024", "error: INVALID_CONFIG: message.max.bytes=10", "message.max.bytes=10");
+        broker("negative limit", "allowed: ", "error: INVALID_CONFIG: message.max.bytes=-5", "message.max.bytes=-5");
         broker("bad listener", "not a port number", "error: INVALID_CONFIG: listeners=", "listeners=grpc://h:x");
         broker(
                 "missing listener",
@@ -182,13 +182,13 @@ final class BadCommandCases {
                 "error: INVALID_CONFIG: metadata.voters=",
                 "metadata.voters=1@h:1001,1@h:2001,3@h:3001");
         broker(
-                "two voters",
-                "2 voters",
+                "voter at another port",
+                "the port of its raft:// listener",
                 "error: INVALID_CONFIG: metadata.voters=",
                 "metadata.voters=1@h:1001,2@h:2001");
         broker(
                 "unknown cleanup policy",
-                "unknown policy",
+                "allowed: delete, compact",
                 "error: INVALID_CONFIG: log.cleanup.policy=",
                 "log.cleanup.policy=forget");
         cases.add(new BadCase("broker start: log.dirs is a file", () -> {
