@@ -46,7 +46,7 @@ deb:
 	packaging/dist deb
 
 install:
-	$(PRODUCT) -Pdocumented install -pl sdk,testcontainers -am
+	$(PRODUCT) -Pdocumented install -pl client/shaded,client/testcontainers -am
 
 install-test:
 	packaging/install-test
@@ -67,12 +67,12 @@ model:
 	docs/model/check.sh
 
 it:
-	$(MVN) -DskipTests package -pl broker-node,sdk -am
+	$(MVN) -DskipTests package -pl broker-node,client/shaded -am
 	$(MVN) package -pl it-tests -am -Dtest='io.lograft.it.**' $(QUIET_IF_NONE) -Dit.rounds=10 -Dgroup.rounds=10 -Dit.seed=$(SEED_OR_FRESH) \
 		-Dtests.excluded=docker,soak,chromium,prometheus$(if $(filter-out 0,$(shell id -u)),$(COMMA)root)
 
 kafka-suite:
-	$(MVN) package -pl kafka-suite -am -Dtest=KafkaSuiteTest $(QUIET_IF_NONE) -Dkafka.suite=$(or $(TESTS),all)
+	$(MVN) package -pl it-tests/kafka-suite -am -Dtest=KafkaSuiteTest $(QUIET_IF_NONE) -Dkafka.suite=$(or $(TESTS),all)
 
 it-large:
 	$(MVN) package -pl it-tests -am -Dtest=ProcessFaultsTest $(QUIET_IF_NONE) \
@@ -83,7 +83,7 @@ proto-lint:
 
 conformance:
 	$(PRODUCT) package -pl broker-node -am
-	clients-examples/conformance $(ARGUMENTS)
+	examples/conformance $(ARGUMENTS)
 
 soak:
 	$(MVN) package -pl it-tests -am -Dtest=SoakTest $(QUIET_IF_NONE) -Dsoak.minutes=$(or $(MINUTES),30) \

@@ -16,11 +16,11 @@
     <module>proto</module>
     <module>raft-metadata</module>
     <module>client</module>
-    <module>sdk</module>
-    <module>testcontainers</module>
+    <module>client/shaded</module>
+    <module>client/testcontainers</module>
     <module>broker-node</module>
     <module>it-tests</module>
-    <module>kafka-suite</module>
+    <module>it-tests/kafka-suite</module>
   </modules>
 
   <properties>

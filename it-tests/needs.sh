@@ -13,9 +13,9 @@ missing_packages() {
   type -P openssl > /dev/null || echo openssl
   type -P curl > /dev/null || echo curl
   type -P shellcheck > /dev/null || echo shellcheck
-  clients-examples/python-with grpc google.protobuf > /dev/null && type -P grpc_python_plugin > /dev/null \
+  examples/python-with grpc google.protobuf > /dev/null && type -P grpc_python_plugin > /dev/null \
     || echo python3-grpcio python3-protobuf protobuf-compiler protobuf-compiler-grpc
-  clients-examples/python-with confluent_kafka kafka > /dev/null || echo python3-confluent-kafka python3-kafka
+  examples/python-with confluent_kafka kafka > /dev/null || echo python3-confluent-kafka python3-kafka
   [[ -d /usr/share/gocode/src/github.com/Shopify/sarama ]] && type -P go > /dev/null && type -P gcc > /dev/null \
     || echo golang-go gcc libc6-dev golang-github-shopify-sarama-dev
 }

@@ -4,7 +4,7 @@ import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { promisify } from "node:util";
 
-const from = (example) => createRequire(resolve("clients-examples", example, "package.json"));
+const from = (example) => createRequire(resolve("examples", example, "package.json"));
 const { Kafka, logLevel } = from("kafka/node")("kafkajs");
 const grpc = from("node")("@grpc/grpc-js");
 const loader = from("node")("@grpc/proto-loader");

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("clients")
 class ShadedSdkTest {
-    private static final Path SDK = Shell.ROOT.resolve("sdk/target/lograft-sdk.jar");
+    private static final Path SDK = Shell.ROOT.resolve("client/shaded/target/lograft-sdk.jar");
 
     @RegisterExtension
     final ClusterProcesses cluster = new ClusterProcesses(1);

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 /** Runs programs as a person at a shell does. Immutable. */
 public record Shell(Path directory, Map<String, String> environment) {
     /** The project's root directory. */
-    public static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    public static final Path ROOT = checkoutAround(Path.of("").toAbsolutePath());
 
     /** What a program did. */
     public record Result(int status, String out, String err) {
@@ -100,5 +100,10 @@ public record Shell(Path directory, Map<String, String> environment) {
             Files.deleteIfExists(out);
             Files.deleteIfExists(err);
         }
+    }
+
+    /** Tests run in the folder of their module, and modules lie at different depths. */
+    private static Path checkoutAround(Path folder) {
+        return Files.exists(folder.resolve("bin/lograft")) ? folder : checkoutAround(folder.getParent());
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("quick")
 class TestPartsTest {
     @ParameterizedTest
-    @ValueSource(strings = {"it-tests", "kafka-suite"})
+    @ValueSource(strings = {"it-tests", "it-tests/kafka-suite"})
     void everyClassIsTaggedWithASubject(String module) throws IOException {
         Matcher subjects = Pattern.compile("subjects='(.*)'").matcher(Files.readString(Shell.ROOT.resolve("bin/test")));
         assertThat(subjects.find()).isTrue();

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A program of {@code clients-examples/kafka}, which takes an address, a topic, a count of records and a group.
+ * A program of {@code examples/kafka}, which takes an address, a topic, a count of records and a group.
  *
  * @param command that it starts with, before these arguments
  * @param isIdempotent whether its records come into the log once at most

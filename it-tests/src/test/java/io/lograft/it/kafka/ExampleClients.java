@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Makes the examples of {@code clients-examples/kafka} ready to run, and knows how each is started. */
+/** Makes the examples of {@code examples/kafka} ready to run, and knows how each is started. */
 public final class ExampleClients {
-    private static final Path EXAMPLES = Shell.ROOT.resolve("clients-examples/kafka");
+    private static final Path EXAMPLES = Shell.ROOT.resolve("examples/kafka");
     private static final Path JAVA = EXAMPLES.resolve("java/target");
     private static final Duration BUILD_MAX = Duration.ofMinutes(5);
     /** Says which ones, where not all are wanted. */

@@ -191,7 +191,7 @@ abstract class OtherClientCases {
     @Test
     void pythonByKafkasProtocolAndGrpc() throws Exception {
         assumeTrue(isBuilt("python"));
-        String python = run("clients-examples/python-with", "confluent_kafka", "kafka", "grpc")
+        String python = run("examples/python-with", "confluent_kafka", "kafka", "grpc")
                 .strip();
         assertThat(signIn("python", python, "sign_in.py"))
                 .containsExactly(
@@ -211,7 +211,7 @@ abstract class OtherClientCases {
 
     /** False where the machine lacks the language. */
     private static boolean isBuilt(String language) throws Exception {
-        Shell.Result built = Shell.inRoot().run(Operator.WAIT, "clients-examples/build", language);
+        Shell.Result built = Shell.inRoot().run(Operator.WAIT, "examples/build", language);
         assertThat(built.status()).as(built.err()).isIn(0, 3);
         return built.status() == 0 && ExampleClients.isBuilt(language);
     }
@@ -236,7 +236,7 @@ abstract class OtherClientCases {
 
     private static String run(String... command) throws Exception {
         return Shell.inRoot()
-                .with("PYTHONPATH", "clients-examples/target/python")
+                .with("PYTHONPATH", "examples/target/python")
                 .run(Operator.WAIT, command)
                 .orFail();
     }

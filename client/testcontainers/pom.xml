@@ -6,6 +6,7 @@
     <groupId>io.lograft</groupId>
     <artifactId>lograft</artifactId>
     <version>0.3.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>lograft-testcontainers</artifactId>
   <name>Lograft module for Testcontainers</name>

@@ -6,6 +6,7 @@
     <groupId>io.lograft</groupId>
     <artifactId>lograft</artifactId>
     <version>0.3.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>lograft-kafka-suite</artifactId>
   <name>Lograft under Kafka's own integration tests</name>

@@ -6,6 +6,7 @@
     <groupId>io.lograft</groupId>
     <artifactId>lograft</artifactId>
     <version>0.3.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>lograft-sdk</artifactId>
   <name>Lograft Java SDK with its libraries relocated</name>
@@ -92,7 +93,7 @@
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer"/>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-                  <resource>META-INF/LICENSE</resource><file>${project.basedir}/../LICENSE</file>
+                  <resource>META-INF/LICENSE</resource><file>${project.basedir}/../../LICENSE</file>
                 </transformer>
               </transformers>
             </configuration>
@@ -129,8 +130,8 @@
                 <configuration>
                   <outputDirectory>${project.build.directory}/sources</outputDirectory>
                   <resources>
-                    <resource><directory>../proto/src/main/java</directory></resource>
-                    <resource><directory>../client/src/main/java</directory><excludes><exclude>io/lograft/cli/**</exclude></excludes></resource>
+                    <resource><directory>../../proto/src/main/java</directory></resource>
+                    <resource><directory>../src/main/java</directory><excludes><exclude>io/lograft/cli/**</exclude></excludes></resource>
                   </resources>
                 </configuration>
               </execution>
