@@ -49,11 +49,11 @@ final class BrokerArchitectureTest {
     @ArchTest
     static final ArchRule CHECKS_OF_BATCHES_ARE_PURE = classes()
             .that()
-            .resideInAPackage(ROOT + "produce")
+            .resideInAPackage(ROOT + "validation")
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
-                    ROOT + "produce",
+                    ROOT + "validation",
                     "io.lograft.broker.log.config",
                     "io.lograft.model",
                     "io.lograft.metadata.setting",
@@ -116,9 +116,9 @@ final class BrokerArchitectureTest {
             ROOT + "log.retention",
             ROOT + "log.state",
             ROOT + "metrics",
-            ROOT + "produce",
+            ROOT + "validation",
             ROOT + "replica",
-            ROOT + "machine",
+            ROOT + "statemachine",
             ROOT + "replica.transport",
             WIRE,
             RECORD,
@@ -127,7 +127,7 @@ final class BrokerArchitectureTest {
             LOGGER);
 
     @ArchTest
-    static final ArchRule MACHINES = mayUseOnly("machine");
+    static final ArchRule MACHINES = mayUseOnly("statemachine");
 
     @ArchTest
     static final ArchRule HOSTS = mayUseOnly(
@@ -140,7 +140,7 @@ final class BrokerArchitectureTest {
             ROOT + "log.io",
             ROOT + "log.move",
             ROOT + "log.state",
-            ROOT + "machine",
+            ROOT + "statemachine",
             ROOT + "replica",
             ROOT + "replica.runtime",
             ROOT + "service",
@@ -228,11 +228,11 @@ final class BrokerArchitectureTest {
     static final ArchRule CLUSTER = mayUseOnly(
             "cluster",
             ROOT + "cluster.session",
-            ROOT + "machine",
+            ROOT + "statemachine",
             ROOT + "concurrent",
             ROOT + "log",
             ROOT + "log.config",
-            ROOT + "produce",
+            ROOT + "validation",
             ROOT + "replica",
             ROOT + "replica.runtime",
             ROOT + "metrics",
@@ -342,7 +342,7 @@ final class BrokerArchitectureTest {
             "io.lograft.access",
             ROOT + "group",
             ROOT + "log.config",
-            ROOT + "produce",
+            ROOT + "validation",
             RECORD,
             METADATA);
 

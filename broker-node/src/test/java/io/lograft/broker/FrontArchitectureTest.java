@@ -28,7 +28,7 @@ final class FrontArchitectureTest {
             ROOT + "concurrent",
             ROOT + "group",
             ROOT + "group.runtime",
-            ROOT + "produce",
+            ROOT + "validation",
             ROOT + "replica",
             ROOT + "replica.runtime",
             ROOT + "replica.transport",
@@ -94,7 +94,7 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule METADATA_FOR_CLIENTS = mayUseOnly(
             "api.metadata",
-            ROOT + "insight",
+            ROOT + "monitoring",
             "io.lograft.access",
             ROOT + "api",
             ROOT + "concurrent",
@@ -244,7 +244,7 @@ final class FrontArchitectureTest {
 
     @ArchTest
     static final ArchRule INSIGHT = mayUseOnly(
-            "insight",
+            "monitoring",
             "io.lograft.access",
             ROOT + "group",
             ROOT + "log",
@@ -259,7 +259,7 @@ final class FrontArchitectureTest {
             ROOT + "transport",
             "io.lograft.access",
             ROOT + "api.metadata",
-            ROOT + "insight",
+            ROOT + "monitoring",
             ROOT + "log",
             ROOT + "metrics",
             ROOT + "replica.runtime",

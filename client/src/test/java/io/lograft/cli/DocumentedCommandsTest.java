@@ -34,8 +34,7 @@ class DocumentedCommandsTest {
 
     @Test
     void blocksOfCommandsInTheDocumentsAreUnderstood() throws IOException {
-        List<Path> pages =
-                new ArrayList<>(List.of(ROOT.resolve("README.md"), ROOT.resolve("examples/README.md")));
+        List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md"), ROOT.resolve("examples/README.md")));
         try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
             docs.filter(page -> page.toString().endsWith(".md")).forEach(pages::add);
         }

@@ -1,7 +1,7 @@
 package io.lograft.broker.cluster;
 
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.produce.ProduceRules;
+import io.lograft.broker.validation.ProduceRules;
 
 /**
  * The broker's settings, which hold where a replica's topic has none.

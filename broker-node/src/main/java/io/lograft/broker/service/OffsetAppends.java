@@ -2,12 +2,12 @@ package io.lograft.broker.service;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.produce.ProduceCheck;
-import io.lograft.broker.produce.ProduceRules;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ProduceWork;
+import io.lograft.broker.validation.ProduceCheck;
+import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;

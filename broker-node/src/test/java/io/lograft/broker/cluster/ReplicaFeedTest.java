@@ -3,8 +3,8 @@ package io.lograft.broker.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.produce.ProduceRules;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;

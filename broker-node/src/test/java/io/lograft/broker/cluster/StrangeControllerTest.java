@@ -7,7 +7,7 @@ import io.grpc.Server;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.machine.Interceptor;
+import io.lograft.broker.statemachine.Interceptor;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.CommandReply;

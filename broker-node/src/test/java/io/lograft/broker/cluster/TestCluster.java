@@ -11,7 +11,7 @@ import io.lograft.broker.controller.ControllerNode;
 import io.lograft.broker.controller.ControllerSettings;
 import io.lograft.broker.controller.LeaderReturnSettings;
 import io.lograft.broker.controller.LivenessSettings;
-import io.lograft.broker.machine.Interceptor;
+import io.lograft.broker.statemachine.Interceptor;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.metadata.command.BrokerAddress;

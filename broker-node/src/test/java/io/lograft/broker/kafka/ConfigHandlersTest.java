@@ -3,8 +3,8 @@ package io.lograft.broker.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.fuzz.FuzzedMetadata;
-import io.lograft.broker.produce.ProduceRules;
 import io.lograft.broker.service.DeletionGuard;
+import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;

@@ -1,7 +1,5 @@
 package io.lograft.broker.sim;
 
-import io.lograft.broker.machine.Driver;
-import io.lograft.broker.machine.Interceptor;
 import io.lograft.broker.replica.PartitionReplica;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEffect;
@@ -12,6 +10,8 @@ import io.lograft.broker.replica.runtime.PartitionLogPort;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ProduceWork;
 import io.lograft.broker.sim.world.SimulationFailure;
+import io.lograft.broker.statemachine.Driver;
+import io.lograft.broker.statemachine.Interceptor;
 import io.lograft.model.PartitionId;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.SentSequences;

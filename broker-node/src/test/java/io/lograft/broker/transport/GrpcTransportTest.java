@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.stub.StreamObserver;
-import io.lograft.broker.produce.ProduceRules;
+import io.lograft.broker.validation.ProduceRules;
 import io.lograft.proto.v1.ReplicaAppend;
 import io.lograft.proto.v1.ReplicateRequest;
 import io.lograft.proto.v1.ReplicateResponse;

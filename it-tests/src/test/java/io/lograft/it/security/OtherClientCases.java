@@ -191,8 +191,8 @@ abstract class OtherClientCases {
     @Test
     void pythonByKafkasProtocolAndGrpc() throws Exception {
         assumeTrue(isBuilt("python"));
-        String python = run("examples/python-with", "confluent_kafka", "kafka", "grpc")
-                .strip();
+        String python =
+                run("examples/python-with", "confluent_kafka", "kafka", "grpc").strip();
         assertThat(signIn("python", python, "sign_in.py"))
                 .containsExactly(
                         "kafka-python PLAIN",

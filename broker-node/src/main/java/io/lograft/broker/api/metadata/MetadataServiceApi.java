@@ -2,8 +2,8 @@ package io.lograft.broker.api.metadata;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.lograft.broker.insight.UnreachableLeaders;
-import io.lograft.broker.insight.VoterShortage;
+import io.lograft.broker.monitoring.UnreachableLeaders;
+import io.lograft.broker.monitoring.VoterShortage;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.metadata.control.Restoration;
 import io.lograft.metadata.image.BrokerImage;

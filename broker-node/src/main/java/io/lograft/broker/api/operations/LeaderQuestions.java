@@ -1,7 +1,7 @@
 package io.lograft.broker.api.operations;
 
 import io.lograft.broker.api.metadata.PartitionOffsets;
-import io.lograft.broker.insight.GroupLags;
+import io.lograft.broker.monitoring.GroupLags;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;

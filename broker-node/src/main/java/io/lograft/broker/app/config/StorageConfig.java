@@ -1,7 +1,7 @@
 package io.lograft.broker.app.config;
 
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.produce.ProduceRules;
+import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.setting.SettingTable;
 import java.nio.file.Path;
 import java.util.List;

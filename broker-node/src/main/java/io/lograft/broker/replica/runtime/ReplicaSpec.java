@@ -1,8 +1,8 @@
 package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.produce.ProduceRules;
 import io.lograft.broker.replica.PartitionConfiguration;
+import io.lograft.broker.validation.ProduceRules;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;

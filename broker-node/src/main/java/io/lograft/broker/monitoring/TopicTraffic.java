@@ -1,4 +1,4 @@
-package io.lograft.broker.insight;
+package io.lograft.broker.monitoring;
 
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MetricFamily;

@@ -1,4 +1,4 @@
-package io.lograft.broker.machine;
+package io.lograft.broker.statemachine;
 
 /**
  * Stands between a state machine and its shell. A broker has none; the simulator checks invariants here, and plants the

@@ -1,4 +1,4 @@
-package io.lograft.broker.produce;
+package io.lograft.broker.validation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,4 +1,4 @@
-package io.lograft.broker.insight;
+package io.lograft.broker.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

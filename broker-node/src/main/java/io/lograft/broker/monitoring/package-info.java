@@ -1,2 +1,2 @@
 /** Figures for operators: events, the age of troubles, traffic by topic, lag of groups, settings in use. */
-package io.lograft.broker.insight;
+package io.lograft.broker.monitoring;

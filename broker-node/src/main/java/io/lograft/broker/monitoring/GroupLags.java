@@ -1,4 +1,4 @@
-package io.lograft.broker.insight;
+package io.lograft.broker.monitoring;
 
 import io.lograft.broker.group.GroupStanding;
 import io.lograft.broker.metrics.Metric;

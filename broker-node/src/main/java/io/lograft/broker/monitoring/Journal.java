@@ -1,4 +1,4 @@
-package io.lograft.broker.insight;
+package io.lograft.broker.monitoring;
 
 import io.lograft.access.Resource;
 import io.lograft.metadata.command.MetadataRecord;

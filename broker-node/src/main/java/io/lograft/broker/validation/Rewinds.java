@@ -1,4 +1,4 @@
-package io.lograft.broker.produce;
+package io.lograft.broker.validation;
 
 import io.lograft.model.PartitionId;
 import io.lograft.record.BatchHeader;

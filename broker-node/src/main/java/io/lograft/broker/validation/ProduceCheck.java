@@ -1,4 +1,4 @@
-package io.lograft.broker.produce;
+package io.lograft.broker.validation;
 
 import io.lograft.broker.log.config.RewriteLimit;
 import io.lograft.model.BrokerId;

@@ -1,4 +1,4 @@
-package io.lograft.broker.machine;
+package io.lograft.broker.statemachine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.lograft.broker.insight;
+package io.lograft.broker.monitoring;
 
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;

@@ -1,4 +1,4 @@
-package io.lograft.broker.machine;
+package io.lograft.broker.statemachine;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
