@@ -14,6 +14,16 @@ public record Failure(ErrorCode code, String message) {
         return code + ": " + message;
     }
 
+    /**
+     * Returns the failure to report after this attempt. The last attempt of a call gets only the time that is left, so
+     * its time-out says less than the failure before it.
+     *
+     * @param earlier the failure of the attempt before, or null if this was the first
+     */
+    public Failure after(Failure earlier) {
+        return code == ErrorCode.REQUEST_TIMED_OUT && earlier != null ? earlier : this;
+    }
+
     /** Puts the topic's name back into a denial in which the broker has withheld it. */
     public Failure naming(TopicId id, String topic) {
         return code.isDenial() ? new Failure(code, message.replace(id.inDenial(), "topic:" + topic)) : this;

@@ -155,6 +155,7 @@ public final class Calls {
         private final Consumer<Reply<R>> done;
         private int count;
         private boolean mayBeDone;
+        private Failure lastCause;
 
         private Attempts(Question<Q, R> question, long deadlineMs, AttemptPolicy policy, Consumer<Reply<R>> done) {
             this.question = question;
@@ -185,11 +186,14 @@ public final class Calls {
         private void onFailure(ServerAddress address, Failure failure, int candidateCount) {
             mayBeDone |= failure.code() == ErrorCode.REQUEST_TIMED_OUT || failure.code() == ErrorCode.OUTCOME_UNKNOWN;
             long delayMs = count % candidateCount != 0 ? 0 : RetryPolicy.REQUESTS.delayMs(count / candidateCount + 2);
+            lastCause = failure.after(lastCause);
             if (!policy.mayPass().test(failure.code())) {
                 done.accept(Reply.failed(failure));
             } else if (ClientLoop.nowMs() + delayMs >= Math.min(deadlineMs, connectDeadlineMs(failure))) {
                 String last = "no broker could answer; the last one asked, " + address + ": " + failure.message();
-                done.accept(Reply.failed(new Failure(failure.code(), last)));
+                // The code stays that of a time-out, as a change that timed out may have been made.
+                String before = lastCause.code() == failure.code() ? "" : "; before that: " + lastCause;
+                done.accept(Reply.failed(new Failure(failure.code(), last + before)));
             } else {
                 loop.schedule(this::next, delayMs);
             }

@@ -120,10 +120,8 @@ public final class GroupCalls {
             }
         }
 
-        /** The last failure explains more than the timeout does. */
         private void giveUp(Failure failure) {
-            boolean isTimeUp = lastFailure != null && failure.code() == ErrorCode.REQUEST_TIMED_OUT;
-            done.complete(Calls.Reply.failed(isTimeUp ? lastFailure : failure));
+            done.complete(Calls.Reply.failed(failure.after(lastFailure)));
         }
     }
 
@@ -134,6 +132,7 @@ public final class GroupCalls {
         private final CompletableFuture<Calls.Reply<Map<Integer, R>>> done = new CompletableFuture<>();
         private final Map<Integer, R> answers = new TreeMap<>();
         private Failure lastFailure;
+        private Failure earlierFailure;
         private int pending;
         private int failures;
 
@@ -144,6 +143,7 @@ public final class GroupCalls {
 
         /** All brokers are asked each time: a group may have moved between them meanwhile. */
         private void round() {
+            earlierFailure = lastFailure;
             lastFailure = null;
             answers.clear();
             int[] brokers = metadata.view().brokers().values().stream()
@@ -169,7 +169,8 @@ public final class GroupCalls {
             if (failure == null) {
                 answers.put(broker, reply.answer());
             } else {
-                lastFailure = new Failure(failure.code(), "broker " + broker + ": " + failure.message());
+                lastFailure = new Failure(failure.code(), "broker " + broker + ": " + failure.message())
+                        .after(earlierFailure);
             }
             ended();
         }

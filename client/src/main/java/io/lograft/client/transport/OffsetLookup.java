@@ -220,7 +220,8 @@ public final class OffsetLookup {
 
         private void onReply(List<TopicPartition> partitions, Calls.Reply<ListOffsetsResponse> reply) {
             if (reply.failure() != null) {
-                partitions.forEach(partition -> failed(partition, reply.failure()));
+                partitions.forEach(
+                        partition -> failed(partition, reply.failure().after(failures.get(partition))));
             } else {
                 for (int i = 0; i < Math.min(partitions.size(), reply.answer().getAnswersCount()); i++) {
                     take(partitions.get(i), reply.answer().getAnswers(i));

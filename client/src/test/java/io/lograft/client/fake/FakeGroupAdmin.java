@@ -39,6 +39,7 @@ public final class FakeGroupAdmin {
     private final List<ErrorCode> refusals = new ArrayList<>();
     private FakeCluster cluster;
     private int misleadings;
+    private boolean isStalling;
     private int findings;
 
     /** A group, where it is coordinated, and what it committed. */
@@ -126,6 +127,11 @@ public final class FakeGroupAdmin {
         refusals.addAll(List.of(codes));
     }
 
+    /** Leaves each request for a list unanswered once the refusals are used up. */
+    public synchronized void thenStall() {
+        isStalling = true;
+    }
+
     /** Names another broker as the coordinator so many times. */
     public synchronized void mislead(int times) {
         misleadings = times;
@@ -182,7 +188,7 @@ public final class FakeGroupAdmin {
         @Override
         public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsResponse> out) {
             synchronized (FakeGroupAdmin.this) {
-                if (isRefused(out)) {
+                if (isRefused(out) || isStalling) {
                     return;
                 }
                 ListGroupsResponse.Builder answer = ListGroupsResponse.newBuilder();

@@ -14,7 +14,6 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,6 +47,14 @@ class GroupsTest {
         groups = cluster.admin().groups();
     }
 
+    /** Opens the connections before the test begins, as loading classes alone can use up a short time-out. */
+    private void reconnect(Duration requestTimeout) {
+        groups.list();
+        cluster.close();
+        connect(requestTimeout);
+        groups.list();
+    }
+
     @AfterEach
     void stop() {
         cluster.close();
@@ -72,10 +79,13 @@ class GroupsTest {
 
     @Test
     void aListThatLacksABrokerIsNone() {
-        cluster.close();
-        connect(Duration.ofSeconds(2));
+        reconnect(Duration.ofSeconds(2));
         fake.refuse(
-                Collections.nCopies(500, ErrorCode.COORDINATOR_NOT_AVAILABLE).toArray(ErrorCode[]::new));
+                ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        // The time runs out in a later round, which must not hide the cause.
+        fake.thenStall();
 
         assertThatThrownBy(groups::list)
                 .isInstanceOf(LograftException.class)
@@ -167,8 +177,7 @@ class GroupsTest {
     /** What one leader does not tell is left out; the rest is shown. */
     @Test
     void aPartitionWithoutALeaderHidesNothingElse() {
-        cluster.close();
-        connect(Duration.ofSeconds(1));
+        reconnect(Duration.ofSeconds(2));
         write(ORDERS_0, 3);
         fake.group("g", "consumer", 2);
         fake.committed("g", ORDERS_0, 1);
@@ -210,9 +219,7 @@ class GroupsTest {
 
     @Test
     void theSearchForACoordinatorEnds() {
-        cluster.close();
-        connect(Duration.ofSeconds(2));
-        groups.list();
+        reconnect(Duration.ofSeconds(2));
         fake.group("g", "consumer", 2);
         fake.mislead(Integer.MAX_VALUE);
 
