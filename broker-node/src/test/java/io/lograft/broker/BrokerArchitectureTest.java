@@ -334,7 +334,7 @@ final class BrokerArchitectureTest {
     @ArchTest
     static final ArchRule CONFIGURATION = mayUseOnly(
             "app.config",
-            ROOT + "kafka",
+            ROOT + "kafka.security",
             ROOT + "budget",
             ROOT + "access",
             ROOT + "access.login",

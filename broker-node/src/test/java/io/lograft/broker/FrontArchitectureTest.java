@@ -1,6 +1,7 @@
 package io.lograft.broker;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static io.lograft.broker.ImportRules.GRPC;
 import static io.lograft.broker.ImportRules.LOCK_NOTES;
 import static io.lograft.broker.ImportRules.LOGGER;
@@ -10,6 +11,7 @@ import static io.lograft.broker.ImportRules.PROTOBUF;
 import static io.lograft.broker.ImportRules.RECORD;
 import static io.lograft.broker.ImportRules.ROOT;
 import static io.lograft.broker.ImportRules.WIRE;
+import static io.lograft.broker.ImportRules.kafkaMayUseOnly;
 import static io.lograft.broker.ImportRules.mayUseOnly;
 
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -181,46 +183,139 @@ final class FrontArchitectureTest {
             PROTOBUF);
 
     @ArchTest
-    static final ArchRule KAFKAS_PROTOCOL = mayUseOnly(
+    static final ArchRule KAFKAS_PROTOCOL = kafkaMayUseOnly(
             "kafka",
-            ROOT + "budget",
             ROOT + "access",
             ROOT + "access.login",
+            ROOT + "concurrent",
+            ROOT + "kafka.admin",
+            ROOT + "kafka.cluster",
+            ROOT + "kafka.connection",
+            ROOT + "kafka.fetch",
+            ROOT + "kafka.group",
+            ROOT + "kafka.mapping",
+            ROOT + "kafka.produce",
+            ROOT + "kafka.security",
+            ROOT + "kafka.transaction",
+            ROOT + "metrics",
+            ROOT + "replica.runtime",
+            ROOT + "service",
+            ROOT + "service.offset",
+            ROOT + "service.quorum",
+            ROOT + "transport",
+            "io.netty..");
+
+    @ArchTest
+    static final ArchRule KAFKAS_CONNECTIONS = kafkaMayUseOnly(
+            "kafka.connection",
+            ROOT + "access",
+            ROOT + "access.login",
+            ROOT + "budget",
+            ROOT + "concurrent",
+            ROOT + "kafka.mapping",
+            ROOT + "service",
             ROOT + "transport",
             "io.lograft.access",
+            "io.netty..",
             "javax.net.ssl",
+            LOGGER);
+
+    @ArchTest
+    static final ArchRule KAFKAS_TERMS =
+            kafkaMayUseOnly("kafka.mapping", ROOT + "group", ROOT + "service", "io.lograft.access");
+
+    @ArchTest
+    static final ArchRule KAFKAS_SECURITY = kafkaMayUseOnly(
+            "kafka.security",
+            ROOT + "access",
+            ROOT + "access.login",
+            ROOT + "kafka.connection",
+            ROOT + "kafka.mapping",
+            ROOT + "service",
+            "io.lograft.access",
             "org.apache.kafka.common.acl",
             "org.apache.kafka.common.errors",
             "org.apache.kafka.common.quota",
             "org.apache.kafka.common.requests",
             "org.apache.kafka.common.resource",
-            "org.apache.kafka.common.security.ssl",
-            ROOT + "concurrent",
-            ROOT + "group",
-            ROOT + "group.runtime",
-            ROOT + "log",
+            "org.apache.kafka.common.security.ssl");
+
+    @ArchTest
+    static final ArchRule KAFKAS_PRODUCERS = kafkaMayUseOnly(
+            "kafka.produce",
+            ROOT + "access",
+            ROOT + "kafka.connection",
+            ROOT + "kafka.mapping",
+            ROOT + "kafka.security",
+            ROOT + "kafka.transaction",
             ROOT + "log.state",
+            ROOT + "replica",
+            ROOT + "replica.runtime",
+            ROOT + "service",
+            "io.lograft.access",
+            RECORD);
+
+    @ArchTest
+    static final ArchRule KAFKAS_TRANSACTIONS =
+            kafkaMayUseOnly("kafka.transaction", ROOT + "kafka.connection", ROOT + "kafka.mapping", LOGGER);
+
+    @ArchTest
+    static final ArchRule KAFKAS_FETCHES = kafkaMayUseOnly(
+            "kafka.fetch",
+            ROOT + "access",
+            ROOT + "budget",
+            ROOT + "concurrent",
+            ROOT + "kafka.connection",
+            ROOT + "kafka.mapping",
+            ROOT + "kafka.security",
+            ROOT + "log",
             ROOT + "metrics",
             ROOT + "replica",
             ROOT + "replica.runtime",
-            ROOT + "replica.transport",
             ROOT + "service",
             ROOT + "service.offset",
-            ROOT + "service.quorum",
-            METADATA,
-            RECORD,
-            "io.netty..",
-            "org.apache.kafka.common",
-            "org.apache.kafka.common.message",
-            "org.apache.kafka.common.protocol..",
-            "org.apache.kafka.common.record.internal",
-            LOCK_NOTES,
+            "io.lograft.access",
+            RECORD);
+
+    @ArchTest
+    static final ArchRule KAFKAS_GROUPS = kafkaMayUseOnly(
+            "kafka.group",
+            ROOT + "group",
+            ROOT + "kafka.connection",
+            ROOT + "kafka.mapping",
+            ROOT + "kafka.transaction",
+            ROOT + "service");
+
+    @ArchTest
+    static final ArchRule KAFKAS_ADMINISTRATION = kafkaMayUseOnly(
+            "kafka.admin",
+            ROOT + "access",
+            ROOT + "kafka.connection",
+            ROOT + "kafka.mapping",
+            ROOT + "replica.runtime",
+            ROOT + "service",
+            "io.lograft.access",
             LOGGER);
 
     @ArchTest
-    static final ArchRule KAFKAS_CLASSES_STAY_IN_ONE_PACKAGE = noClasses()
+    static final ArchRule KAFKAS_VIEW_OF_THE_CLUSTER = kafkaMayUseOnly(
+            "kafka.cluster",
+            ROOT + "access",
+            ROOT + "kafka.admin",
+            ROOT + "kafka.connection",
+            ROOT + "kafka.mapping",
+            ROOT + "kafka.security",
+            ROOT + "service.quorum",
+            "io.lograft.access");
+
+    @ArchTest
+    static final ArchRule KAFKAS_PACKAGES_HAVE_NO_CYCLES =
+            slices().matching(ROOT + "kafka.(*)").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule KAFKAS_CLASSES_STAY_IN_THEIR_FRONT = noClasses()
             .that()
-            .resideOutsideOfPackage(ROOT + "kafka")
+            .resideOutsideOfPackage(ROOT + "kafka..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.apache.kafka..");

@@ -4,6 +4,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.Arrays;
+import java.util.stream.Stream;
 
 /** Says which packages one of the broker's may use. */
 final class ImportRules {
@@ -32,5 +33,16 @@ final class ImportRules {
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(allowed);
+    }
+
+    /** For a package of Kafka's protocol, which may also use the metadata and Kafka's generated messages. */
+    static ArchRule kafkaMayUseOnly(String name, String... others) {
+        Stream<String> shared = Stream.of(
+                METADATA,
+                "org.apache.kafka.common",
+                "org.apache.kafka.common.message",
+                "org.apache.kafka.common.protocol..",
+                "org.apache.kafka.common.record.internal");
+        return mayUseOnly(name, Stream.concat(shared, Arrays.stream(others)).toArray(String[]::new));
     }
 }

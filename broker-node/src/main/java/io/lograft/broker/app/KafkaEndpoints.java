@@ -9,6 +9,7 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.kafka.KafkaListener;
 import io.lograft.broker.kafka.KafkaService;
+import io.lograft.broker.kafka.connection.Connections;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.service.RuntimeChanges;
 import io.lograft.broker.service.TopicChanges;
@@ -76,7 +77,7 @@ final class KafkaEndpoints implements AutoCloseable {
                         parts.registry(),
                         services.intakes(),
                         services.limits(),
-                        new KafkaService.Gather(kafka.gatherMax(), CoreLoad.ofThisMachine()::areBusy),
+                        new Connections.Gather(kafka.gatherMax(), CoreLoad.ofThisMachine()::areBusy),
                         services.producerIds(),
                         services.judge(),
                         services.offsets(),

@@ -5,6 +5,48 @@ import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.login.Logins;
 import io.lograft.broker.concurrent.EventLoopGroup;
+import io.lograft.broker.kafka.admin.ConfigDescriptions;
+import io.lograft.broker.kafka.admin.ConfigHandlers;
+import io.lograft.broker.kafka.admin.ConfigOwners;
+import io.lograft.broker.kafka.admin.LogDirHandlers;
+import io.lograft.broker.kafka.admin.PartitionHandlers;
+import io.lograft.broker.kafka.admin.RecordDeletionHandler;
+import io.lograft.broker.kafka.admin.RequestBatches;
+import io.lograft.broker.kafka.admin.TopicCreation;
+import io.lograft.broker.kafka.admin.TopicHandlers;
+import io.lograft.broker.kafka.cluster.ApiVersionsHandler;
+import io.lograft.broker.kafka.cluster.ClusterHandler;
+import io.lograft.broker.kafka.cluster.MetadataHandler;
+import io.lograft.broker.kafka.cluster.QuorumHandler;
+import io.lograft.broker.kafka.cluster.TopicDescriptions;
+import io.lograft.broker.kafka.connection.Call;
+import io.lograft.broker.kafka.connection.Connections;
+import io.lograft.broker.kafka.connection.RequestCosts;
+import io.lograft.broker.kafka.connection.RequestHandler;
+import io.lograft.broker.kafka.connection.SignIn;
+import io.lograft.broker.kafka.connection.UnreadableRequestException;
+import io.lograft.broker.kafka.fetch.EpochEndsHandler;
+import io.lograft.broker.kafka.fetch.FetchHandler;
+import io.lograft.broker.kafka.fetch.FetchMemory;
+import io.lograft.broker.kafka.fetch.OffsetsHandler;
+import io.lograft.broker.kafka.group.ConsumerGroupDescriptions;
+import io.lograft.broker.kafka.group.ConsumerHeartbeatHandler;
+import io.lograft.broker.kafka.group.CoordinatorHandler;
+import io.lograft.broker.kafka.group.GroupAdminHandlers;
+import io.lograft.broker.kafka.group.GroupOffsetHandlers;
+import io.lograft.broker.kafka.group.MembershipHandlers;
+import io.lograft.broker.kafka.group.OffsetDeletionHandler;
+import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.produce.ProduceHandler;
+import io.lograft.broker.kafka.produce.ProducerIdHandler;
+import io.lograft.broker.kafka.produce.ProducersHandler;
+import io.lograft.broker.kafka.security.AclHandlers;
+import io.lograft.broker.kafka.security.AuthorizedOperations;
+import io.lograft.broker.kafka.security.Denials;
+import io.lograft.broker.kafka.security.QuotaHandlers;
+import io.lograft.broker.kafka.security.RequestRules;
+import io.lograft.broker.kafka.security.ScramHandlers;
+import io.lograft.broker.kafka.transaction.NoTransactions;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.service.AccessChanges;
@@ -28,33 +70,27 @@ import io.lograft.broker.transport.BrokerTls;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.image.BrokerImage;
 import io.netty.channel.Channel;
-import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Serves all requests that are known, for all listeners of a broker. Safe for use by several threads. */
 public final class KafkaService {
-    /** As Kafka has it. */
-    private static final int FRAME_BYTES_MAX = 100 << 20;
 
     private static final int MEMORY_SHARE = 4;
 
     private final Map<ApiKeys, RequestHandler> handlers = new EnumMap<>(ApiKeys.class);
     private final NoTransactions transactions = new NoTransactions();
-    private final FrameMemory memory;
-    private final int frameBytesMax;
+    private final Connections connections;
     private final KafkaCluster cluster;
     private final RequestBatches batches;
     private final Security security;
-    private final Gather gather;
 
     /** The changes of topics that clients may ask for. */
     public record Topics(TopicChanges changes, TimedSubmitter controller, boolean areMadeWhenUsed) {}
@@ -65,13 +101,6 @@ public final class KafkaService {
     /** The services for sign-ins and for changes of rights. */
     public record Security(Logins logins, Optional<BrokerTls> tls, AccessChanges changes) {}
 
-    /**
-     * When produce requests may wait for the next ones of their connection.
-     *
-     * @param waitMax zero for never
-     */
-    public record Gather(Duration waitMax, BooleanSupplier areCoresBusy) {}
-
     /** The parts of the broker that serve, whatever the protocol. */
     public record Parts(
             ClusterState state,
@@ -80,7 +109,7 @@ public final class KafkaService {
             PartitionRegistry partitions,
             ProduceIntake.Environment intakes,
             ProduceLimits limits,
-            Gather gather,
+            Connections.Gather gather,
             ProducerIds producerIds,
             ReadJudge judge,
             LeaderOffsets offsets,
@@ -104,11 +133,9 @@ public final class KafkaService {
     }
 
     /** With so much memory for requests, and as much for fetched records. */
-    KafkaService(Parts parts, EventLoopGroup readers, long memoryBytes) {
-        this.memory = new FrameMemory(memoryBytes);
-        this.frameBytesMax = (int) Math.min(FRAME_BYTES_MAX, memoryBytes / 2);
+    public KafkaService(Parts parts, EventLoopGroup readers, long memoryBytes) {
         this.security = parts.security();
-        this.gather = parts.gather();
+        this.connections = new Connections(memoryBytes, security.logins(), security.tls(), parts.gather());
         this.cluster = new KafkaCluster(parts.state(), parts.listeners());
         this.batches = new RequestBatches(cluster, parts.topics().controller(), parts.limits());
         TopicCreation creation = new TopicCreation(
@@ -216,15 +243,7 @@ public final class KafkaService {
 
     /** Has this service answer what comes over a new connection to one of the listeners, which are numbered from 0. */
     void serve(Channel connection, int listener) {
-        SignIn signIn = new SignIn(security.logins(), connection);
-        FrameMemory.Frames frames = memory.open(signIn::tenant);
-        FrameDecoder decoder =
-                new FrameDecoder(frames, () -> signIn.isAwaited() ? signIn.messageBytesMax() : frameBytesMax);
-        KafkaConnection calls = new KafkaConnection(this::handle, frames, decoder, listener, signIn, gather);
-        security.tls()
-                .ifPresent(tls ->
-                        connection.pipeline().addLast(tls.forKafka(), new SignInWatch(calls, tls.certificates())));
-        connection.pipeline().addLast(decoder, calls);
+        connections.serve(connection, listener, this::handle);
     }
 
     private void handle(Call call) {
@@ -239,7 +258,7 @@ public final class KafkaService {
         if (cluster.image().index() == 0) {
             // Any answer would say that topics do not exist, and librdkafka would drop its queued records.
             call.connection().turnAway();
-        } else if (RequestRules.BEFORE_SIGN_IN.contains(call.api())) {
+        } else if (SignIn.REQUESTS.contains(call.api())) {
             handler.handle(call);
         } else if (signIn.admits()) {
             handleAllowed(call, handler);

@@ -1,6 +1,7 @@
 package io.lograft.broker.kafka;
 
 import io.lograft.broker.fuzz.FuzzedBroker;
+import io.lograft.broker.kafka.mapping.KafkaCluster;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
@@ -48,7 +49,7 @@ import org.apache.kafka.common.requests.AlterClientQuotasRequest;
 import org.apache.kafka.common.requests.DescribeAclsRequest;
 
 /** Ordinary requests about the topic and the groups of a {@link FuzzedBroker}. */
-final class SampleRequests {
+public final class SampleRequests {
     private static final String TOPIC = "orders";
     private static final Uuid ID = KafkaCluster.uuid(FuzzedBroker.TOPIC);
     private static final String GROUP = "billing";
@@ -56,11 +57,11 @@ final class SampleRequests {
     private SampleRequests() {}
 
     /** The request as a client sends it, with its size and header. */
-    static ByteBuf frame(ApiKeys api, short version) {
+    public static ByteBuf frame(ApiKeys api, short version) {
         return frame(api, version, of(api, version));
     }
 
-    static ByteBuf frame(ApiKeys api, short version, ApiMessage request) {
+    public static ByteBuf frame(ApiKeys api, short version, ApiMessage request) {
         RequestHeaderData header = new RequestHeaderData()
                 .setRequestApiKey(api.id)
                 .setRequestApiVersion(version)
@@ -76,7 +77,7 @@ final class SampleRequests {
         return Unpooled.wrappedBuffer(frame.flip());
     }
 
-    static ApiMessage of(ApiKeys api, short version) {
+    public static ApiMessage of(ApiKeys api, short version) {
         return switch (api) {
             case PRODUCE -> produce();
             case FETCH -> fetch();

@@ -13,6 +13,7 @@ import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.consumer.ConsumerGroup;
 import io.lograft.broker.group.runtime.CoordinatorRuntime;
 import io.lograft.broker.group.runtime.OffsetsTopic;
+import io.lograft.broker.kafka.connection.Connections;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.service.AccessChanges;
 import io.lograft.broker.service.ClusterState;
@@ -54,8 +55,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
 /** Kafka's protocol in front of the replicas of a {@link FuzzedBroker}. */
-final class ServedBroker implements AutoCloseable {
-    static final String TOPIC = "orders";
+public final class ServedBroker implements AutoCloseable {
+    public static final String TOPIC = "orders";
 
     private final FuzzedBroker broker = new FuzzedBroker();
     private final FuzzedMetadata metadata = new FuzzedMetadata();
@@ -63,18 +64,18 @@ final class ServedBroker implements AutoCloseable {
     private final KafkaService service;
 
     /** A command of a request about topics, with the time that it was given. */
-    record Submitted(MetadataCommand command, long timeoutMs) {}
+    public record Submitted(MetadataCommand command, long timeoutMs) {}
 
-    ServedBroker() {
+    public ServedBroker() {
         this(64 << 20);
     }
 
     /** With so much memory for requests, and as much for fetched records. */
-    ServedBroker(long memoryBytes) {
+    public ServedBroker(long memoryBytes) {
         service = service(memoryBytes);
     }
 
-    FuzzedMetadata metadata() {
+    public FuzzedMetadata metadata() {
         return metadata;
     }
 
@@ -105,7 +106,7 @@ final class ServedBroker implements AutoCloseable {
                         broker.registry(),
                         new ProduceIntake.Environment(broker.registry(), ServedBroker::leadership, broker.loops()),
                         new ProduceLimits(1 << 16, 1 << 20, 60_000, 60_000),
-                        new KafkaService.Gather(Duration.ZERO, () -> false),
+                        new Connections.Gather(Duration.ZERO, () -> false),
                         () -> CompletableFuture.completedFuture(7L),
                         new ReadJudge(ServedBroker::leadership, barrier),
                         new LeaderOffsets(broker.registry(), ServedBroker::leadership, barrier, broker.loop()),
@@ -131,7 +132,7 @@ final class ServedBroker implements AutoCloseable {
                 memoryBytes);
     }
 
-    void checkBy(ProduceRules rules) {
+    public void checkBy(ProduceRules rules) {
         broker.checkBy(rules);
     }
 
@@ -140,7 +141,7 @@ final class ServedBroker implements AutoCloseable {
         return metadata.submit(command);
     }
 
-    List<Submitted> submitted() {
+    public List<Submitted> submitted() {
         return submitted;
     }
 
@@ -173,32 +174,32 @@ final class ServedBroker implements AutoCloseable {
     }
 
     /** A client. */
-    EmbeddedChannel connect() {
+    public EmbeddedChannel connect() {
         EmbeddedChannel channel = new EmbeddedChannel();
         service.serve(channel, 0);
         return channel;
     }
 
     /** Has a client send these bytes over a new connection, and returns that once they are answered. */
-    EmbeddedChannel send(ByteBuf bytes) {
+    public EmbeddedChannel send(ByteBuf bytes) {
         EmbeddedChannel channel = connect();
         send(channel, bytes);
         return channel;
     }
 
-    void send(EmbeddedChannel client, ByteBuf bytes) {
+    public void send(EmbeddedChannel client, ByteBuf bytes) {
         client.writeInbound(bytes);
         settle(client);
     }
 
     /** Serves the client's requests that have begun. */
-    void settle(EmbeddedChannel client) {
+    public void settle(EmbeddedChannel client) {
         broker.settle();
         client.runPendingTasks();
     }
 
     /** The answer to a request of the newest version, over a connection of its own. */
-    ApiMessage ask(ApiKeys api, ApiMessage request) {
+    public ApiMessage ask(ApiKeys api, ApiMessage request) {
         EmbeddedChannel client = connect();
         try {
             return ask(client, api, request);
@@ -207,13 +208,13 @@ final class ServedBroker implements AutoCloseable {
         }
     }
 
-    ApiMessage ask(EmbeddedChannel client, ApiKeys api, ApiMessage request) {
+    public ApiMessage ask(EmbeddedChannel client, ApiKeys api, ApiMessage request) {
         send(client, SampleRequests.frame(api, api.latestVersion(false), request));
         return answer(client, api, api.latestVersion(false));
     }
 
     /** What the client has got, read as an answer of this version. */
-    static ApiMessage answer(EmbeddedChannel client, ApiKeys api, short version) {
+    public static ApiMessage answer(EmbeddedChannel client, ApiKeys api, short version) {
         List<ByteBuf> parts = Stream.generate(() -> (ByteBuf) client.readOutbound())
                 .takeWhile(part -> part != null)
                 .toList();
@@ -226,7 +227,7 @@ final class ServedBroker implements AutoCloseable {
         return response;
     }
 
-    Set<ApiKeys> served() {
+    public Set<ApiKeys> served() {
         return service.served();
     }
 

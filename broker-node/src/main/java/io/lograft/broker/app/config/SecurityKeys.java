@@ -4,7 +4,7 @@ import io.lograft.access.Names;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.login.SubjectNames;
 import io.lograft.broker.access.login.Tokens;
-import io.lograft.broker.kafka.PrincipalRules;
+import io.lograft.broker.kafka.security.PrincipalRules;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import java.net.MalformedURLException;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
-import io.lograft.broker.kafka.PrincipalRules;
+import io.lograft.broker.kafka.security.PrincipalRules;
 import io.lograft.cli.security.HolderFiles;
 import io.lograft.cli.security.Issuer;
 import io.lograft.cli.security.SecurityDirectory;

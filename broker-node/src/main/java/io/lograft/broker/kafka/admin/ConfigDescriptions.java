@@ -1,0 +1,155 @@
+package io.lograft.broker.kafka.admin;
+
+import io.lograft.broker.kafka.connection.Call;
+import io.lograft.broker.kafka.connection.RequestHandler;
+import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.mapping.KafkaFields;
+import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.service.SettingSources.Layered;
+import io.lograft.broker.service.SettingSources.Source;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.SettingType;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Shows settings of topics, brokers and groups, each with where its value comes from. */
+public final class ConfigDescriptions implements RequestHandler {
+
+    static final String OWNERS = "only topics, brokers and groups have settings";
+
+    private final KafkaCluster cluster;
+    private final SettingSources sources;
+
+    public ConfigDescriptions(KafkaCluster cluster, SettingSources sources) {
+        this.cluster = cluster;
+        this.sources = sources;
+    }
+
+    @Override
+    public void handle(Call call) {
+        DescribeConfigsRequestData request = call.request();
+        DescribeConfigsResponseData response = new DescribeConfigsResponseData();
+        for (DescribeConfigsResource resource : new LinkedHashSet<>(request.resources())) {
+            DescribeConfigsResult result = new DescribeConfigsResult()
+                    .setResourceType(resource.resourceType())
+                    .setResourceName(resource.resourceName());
+            describe(resource, result);
+            // KafkaJS and Sarama ask for all settings by an empty list.
+            if (resource.configurationKeys() != null
+                    && !resource.configurationKeys().isEmpty()) {
+                result.configs()
+                        .removeIf(config -> !resource.configurationKeys().contains(config.name()));
+            }
+            if (!request.includeSynonyms()) {
+                result.configs().forEach(config -> config.setSynonyms(List.of()));
+            }
+            if (!request.includeDocumentation()) {
+                result.configs().forEach(config -> config.setDocumentation(null));
+            }
+            response.results().add(result);
+        }
+        call.answer(response);
+    }
+
+    private void describe(DescribeConfigsResource resource, DescribeConfigsResult result) {
+        String name = resource.resourceName();
+        switch (resource.resourceType()) {
+            case KafkaFields.TOPIC_CONFIG -> {
+                Optional<TopicImage> topic = cluster.image().topic(name);
+                if (topic.isEmpty()) {
+                    refuse(result, Errors.UNKNOWN_TOPIC_OR_PARTITION, "no topic has the name '" + name + "'");
+                    return;
+                }
+                result.setConfigs(ofTopic(topic.get()));
+            }
+            case KafkaFields.BROKER_CONFIG -> describeBroker(name, result);
+            case KafkaFields.GROUP_CONFIG -> result.setConfigs(configs(sources.groupLayers(cluster.image(), name)));
+            default -> refuse(result, Errors.INVALID_REQUEST, OWNERS);
+        }
+    }
+
+    List<DescribeConfigsResourceResult> ofTopic(TopicImage topic) {
+        return configs(sources.topicLayers(cluster.image(), topic));
+    }
+
+    /** For a request that only validates a new topic with these settings. */
+    List<DescribeConfigsResourceResult> ofNewTopic(Map<String, String> own) {
+        return configs(sources.newTopicLayers(cluster.image(), own));
+    }
+
+    private void describeBroker(String name, DescribeConfigsResult result) {
+        if (!name.isEmpty() && !name.equals(cluster.self().toString())) {
+            refuse(result, Errors.INVALID_REQUEST, "this is broker " + cluster.self() + ", not " + name);
+            return;
+        }
+        for (Layered layered :
+                name.isEmpty() ? sources.allBrokersLayers(cluster.image()) : sources.brokerLayers(cluster.image())) {
+            DescribeConfigsResourceResult config =
+                    config(layered).setReadOnly(!layered.setting().changesAtRunTime());
+            result.configs().add(config);
+            String kafkaKey = layered.setting().keys().kafka();
+            if (!kafkaKey.isEmpty()) {
+                result.configs().add(config.duplicate().setName(kafkaKey));
+            }
+        }
+    }
+
+    private static void refuse(DescribeConfigsResult result, Errors error, String message) {
+        result.setErrorCode(error.code()).setErrorMessage(message);
+    }
+
+    private static List<DescribeConfigsResourceResult> configs(List<Layered> settings) {
+        return new ArrayList<>(settings.stream().map(ConfigDescriptions::config).toList());
+    }
+
+    private static DescribeConfigsResourceResult config(Layered layered) {
+        List<DescribeConfigsSynonym> values = layered.layers().stream()
+                .map(layer -> new DescribeConfigsSynonym()
+                        .setName(layer.key())
+                        .setValue(layer.plain())
+                        .setSource(number(layer.source())))
+                .toList();
+        return new DescribeConfigsResourceResult()
+                .setName(layered.name())
+                .setValue(values.isEmpty() ? null : values.getFirst().value())
+                .setConfigSource(
+                        values.isEmpty()
+                                ? number(Source.DEFAULT)
+                                : values.getFirst().source())
+                .setConfigType(number(layered.setting().values().type()))
+                .setDocumentation(layered.setting().description())
+                .setSynonyms(values);
+    }
+
+    private static byte number(Source source) {
+        return switch (source) {
+            case TOPIC -> 1;
+            case THIS_BROKER -> 2;
+            case ALL_BROKERS -> 3;
+            case CONFIGURATION -> 4;
+            case DEFAULT -> 5;
+            case GROUP -> 8;
+        };
+    }
+
+    private static byte number(SettingType type) {
+        return switch (type) {
+            case BOOLEAN -> 1;
+            case STRING -> 2;
+            case INT -> 3;
+            case LONG -> 5;
+            case DOUBLE -> 6;
+            case LIST -> 7;
+        };
+    }
+}

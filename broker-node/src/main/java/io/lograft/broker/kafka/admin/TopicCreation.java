@@ -1,0 +1,77 @@
+package io.lograft.broker.kafka.admin;
+
+import io.lograft.access.Operation;
+import io.lograft.access.Quota;
+import io.lograft.access.Resource;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.service.CommandBatch;
+import io.lograft.broker.service.TopicChanges;
+import io.lograft.metadata.control.TopicRules;
+import io.lograft.model.ErrorCode;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Makes topics that clients want to use. Safe for use by several threads. */
+public final class TopicCreation {
+    private static final Logger LOG = LoggerFactory.getLogger(TopicCreation.class);
+    /** Other topics are made when their clients ask again. */
+    private static final int UNDER_WAY_MAX = 1_000;
+
+    private final TopicChanges changes;
+    private final RequestBatches batches;
+    private final boolean isAutomatic;
+    private final Set<String> underWay = ConcurrentHashMap.newKeySet();
+
+    /** {@code isAutomatic}: {@code auto.create.topics.enable}. */
+    public TopicCreation(TopicChanges changes, RequestBatches batches, boolean isAutomatic) {
+        this.batches = batches;
+        this.changes = changes;
+        this.isAutomatic = isAutomatic;
+    }
+
+    /**
+     * A client wants to use topics that do not exist. It is told that they have no leader yet and asks again; by then
+     * they are there. Returns the error for each name.
+     */
+    public Map<String, Errors> createUnasked(Caller caller, List<String> names) {
+        CommandBatch batch = batches.begin(0);
+        TopicChanges together = changes.in(batch);
+        Map<String, Errors> errors = new HashMap<>();
+        names.forEach(name -> errors.put(name, createUnasked(caller, name, together)));
+        batch.sendUpToTheLimit();
+        return errors;
+    }
+
+    private Errors createUnasked(Caller caller, String name, TopicChanges together) {
+        if (TopicRules.checkName(name).isPresent()) {
+            return Errors.INVALID_TOPIC_EXCEPTION;
+        }
+        if (!isAutomatic || name.equals(TopicRules.OFFSETS_TOPIC)) {
+            return Errors.UNKNOWN_TOPIC_OR_PARTITION;
+        }
+        if (caller.refusal(Operation.CREATE, Resource.topic(name)).isPresent()) {
+            return Errors.TOPIC_AUTHORIZATION_FAILED;
+        }
+        if (underWay.size() < UNDER_WAY_MAX
+                && caller.delayMs(Quota.Kind.CONTROLLER_MUTATION_RATE) == 0
+                && underWay.add(name)) {
+            caller.charge(Quota.Kind.CONTROLLER_MUTATION_RATE, 1);
+            together.create(name, 0, 0, Map.of(), false).whenComplete((reply, failure) -> {
+                underWay.remove(name);
+                if (failure != null || (!reply.isOk() && reply.error() != ErrorCode.BUSY)) {
+                    LOG.warn(
+                            "topic {} was not created automatically: {}",
+                            name,
+                            failure == null ? reply.message() : failure.getMessage());
+                }
+            });
+        }
+        return Errors.LEADER_NOT_AVAILABLE;
+    }
+}

@@ -1,0 +1,249 @@
+package io.lograft.broker.kafka.admin;
+
+import io.lograft.broker.kafka.connection.Call;
+import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.mapping.KafkaErrors;
+import io.lograft.broker.service.CommandBatch;
+import io.lograft.broker.service.TopicChanges;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.ErrorCode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.CreatePartitionsRequestData;
+import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsAssignment;
+import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
+import org.apache.kafka.common.message.CreatePartitionsResponseData;
+import org.apache.kafka.common.message.CreatePartitionsResponseData.CreatePartitionsTopicResult;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicConfigs;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
+import org.apache.kafka.common.message.DeleteTopicsResponseData;
+import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Makes topics, gives them more partitions, and deletes them. */
+public final class TopicHandlers {
+    /** The first version that names topics by id, too. */
+    private static final int DELETES_BY_ID = 6;
+
+    private final KafkaCluster cluster;
+    private final TopicChanges topicChanges;
+    private final RequestBatches batches;
+    private final ConfigDescriptions descriptions;
+
+    public TopicHandlers(
+            KafkaCluster cluster, TopicChanges topicChanges, RequestBatches batches, ConfigDescriptions descriptions) {
+        this.cluster = cluster;
+        this.topicChanges = topicChanges;
+        this.batches = batches;
+        this.descriptions = descriptions;
+    }
+
+    public void create(Call call) {
+        CreateTopicsRequestData request = call.request();
+        Set<String> seen = new HashSet<>();
+        Set<String> repeated = new HashSet<>();
+        request.topics().forEach(topic -> {
+            if (!seen.add(topic.name())) {
+                repeated.add(topic.name());
+            }
+        });
+        List<CompletableFuture<CreatableTopicResult>> results = new ArrayList<>();
+        CommandBatch batch = batches.begin(request.timeoutMs());
+        TopicChanges changes = topicChanges.in(batch);
+        for (CreatableTopic topic : request.topics()) {
+            results.add(
+                    repeated.contains(topic.name())
+                            ? CompletableFuture.completedFuture(
+                                    refused(topic, Errors.INVALID_REQUEST, "the request names the topic twice"))
+                            : create(changes, topic, request.validateOnly()));
+        }
+        batch.send();
+        call.answerWith(Call.all(results, all -> {
+            CreateTopicsResponseData response = new CreateTopicsResponseData();
+            all.forEach(result -> response.topics().add(result));
+            return response;
+        }));
+    }
+
+    private CompletableFuture<CreatableTopicResult> create(
+            TopicChanges changes, CreatableTopic topic, boolean validateOnly) {
+        Map<String, String> settings = settingsOf(topic);
+        if (!topic.assignments().isEmpty()) {
+            return createAt(changes, topic, settings, validateOnly);
+        }
+        return changes.create(
+                        topic.name(),
+                        orDefault(topic.numPartitions()),
+                        orDefault(topic.replicationFactor()),
+                        settings,
+                        validateOnly)
+                .thenApply(reply -> created(topic, reply));
+    }
+
+    private CompletableFuture<CreatableTopicResult> createAt(
+            TopicChanges changes, CreatableTopic topic, Map<String, String> settings, boolean validateOnly) {
+        SortedMap<Integer, List<Integer>> replicas = new TreeMap<>();
+        topic.assignments().forEach(partition -> replicas.put(partition.partitionIndex(), partition.brokerIds()));
+        boolean isWhole = replicas.firstKey() == 0 && replicas.lastKey() == replicas.size() - 1;
+        if (topic.numPartitions() != -1 || topic.replicationFactor() != -1) {
+            return CompletableFuture.completedFuture(refused(
+                    topic,
+                    Errors.INVALID_REQUEST,
+                    "the number of partitions and replicas follows from the assignment; leave them out"));
+        }
+        return isWhole
+                ? changes.create(topic.name(), List.copyOf(replicas.values()), settings, validateOnly)
+                        .thenApply(reply -> created(topic, reply).setErrorCode(placementCode(reply)))
+                : CompletableFuture.completedFuture(refused(
+                        topic,
+                        Errors.INVALID_REPLICA_ASSIGNMENT,
+                        "partitions " + replicas.keySet() + " are assigned; they are numbered from 0 without a gap"));
+    }
+
+    /** For replicas that a client wants to have somewhere. */
+    static short placementCode(CommandReply reply) {
+        return switch (reply.error()) {
+            case INVALID_REQUEST, UNKNOWN_BROKER, INELIGIBLE_REPLICA -> Errors.INVALID_REPLICA_ASSIGNMENT.code();
+            default -> KafkaErrors.code(ApiKeys.CREATE_TOPICS, reply.error());
+        };
+    }
+
+    /** Kafka's word for the default is -1, ours is 0; 0 itself is a mistake, and is to be refused as one. */
+    private static int orDefault(int asked) {
+        return asked == -1 ? 0 : asked == 0 ? -1 : asked;
+    }
+
+    private CreatableTopicResult created(CreatableTopic topic, CommandReply reply) {
+        CreatableTopicResult result = new CreatableTopicResult()
+                .setName(topic.name())
+                .setErrorCode(KafkaErrors.code(ApiKeys.CREATE_TOPICS, reply.error()))
+                .setErrorMessage(reply.isOk() ? null : reply.message());
+        return reply.result() instanceof CommandReply.TopicOutcome outcome
+                ? result.setTopicId(KafkaCluster.uuid(outcome.id()))
+                        .setConfigs(settingsOf(topic, outcome))
+                        .setNumPartitions(outcome.partitionCount())
+                        .setReplicationFactor((short) outcome.replicationFactor())
+                : result;
+    }
+
+    /** A setting without a value has its default. */
+    private static Map<String, String> settingsOf(CreatableTopic topic) {
+        Map<String, String> settings = new HashMap<>();
+        topic.configs().stream()
+                .filter(config -> config.value() != null)
+                .forEach(config -> settings.put(config.name(), config.value()));
+        return settings;
+    }
+
+    private List<CreatableTopicConfigs> settingsOf(CreatableTopic asked, CommandReply.TopicOutcome created) {
+        return cluster
+                .image()
+                .topic(created.id())
+                .map(descriptions::ofTopic)
+                .orElseGet(() -> descriptions.ofNewTopic(topicChanges.stored(settingsOf(asked))))
+                .stream()
+                .map(setting -> new CreatableTopicConfigs()
+                        .setName(setting.name())
+                        .setValue(setting.value())
+                        .setConfigSource(setting.configSource()))
+                .toList();
+    }
+
+    private static CreatableTopicResult refused(CreatableTopic topic, Errors error, String message) {
+        return new CreatableTopicResult()
+                .setName(topic.name())
+                .setErrorCode(error.code())
+                .setErrorMessage(message);
+    }
+
+    public void delete(Call call) {
+        DeleteTopicsRequestData request = call.request();
+        List<DeleteTopicState> topics = call.version() >= DELETES_BY_ID
+                ? request.topics()
+                : request.topicNames().stream()
+                        .map(name -> new DeleteTopicState().setName(name))
+                        .toList();
+        CommandBatch batch = batches.begin(request.timeoutMs());
+        TopicChanges changes = topicChanges.in(batch);
+        List<CompletableFuture<DeletableTopicResult>> results =
+                topics.stream().map(topic -> delete(changes, topic)).toList();
+        batch.send();
+        call.answerWith(Call.all(results, all -> {
+            DeleteTopicsResponseData response = new DeleteTopicsResponseData();
+            all.forEach(result -> response.responses().add(result));
+            return response;
+        }));
+    }
+
+    private CompletableFuture<DeletableTopicResult> delete(TopicChanges changes, DeleteTopicState topic) {
+        Optional<TopicImage> known = cluster.topic(topic.name(), topic.topicId());
+        DeletableTopicResult result = new DeletableTopicResult()
+                .setName(known.map(TopicImage::name).orElse(topic.name()))
+                .setTopicId(known.map(found -> KafkaCluster.uuid(found.id())).orElse(topic.topicId()));
+        if (known.isEmpty() && !Uuid.ZERO_UUID.equals(topic.topicId())) {
+            return CompletableFuture.completedFuture(result.setErrorCode(Errors.UNKNOWN_TOPIC_ID.code()));
+        }
+        return changes.delete(result.name())
+                .thenApply(reply -> result.setErrorCode(KafkaErrors.code(ApiKeys.DELETE_TOPICS, reply.error()))
+                        .setErrorMessage(reply.isOk() ? null : reply.message()));
+    }
+
+    public void addPartitions(Call call) {
+        CreatePartitionsRequestData request = call.request();
+        List<CompletableFuture<CreatePartitionsTopicResult>> results = new ArrayList<>();
+        CommandBatch batch = batches.begin(request.timeoutMs());
+        TopicChanges changes = topicChanges.in(batch);
+        for (CreatePartitionsTopic topic : request.topics()) {
+            results.add(addPartitions(changes, topic)
+                    .thenApply(reply -> new CreatePartitionsTopicResult()
+                            .setName(topic.name())
+                            .setErrorCode(
+                                    topic.assignments() == null
+                                            ? KafkaErrors.code(ApiKeys.CREATE_PARTITIONS, reply.error())
+                                            : placementCode(reply))
+                            .setErrorMessage(reply.isOk() ? null : reply.message())));
+        }
+        if (request.validateOnly()) {
+            batch.validateAdditions();
+        } else {
+            batch.send();
+        }
+        call.answerWith(Call.all(results, all -> new CreatePartitionsResponseData().setResults(all)));
+    }
+
+    private CompletableFuture<CommandReply> addPartitions(TopicChanges changes, CreatePartitionsTopic topic) {
+        int now = cluster.image()
+                .topic(topic.name())
+                .map(known -> known.partitions().size())
+                .orElse(0);
+        if (now > 0 && topic.count() <= now) {
+            return CompletableFuture.completedFuture(CommandReply.refused(
+                    ErrorCode.INVALID_PARTITION_COUNT,
+                    "topic " + topic.name() + " has " + now + " partitions, and the new count must be higher"));
+        }
+        return topic.assignments() == null
+                ? changes.addPartitions(topic.name(), topic.count())
+                : changes.addPartitions(
+                        topic.name(),
+                        topic.count(),
+                        topic.assignments().stream()
+                                .map(CreatePartitionsAssignment::brokerIds)
+                                .toList());
+    }
+}

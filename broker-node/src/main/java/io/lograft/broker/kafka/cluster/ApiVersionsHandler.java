@@ -1,0 +1,78 @@
+package io.lograft.broker.kafka.cluster;
+
+import io.lograft.broker.kafka.connection.AddressedVersionsRequest;
+import io.lograft.broker.kafka.connection.Call;
+import io.lograft.broker.kafka.connection.RequestHandler;
+import io.lograft.broker.kafka.mapping.KafkaCluster;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.common.message.ApiMessageType;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
+import org.apache.kafka.common.message.ApiVersionsResponseData.FinalizedFeatureKey;
+import org.apache.kafka.common.message.ApiVersionsResponseData.SupportedFeatureKey;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Tells which requests are served, in which versions, and with which of Kafka's features. */
+public final class ApiVersionsHandler implements RequestHandler {
+    /**
+     * Tools take the level of {@code metadata.version} for the broker's release, and choose their requests by it. Level
+     * 25 is Kafka 4.0: it has KIP-848 groups and neither share groups nor streams groups, and tools know its number. It
+     * has nothing to do with Lograft's own metadata version. Without {@code transaction.version}, {@code share.version}
+     * and {@code kraft.version}, clients take those features to be off.
+     */
+    private static final Map<String, Short> FEATURES =
+            new TreeMap<>(Map.of("metadata.version", (short) 25, "group.version", (short) 1));
+
+    private final KafkaCluster cluster;
+    private final Set<ApiKeys> served;
+
+    public ApiVersionsHandler(KafkaCluster cluster, Set<ApiKeys> served) {
+        this.cluster = cluster;
+        this.served = served;
+    }
+
+    @Override
+    public void handle(Call call) {
+        ApiVersionsResponseData response = new ApiVersionsResponseData();
+        if (call.request() instanceof AddressedVersionsRequest request
+                && request.isForAnotherThan(cluster.image().clusterId(), cluster.self())) {
+            call.answer(response.setErrorCode(Errors.REBOOTSTRAP_REQUIRED.code()));
+            return;
+        }
+        if (!call.isUnderstood()) {
+            // The client asks again with a version that is told here.
+            response.setErrorCode(Errors.UNSUPPORTED_VERSION.code());
+        }
+        for (ApiKeys api : served) {
+            api.toApiVersionForApiResponse(false, ApiMessageType.ListenerType.BROKER)
+                    .ifPresent(range -> response.apiKeys()
+                            .add(new ApiVersion()
+                                    .setApiKey(range.apiKey())
+                                    .setMinVersion(range.minVersion())
+                                    .setMaxVersion(range.maxVersion())));
+        }
+        response.apiKeys().find(ApiKeys.API_VERSIONS.id).setMaxVersion(AddressedVersionsRequest.VERSION);
+        addFeatures(response);
+        call.answer(response);
+    }
+
+    /** Each feature has one level, which never changes. Versions of the answer without these fields leave them out. */
+    private static void addFeatures(ApiVersionsResponseData response) {
+        response.setFinalizedFeaturesEpoch(0);
+        FEATURES.forEach((name, level) -> {
+            response.supportedFeatures()
+                    .add(new SupportedFeatureKey()
+                            .setName(name)
+                            .setMinVersion(level)
+                            .setMaxVersion(level));
+            response.finalizedFeatures()
+                    .add(new FinalizedFeatureKey()
+                            .setName(name)
+                            .setMinVersionLevel(level)
+                            .setMaxVersionLevel(level));
+        });
+    }
+}

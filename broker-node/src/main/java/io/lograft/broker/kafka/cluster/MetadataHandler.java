@@ -1,0 +1,137 @@
+package io.lograft.broker.kafka.cluster;
+
+import io.lograft.access.Operation;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.Refusal;
+import io.lograft.broker.kafka.admin.TopicCreation;
+import io.lograft.broker.kafka.connection.Call;
+import io.lograft.broker.kafka.connection.RequestHandler;
+import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.mapping.KafkaErrors;
+import io.lograft.broker.kafka.security.RequestRules;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.BrokerId;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Tells brokers, topics and who leads their partitions. */
+public final class MetadataHandler implements RequestHandler {
+    private final KafkaCluster cluster;
+    private final TopicCreation creation;
+
+    public MetadataHandler(KafkaCluster cluster, TopicCreation creation) {
+        this.cluster = cluster;
+        this.creation = creation;
+    }
+
+    @Override
+    public void handle(Call call) {
+        MetadataRequestData request = call.request();
+        MetadataResponseData response =
+                new MetadataResponseData().setClusterId(cluster.image().clusterId());
+        var brokers = cluster.brokers(call.connection().listener());
+        brokers.forEach((id, address) -> response.brokers()
+                .add(new MetadataResponseBroker()
+                        .setNodeId(id.value())
+                        .setRack(cluster.rack(id))
+                        .setHost(address.host())
+                        .setPort(address.port())));
+        // Any broker takes what is for the controller, so the client is sent to one that it can reach.
+        response.setControllerId(cluster.state()
+                .controller()
+                .filter(brokers.keySet()::contains)
+                .orElse(cluster.self())
+                .value());
+        boolean isAboutAll = request.topics() == null
+                || (call.version() == 0 && request.topics().isEmpty());
+        if (isAboutAll) {
+            cluster.image().topics().stream()
+                    .filter(topic -> call.caller().maySee(topic.name()))
+                    .forEach(topic -> response.topics().add(described(topic, brokers.keySet())));
+        } else {
+            Set<Object> answered = new HashSet<>();
+            for (MetadataRequestTopic asked : request.topics()) {
+                if (answered.add(asked.name() == null || asked.name().isEmpty() ? asked.topicId() : asked.name())) {
+                    response.topics().add(answer(call.caller(), asked, brokers.keySet()));
+                }
+            }
+            if (request.allowAutoTopicCreation()) {
+                createUnknown(call.caller(), response);
+            }
+        }
+        call.answer(response);
+    }
+
+    private void createUnknown(Caller caller, MetadataResponseData response) {
+        List<MetadataResponseTopic> unknown = response.topics().stream()
+                .filter(topic -> topic.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
+                .toList();
+        if (!unknown.isEmpty()) {
+            Map<String, Errors> errors = creation.createUnasked(
+                    caller, unknown.stream().map(MetadataResponseTopic::name).toList());
+            unknown.forEach(topic -> topic.setErrorCode(errors.get(topic.name()).code()));
+        }
+    }
+
+    private MetadataResponseTopic answer(Caller caller, MetadataRequestTopic asked, Set<BrokerId> reachable) {
+        Optional<Refusal> refusal = RequestRules.ofTopic(caller, Operation.DESCRIBE, asked.name(), asked.topicId());
+        Optional<TopicImage> topic = cluster.topic(asked.name(), asked.topicId());
+        if (topic.isPresent() && refusal.isEmpty()) {
+            return described(topic.get(), reachable);
+        }
+        // Java's clients send an empty name with an id, others none.
+        boolean isById = asked.name() == null
+                || (asked.name().isEmpty() && !asked.topicId().equals(Uuid.ZERO_UUID));
+        MetadataResponseTopic unknown =
+                new MetadataResponseTopic().setName(asked.name()).setTopicId(asked.topicId());
+        if (refusal.isPresent()) {
+            return unknown.setErrorCode(
+                    KafkaErrors.code(ApiKeys.METADATA, refusal.get().code(), isById));
+        }
+        if (isById) {
+            return unknown.setErrorCode(Errors.UNKNOWN_TOPIC_ID.code());
+        }
+        return unknown.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+    }
+
+    static MetadataResponseTopic described(TopicImage topic, Set<BrokerId> reachable) {
+        MetadataResponseTopic described = new MetadataResponseTopic()
+                .setName(topic.name())
+                .setTopicId(KafkaCluster.uuid(topic.id()))
+                .setIsInternal(topic.internal());
+        List<MetadataResponsePartition> partitions =
+                new ArrayList<>(topic.partitions().size());
+        for (PartitionImage partition : topic.partitions()) {
+            boolean isLed = partition.hasLeader() && reachable.contains(new BrokerId(partition.leader()));
+            partitions.add(new MetadataResponsePartition()
+                    .setPartitionIndex(partition.partition())
+                    .setErrorCode((isLed ? Errors.NONE : Errors.LEADER_NOT_AVAILABLE).code())
+                    .setLeaderId(isLed ? partition.leader() : -1)
+                    .setLeaderEpoch(partition.leaderEpoch())
+                    .setReplicaNodes(numbers(partition.replicaIds()))
+                    .setIsrNodes(numbers(partition.isr()))
+                    .setOfflineReplicas(numbers(partition.replicaIds().stream()
+                            .filter(broker -> !reachable.contains(broker))
+                            .toList())));
+        }
+        return described.setPartitions(partitions);
+    }
+
+    static List<Integer> numbers(List<BrokerId> brokers) {
+        return brokers.stream().map(BrokerId::value).toList();
+    }
+}

@@ -1,0 +1,113 @@
+package io.lograft.broker.kafka.connection;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.message.ResponseHeaderData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.common.protocol.Writable;
+import org.apache.kafka.common.record.internal.BaseRecords;
+
+/**
+ * Turns an answer into buffers to be sent one after the other. Records are not copied: they are buffers of their own.
+ */
+final class AnswerWriter implements Writable {
+    private static final int SIZE_BYTES = 4;
+
+    private final ByteBufAllocator allocator;
+    private final List<ByteBuf> parts = new ArrayList<>();
+    private ByteBuf fields;
+
+    private AnswerWriter(ByteBufAllocator allocator, int bytes) {
+        this.allocator = allocator;
+        this.fields = allocator.buffer(bytes);
+    }
+
+    /** The size, the header and the answer. */
+    static List<ByteBuf> write(
+            ByteBufAllocator allocator, int correlationId, short headerVersion, ApiMessage answer, short version) {
+        ObjectSerializationCache cache = new ObjectSerializationCache();
+        ResponseHeaderData header = new ResponseHeaderData().setCorrelationId(correlationId);
+        int size = header.size(cache, headerVersion) + answer.size(cache, version);
+        AnswerWriter writer = new AnswerWriter(allocator, SIZE_BYTES + size - LogSlices.bytesIn(answer));
+        writer.writeInt(size);
+        header.write(writer, cache, headerVersion);
+        answer.write(writer, cache, version);
+        writer.parts.add(writer.fields);
+        return writer.parts;
+    }
+
+    @Override
+    public void writeRecords(BaseRecords records) {
+        LogSlices slices = (LogSlices) records;
+        if (slices.sizeInBytes() == 0) {
+            return;
+        }
+        parts.add(fields);
+        slices.buffers().forEach(slice -> parts.add(Unpooled.wrappedBuffer(slice)));
+        fields = allocator.buffer();
+    }
+
+    @Override
+    public void writeByte(byte value) {
+        fields.writeByte(value);
+    }
+
+    @Override
+    public void writeShort(short value) {
+        fields.writeShort(value);
+    }
+
+    @Override
+    public void writeInt(int value) {
+        fields.writeInt(value);
+    }
+
+    @Override
+    public void writeLong(long value) {
+        fields.writeLong(value);
+    }
+
+    @Override
+    public void writeDouble(double value) {
+        fields.writeDouble(value);
+    }
+
+    @Override
+    public void writeByteArray(byte[] bytes) {
+        fields.writeBytes(bytes);
+    }
+
+    @Override
+    public void writeByteBuffer(ByteBuffer buffer) {
+        fields.writeBytes(buffer.duplicate());
+    }
+
+    @Override
+    public void writeUnsignedVarint(int value) {
+        writeVarint64(value & 0xFFFF_FFFFL);
+    }
+
+    @Override
+    public void writeVarint(int value) {
+        writeVarint64((value << 1 ^ value >> 31) & 0xFFFF_FFFFL);
+    }
+
+    @Override
+    public void writeVarlong(long value) {
+        writeVarint64(value << 1 ^ value >> 63);
+    }
+
+    private void writeVarint64(long value) {
+        long rest = value;
+        while ((rest & ~0x7FL) != 0) {
+            fields.writeByte((int) ((rest & 0x7F) | 0x80));
+            rest >>>= 7;
+        }
+        fields.writeByte((int) rest);
+    }
+}

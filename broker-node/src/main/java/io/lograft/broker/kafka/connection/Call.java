@@ -1,0 +1,244 @@
+package io.lograft.broker.kafka.connection;
+
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.service.ProduceIntake;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.message.RequestHeaderData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/** One request and its answer, which may come on any thread, once. */
+public final class Call {
+    private static final int VERSION_AT = 2;
+    private static final int CORRELATION_ID_AT = 4;
+
+    private final ApiKeys api;
+    private final short version;
+    private final int correlationId;
+    private final String clientId;
+    private final ApiMessage request;
+    private final int frameBytes;
+    private final Connection connection;
+    private final AtomicBoolean isAnswered = new AtomicBoolean();
+    private final CompletableFuture<Void> over = new CompletableFuture<>();
+    private final CompletableFuture<Void> inTheWay = new CompletableFuture<>();
+    private volatile boolean isReady;
+    private ApiMessage answer;
+    private Caller caller;
+    private long begunMs;
+    private Consumer<ApiMessage> amendments = message -> {};
+
+    /** A call's view of its connection. */
+    public interface Connection {
+        /** Number of the listener that the client connected to, from 0. */
+        int listener();
+
+        /** Address of the client, for people. */
+        String clientHost();
+
+        /** The client's identity. Network loop only. */
+        SignIn signIn();
+
+        /** Takes the batches of this client; made with the first one. Network loop only. */
+        ProduceIntake produceIntake(Supplier<ProduceIntake> first);
+
+        /** Serves the fetches of this client; chosen with the first one. Network loop only. */
+        EventLoop fetchLoop(Supplier<EventLoop> first);
+
+        /** The connection's fetch session. For the fetch that is being served. */
+        IncrementalFetch fetchSession();
+
+        /** Ends the connection, as a call has failed for a reason that is not the client's. Any thread. */
+        void fail(Throwable cause);
+
+        /** Ends the connection, which the client is to notice. Any thread. */
+        void end(String why);
+
+        /** Ends the connection without a log line, so that the client tries another broker, or this one later. */
+        void turnAway();
+
+        /** A call is ready to be answered. Any thread. */
+        void ready();
+    }
+
+    private Call(
+            ApiKeys api, short version, RequestHeaderData header, ApiMessage request, int frameBytes, Connection from) {
+        this.api = api;
+        this.version = version;
+        this.correlationId = header.correlationId();
+        this.clientId = header.clientId() == null ? "" : header.clientId();
+        this.request = request;
+        this.frameBytes = frameBytes;
+        this.connection = from;
+    }
+
+    /**
+     * Reads a request. The request of a version of ApiVersions that is not known yet is left empty, as the answer tells
+     * the client which one to take. Throws {@link UnreadableRequestException} for what cannot be answered.
+     */
+    public static Call read(ByteBuffer frame, Connection connection) {
+        int frameBytes = frame.remaining();
+        short key = frame.getShort(frame.position());
+        short version = frame.getShort(frame.position() + VERSION_AT);
+        if (!ApiKeys.hasId(key)) {
+            throw new UnreadableRequestException("a request of an unknown kind, " + key);
+        }
+        ApiKeys api = ApiKeys.forId(key);
+        boolean isAddressed = api == ApiKeys.API_VERSIONS && version == AddressedVersionsRequest.VERSION;
+        if (!isAddressed && (!api.isVersionSupported(version) || !api.isVersionEnabled(version, false))) {
+            if (api == ApiKeys.API_VERSIONS) {
+                RequestHeaderData header =
+                        new RequestHeaderData().setCorrelationId(frame.getInt(frame.position() + CORRELATION_ID_AT));
+                return new Call(api, version, header, null, frameBytes, connection);
+            }
+            throw new UnreadableRequestException("a request " + api.name + " of version " + version + "; known are "
+                    + api.oldestVersion() + " to " + api.latestVersion(false));
+        }
+        try {
+            RequestReader fields = new RequestReader(frame);
+            RequestHeaderData header = new RequestHeaderData(fields, api.requestHeaderVersion(version));
+            if (isAddressed) {
+                ApiMessage request = new AddressedVersionsRequest(fields);
+                return new Call(api, AddressedVersionsRequest.ANSWER_VERSION, header, request, frameBytes, connection);
+            }
+            ApiMessage request = api.messageType.newRequest();
+            request.read(fields, version);
+            return new Call(api, version, header, request, frameBytes, connection);
+        } catch (UnreadableRequestException tooLarge) {
+            throw tooLarge;
+        } catch (RuntimeException malformed) {
+            // The generated classes throw whatever their reads of the buffer do.
+            throw new UnreadableRequestException(
+                    "a malformed request " + api.name + " of version " + version + ": " + malformed.getMessage(),
+                    malformed);
+        }
+    }
+
+    public ApiKeys api() {
+        return api;
+    }
+
+    public short version() {
+        return version;
+    }
+
+    int correlationId() {
+        return correlationId;
+    }
+
+    /** A name that the client gave itself, empty for none. */
+    public String clientId() {
+        return clientId;
+    }
+
+    /** The request; its class is that of the kind of call. */
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Each handler knows what it serves.
+    public <T extends ApiMessage> T request() {
+        return (T) request;
+    }
+
+    public boolean isUnderstood() {
+        return request != null;
+    }
+
+    public int frameBytes() {
+        return frameBytes;
+    }
+
+    /** The call's turn has come. Network loop only. */
+    public void begin(long nowMs) {
+        begunMs = nowMs;
+    }
+
+    long begunMs() {
+        return begunMs;
+    }
+
+    public Connection connection() {
+        return connection;
+    }
+
+    /**
+     * Completes when the answer has left, or the connection has ended. Each call has its own, as a future keeps all
+     * that waits for it, and a connection lasts for months.
+     */
+    public CompletableFuture<Void> over() {
+        return over;
+    }
+
+    /** Completes when this call, a fetch, holds up a request of another kind. */
+    public CompletableFuture<Void> inTheWay() {
+        return inTheWay;
+    }
+
+    /** The user that was signed in when the call's turn came. First asked on the network loop. */
+    public Caller caller() {
+        if (caller == null) {
+            caller = connection.signIn().caller(clientId, api.name);
+        }
+        return caller;
+    }
+
+    /** Changes the answer, if there is one, before it is written. To be called before the call is served. */
+    @SuppressWarnings("unchecked") // Each rule knows what it is for.
+    public <R extends ApiMessage> void amend(Consumer<R> change) {
+        amendments = amendments.andThen(message -> change.accept((R) message));
+    }
+
+    /** Answers. Any thread. */
+    public void answer(ApiMessage message) {
+        if (!isAnswered.compareAndSet(false, true)) {
+            throw new IllegalStateException(api.name + " is answered twice");
+        }
+        answer = message;
+        isReady = true;
+        connection.ready();
+    }
+
+    /** Answers once the answer is there. Any thread. */
+    public void answerWith(CompletableFuture<? extends ApiMessage> coming) {
+        coming.whenComplete((message, failure) -> {
+            if (failure == null) {
+                answer(message);
+            } else {
+                connection.fail(failure);
+            }
+        });
+    }
+
+    /** Combines the results of several parts, once all are there. */
+    public static <T, A> CompletableFuture<A> all(List<CompletableFuture<T>> parts, Function<List<T>, A> answer) {
+        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
+                .thenApply(done -> answer.apply(
+                        parts.stream().map(CompletableFuture::join).collect(Collectors.toCollection(ArrayList::new))));
+    }
+
+    /** Ends the call without an answer, as the client asked for none. Any thread. */
+    public void end() {
+        answer(null);
+    }
+
+    boolean isReady() {
+        return isReady;
+    }
+
+    /** Null for a call that gets none. */
+    public ApiMessage answer() {
+        return answer;
+    }
+
+    /** The answer as it is written. Network loop, once. */
+    ApiMessage amendedAnswer() {
+        amendments.accept(answer);
+        return answer;
+    }
+}

@@ -1,0 +1,233 @@
+package io.lograft.broker.kafka.connection;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+
+/**
+ * Cuts what a connection brings into frames: four bytes with the size, then a request. Each frame is an array of its
+ * own, as the log keeps the batches that it brings. The buffer of a large frame grows with its bytes, so that a size
+ * alone costs little.
+ *
+ * <p>Passes {@link ByteBuffer}s on, each with its bytes taken from {@link FrameMemory}. Owned by: the connection's
+ * network loop.
+ */
+final class FrameDecoder extends ChannelInboundHandlerAdapter {
+    static final int UNFINISHED_SECONDS = 15;
+
+    private static final int SIZE_BYTES = 4;
+    private static final int FIRST_BYTES = FrameMemory.ORDINARY_BYTES_MAX;
+    private static final int GROWTH = 4;
+    /** Of a request: key, version and correlation id. */
+    private static final int FRAME_BYTES_MIN = 8;
+
+    private static final int TLS_HANDSHAKE = 0x16;
+
+    private final FrameMemory.Frames memory;
+    private final IntSupplier frameBytesMax;
+    private final Runnable granted = this::resumeOnLoop;
+    /** Bytes that came behind a size while there was no memory for its frame, or while muted. */
+    private ByteBuf held;
+
+    private int size;
+    private int sizeBytesRead;
+    private byte[] frame;
+    private int filled;
+    private boolean isClosed;
+    private boolean isHeldBack;
+    private boolean isMuted;
+    private boolean wasOwed;
+    private ChannelHandlerContext context;
+    private Future<?> progressCheck;
+
+    FrameDecoder(FrameMemory.Frames memory, IntSupplier frameBytesMax) {
+        this.memory = memory;
+        this.frameBytesMax = frameBytesMax;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext added) {
+        context = added;
+        progressCheck = added.executor()
+                .scheduleWithFixedDelay(this::checkProgress, UNFINISHED_SECONDS, UNFINISHED_SECONDS, TimeUnit.SECONDS);
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext removed) {
+        progressCheck.cancel(false);
+        memory.close();
+    }
+
+    /** Reads no more from the connection while too many of its calls are not answered. */
+    void holdBack(boolean isTooMuch) {
+        if (isHeldBack != isTooMuch) {
+            isHeldBack = isTooMuch;
+            readOrNot();
+        }
+    }
+
+    /** The memory of the frame that is being read. */
+    int unfinishedBytes() {
+        return frame == null ? 0 : size;
+    }
+
+    /** A muted connection finishes its frame and begins no other, so it holds no memory that others need. */
+    void mute(boolean muted) {
+        isMuted = muted;
+        if (!muted && held != null && sizeBytesRead == 0) {
+            consumeHeld();
+        }
+    }
+
+    private void readOrNot() {
+        context.channel().config().setAutoRead(!isHeldBack && held == null);
+    }
+
+    /**
+     * Ends a connection that owes the rest of the same frame at two checks in a row, as others may wait for its memory.
+     */
+    private void checkProgress() {
+        boolean isOwed = held == null && !isHeldBack && sizeBytesRead > 0;
+        if (isOwed && wasOwed) {
+            context.fireExceptionCaught(new UnreadableRequestException(
+                    "a request that was not completely received within " + UNFINISHED_SECONDS + " s"));
+        }
+        wasOwed = isOwed;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext reading, Object message) {
+        ByteBuf input = (ByteBuf) message;
+        if (isClosed) {
+            input.release();
+        } else if (held != null) {
+            held = context.alloc()
+                    .compositeBuffer(Integer.MAX_VALUE)
+                    .addComponent(true, held)
+                    .addComponent(true, input);
+        } else {
+            consume(input);
+        }
+    }
+
+    private void consume(ByteBuf input) {
+        while (input.isReadable() && !isClosed) {
+            if (isMuted && sizeBytesRead == 0) {
+                held = input;
+                readOrNot();
+                return;
+            }
+            if (frame == null && !begin(input)) {
+                if (held != null) {
+                    return;
+                }
+                continue;
+            }
+            fill(input);
+            if (filled == size) {
+                ByteBuffer complete = ByteBuffer.wrap(frame, 0, size);
+                frame = null;
+                sizeBytesRead = 0;
+                wasOwed = false;
+                context.fireChannelRead(complete);
+            }
+        }
+        input.release();
+    }
+
+    /** Reads the size; true once there is memory for the frame. */
+    private boolean begin(ByteBuf input) {
+        while (sizeBytesRead < SIZE_BYTES && input.isReadable()) {
+            size = (size << 8) | (input.readByte() & 0xFF);
+            sizeBytesRead++;
+        }
+        if (sizeBytesRead < SIZE_BYTES) {
+            return false;
+        }
+        if (size < FRAME_BYTES_MIN || size > frameBytesMax.getAsInt()) {
+            isClosed = true;
+            context.fireExceptionCaught(new UnreadableRequestException(describe(size, frameBytesMax.getAsInt())));
+            return false;
+        }
+        if (!memory.take(size, granted)) {
+            held = input;
+            readOrNot();
+            return false;
+        }
+        open();
+        return true;
+    }
+
+    private void open() {
+        frame = new byte[Math.min(size, FIRST_BYTES)];
+        filled = 0;
+    }
+
+    private void resumeOnLoop() {
+        context.executor().execute(this::resume);
+    }
+
+    /** There is memory now. */
+    private void resume() {
+        if (isClosed) {
+            memory.release(size);
+            return;
+        }
+        open();
+        consumeHeld();
+    }
+
+    private void consumeHeld() {
+        ByteBuf input = held;
+        held = null;
+        readOrNot();
+        consume(input);
+    }
+
+    private void fill(ByteBuf input) {
+        if (filled == frame.length) {
+            frame = Arrays.copyOf(frame, (int) Math.min(size, (long) frame.length * GROWTH));
+        }
+        int count = Math.min(input.readableBytes(), frame.length - filled);
+        input.readBytes(frame, filled, count);
+        filled += count;
+    }
+
+    /** Explains an impossible size, which often is the start of another protocol. */
+    static String describe(int size, int frameBytesMax) {
+        byte[] first = {(byte) (size >>> 24), (byte) (size >>> 16), (byte) (size >>> 8), (byte) size};
+        String text = new String(first, StandardCharsets.ISO_8859_1);
+        if (first[0] == TLS_HANDSHAKE && first[1] == 3) {
+            return "the client speaks TLS, which this listener does not";
+        }
+        if (text.matches("GET |POST|HEAD|PUT |OPTI|PRI ")) {
+            return "the client speaks HTTP, which this listener does not";
+        }
+        return "a request of " + Integer.toUnsignedString(size) + " bytes; from " + FRAME_BYTES_MIN + " to "
+                + frameBytesMax + " are allowed";
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ended) {
+        if (!isClosed) {
+            // A client's last requests are served, also those that a quota has held back.
+            mute(false);
+        }
+        isClosed = true;
+        if (frame != null) {
+            memory.release(size);
+            frame = null;
+        }
+        if (held != null) {
+            held.release();
+            held = null;
+        }
+        ended.fireChannelInactive();
+    }
+}

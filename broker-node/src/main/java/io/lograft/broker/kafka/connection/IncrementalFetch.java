@@ -1,0 +1,182 @@
+package io.lograft.broker.kafka.connection;
+
+import io.lograft.metadata.control.TopicRules;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * A connection's fetch session: the client names only partitions whose position has changed, and gets only those with
+ * news. It ends with the connection; a client that names it afterwards is told to begin another.
+ *
+ * <p>Owned by: the request that is being served; a connection has one fetch at a time.
+ */
+public final class IncrementalFetch {
+    /** Of a request outside of any session, and of the answer to it. */
+    private static final int NO_SESSION = 0;
+
+    private static final int FIRST_EPOCH = 0;
+    private static final int LAST_EPOCH = -1;
+
+    /** Bounds the memory of a connection; a client with more names them all each time. */
+    private final int partitionsMax;
+
+    /** In the order in which they are read; those that had records go to the end. */
+    private final Map<Key, Reading> readings = new LinkedHashMap<>();
+
+    private int id = NO_SESSION;
+    private int epoch;
+    private boolean isIncremental;
+
+    IncrementalFetch(int partitionsMax) {
+        this.partitionsMax = partitionsMax;
+    }
+
+    /** A partition as the client names it: by the name of the topic or, in newer versions, by its id. */
+    private record Key(String topic, Uuid topicId, int partition) {}
+
+    /** How a partition is read, and what the client was told last. */
+    private static final class Reading {
+        private FetchPartition asked;
+        private long highWatermark = -1;
+        private long logStartOffset = -1;
+        private boolean hasFailed;
+
+        private Reading(FetchPartition asked) {
+            this.asked = asked;
+        }
+
+        private boolean isNews(PartitionData answer) {
+            return answer.errorCode() != 0
+                    || hasFailed
+                    || answer.divergingEpoch().epoch() >= 0
+                    || answer.records().sizeInBytes() > 0
+                    || answer.highWatermark() != highWatermark
+                    || answer.logStartOffset() != logStartOffset;
+        }
+
+        private void told(PartitionData answer) {
+            hasFailed = answer.errorCode() != 0;
+            highWatermark = answer.highWatermark();
+            logStartOffset = answer.logStartOffset();
+        }
+    }
+
+    /** Takes a request into the session; anything but NONE refuses it. */
+    public Errors begin(FetchRequestData request) {
+        isIncremental = request.sessionEpoch() != FIRST_EPOCH && request.sessionEpoch() != LAST_EPOCH;
+        if (!isIncremental) {
+            readings.clear();
+            id = NO_SESSION;
+            if (request.sessionEpoch() == FIRST_EPOCH && count(request) <= partitionsMax && !hasOverlongName(request)) {
+                id = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
+                epoch = 1;
+                add(request.topics());
+            }
+            return Errors.NONE;
+        }
+        if (request.sessionId() != id || id == NO_SESSION) {
+            return Errors.FETCH_SESSION_ID_NOT_FOUND;
+        }
+        if (request.sessionEpoch() != epoch) {
+            return Errors.INVALID_FETCH_SESSION_EPOCH;
+        }
+        epoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
+        for (ForgottenTopic topic : request.forgottenTopicsData()) {
+            topic.partitions()
+                    .forEach(partition -> readings.remove(new Key(topic.topic(), topic.topicId(), partition)));
+        }
+        add(request.topics());
+        if (readings.size() > partitionsMax || hasOverlongName(request)) {
+            // The client begins again, and is told then that there is no session for so many.
+            readings.clear();
+            id = NO_SESSION;
+            return Errors.FETCH_SESSION_ID_NOT_FOUND;
+        }
+        return Errors.NONE;
+    }
+
+    private static boolean hasOverlongName(FetchRequestData request) {
+        return request.topics().stream().anyMatch(topic -> topic.topic().length() > TopicRules.NAME_CHARS_MAX);
+    }
+
+    private static int count(FetchRequestData request) {
+        return request.topics().stream()
+                .mapToInt(topic -> topic.partitions().size())
+                .sum();
+    }
+
+    private void add(List<FetchTopic> topics) {
+        for (FetchTopic topic : topics) {
+            for (FetchPartition asked : topic.partitions()) {
+                readings.computeIfAbsent(
+                                new Key(topic.topic(), topic.topicId(), asked.partition()), key -> new Reading(asked))
+                        .asked = asked;
+            }
+        }
+    }
+
+    /** The partitions to read for a request that has begun. */
+    public List<FetchTopic> topics(FetchRequestData request) {
+        if (!isIncremental) {
+            return request.topics();
+        }
+        List<FetchTopic> topics = new ArrayList<>();
+        readings.forEach((key, reading) -> {
+            FetchTopic last = topics.isEmpty() ? null : topics.getLast();
+            if (last == null
+                    || !last.topic().equals(key.topic())
+                    || !last.topicId().equals(key.topicId())) {
+                last = new FetchTopic()
+                        .setTopic(key.topic())
+                        .setTopicId(key.topicId())
+                        .setPartitions(new ArrayList<>());
+                topics.add(last);
+            }
+            last.partitions().add(reading.asked);
+        });
+        return topics;
+    }
+
+    /** Leaves out of the answer what the client knows. */
+    public void end(FetchResponseData response) {
+        response.setSessionId(id);
+        if (id == NO_SESSION) {
+            return;
+        }
+        for (Iterator<FetchableTopicResponse> topics = response.responses().iterator(); topics.hasNext(); ) {
+            FetchableTopicResponse topic = topics.next();
+            topic.partitions()
+                    .removeIf(answer ->
+                            !isTold(new Key(topic.topic(), topic.topicId(), answer.partitionIndex()), answer));
+            if (topic.partitions().isEmpty()) {
+                topics.remove();
+            }
+        }
+    }
+
+    private boolean isTold(Key key, PartitionData answer) {
+        Reading reading = readings.get(key);
+        if (isIncremental && !reading.isNews(answer)) {
+            return false;
+        }
+        reading.told(answer);
+        if (answer.records().sizeInBytes() > 0) {
+            readings.remove(key);
+            readings.put(key, reading);
+        }
+        return true;
+    }
+}

@@ -1,0 +1,382 @@
+package io.lograft.broker.kafka.connection;
+
+import io.lograft.access.Quota;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.Gatekeeper;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.service.ProduceIntake;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.timeout.IdleStateEvent;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The calls of one connection. Clients expect their answers in the order of their requests, and most expect that one
+ * request takes effect before the next; so a call begins when those before it are answered. Produced batches alone
+ * overlap: they begin in their order, and many wait for the same fsync; on busy cores they wait for one another, too
+ * ({@link Gathering}).
+ *
+ * <p>Owned by: the connection's network loop.
+ */
+public final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call.Connection {
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
+    private static final int CALLS_MAX = 256;
+    private static final int CALL_BYTES_MAX = 8 << 20;
+    private static final int SESSION_PARTITIONS_MAX = 10_000;
+
+    private final RequestHandler handler;
+    private final FrameMemory.Frames memory;
+    private final FrameDecoder decoder;
+    private final int listener;
+    private final SignIn signIn;
+    private final Gathering gathering;
+    private final ArrayDeque<Call> calls = new ArrayDeque<>();
+    private final AtomicBoolean isWriteQueued = new AtomicBoolean();
+    private final IncrementalFetch fetchSession = new IncrementalFetch(SESSION_PARTITIONS_MAX);
+    private ChannelHandlerContext context;
+    /** So many of the calls have begun, the oldest first. */
+    private int begun;
+
+    private long callBytes;
+    private boolean isBeginning;
+    private boolean isPaused;
+    /** A call was served on credit, and nothing more is read until it is paid for. */
+    private boolean isMuted;
+
+    private ProduceIntake intake;
+    private EventLoop fetchLoop;
+    /** Null while no request is held. */
+    private Future<?> gatherTimer;
+
+    KafkaConnection(
+            RequestHandler handler,
+            FrameMemory.Frames memory,
+            FrameDecoder decoder,
+            int listener,
+            SignIn signIn,
+            Connections.Gather gather) {
+        this.gathering = new Gathering(gather.waitMax().toMillis(), gather.areCoresBusy());
+        this.signIn = signIn;
+        this.handler = handler;
+        this.memory = memory;
+        this.decoder = decoder;
+        this.listener = listener;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext added) {
+        context = added;
+    }
+
+    @Override
+    public int listener() {
+        return listener;
+    }
+
+    @Override
+    public String clientHost() {
+        return signIn.host();
+    }
+
+    @Override
+    public SignIn signIn() {
+        return signIn;
+    }
+
+    /** True while a call is under way that needs a user. */
+    boolean isServing() {
+        return begun > 0 && !SignIn.REQUESTS.contains(calls.getFirst().api());
+    }
+
+    @Override
+    public ProduceIntake produceIntake(Supplier<ProduceIntake> first) {
+        if (intake == null) {
+            intake = first.get();
+        }
+        return intake;
+    }
+
+    @Override
+    public EventLoop fetchLoop(Supplier<EventLoop> first) {
+        if (fetchLoop == null) {
+            fetchLoop = first.get();
+        }
+        return fetchLoop;
+    }
+
+    @Override
+    public IncrementalFetch fetchSession() {
+        return fetchSession;
+    }
+
+    @Override
+    public void fail(Throwable cause) {
+        Throwable reason = cause instanceof CompletionException && cause.getCause() != null ? cause.getCause() : cause;
+        context.executor().execute(() -> exceptionCaught(context, reason));
+    }
+
+    @Override
+    public void end(String why) {
+        LOG.info("ending a Kafka connection of {}: {}", clientHost(), why);
+        context.close();
+    }
+
+    @Override
+    public void turnAway() {
+        context.close();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext reading, Object frame) {
+        ByteBuffer bytes = (ByteBuffer) frame;
+        int frameBytes = bytes.remaining();
+        if (signIn.takesBareMessages()) {
+            memory.release(frameBytes);
+            signIn.authenticate(bytes);
+            return;
+        }
+        try {
+            calls.addLast(Call.read(bytes, this));
+        } catch (UnreadableRequestException unreadable) {
+            memory.release(frameBytes);
+            exceptionCaught(reading, unreadable);
+            return;
+        }
+        callBytes += frameBytes;
+        gather(calls.getLast());
+        holdBackOrRead();
+        begin();
+    }
+
+    private void gather(Call newest) {
+        if (newest.api() == ApiKeys.PRODUCE) {
+            gathering.produceArrived(newest.frameBytes(), calls.size());
+        } else {
+            gathering.release();
+        }
+        if (gathering.heldCount() == 0) {
+            stopGatherTimer();
+        } else if (gatherTimer == null) {
+            gatherTimer = context.executor().schedule(this::gatherTimedOut, gathering.waitMs(), TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void gatherTimedOut() {
+        gatherTimer = null;
+        gathering.timedOut();
+        begin();
+    }
+
+    private void stopGatherTimer() {
+        if (gatherTimer != null) {
+            gatherTimer.cancel(false);
+            gatherTimer = null;
+        }
+    }
+
+    private long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(context.executor().ticker().nanoTime());
+    }
+
+    private void holdBackOrRead() {
+        decoder.holdBack(
+                isPaused || calls.size() >= (signIn.isAwaited() ? 1 : CALLS_MAX) || callBytes >= CALL_BYTES_MAX);
+    }
+
+    private void begin() {
+        if (isBeginning) {
+            return;
+        }
+        isBeginning = true;
+        try {
+            for (Call next = nextToBegin(); next != null && !pausesFor(next); next = nextToBegin()) {
+                begun++;
+                next.begin(nowMs());
+                handler.handle(next);
+            }
+            hurryFetch();
+        } catch (RuntimeException failed) {
+            exceptionCaught(context, failed);
+        } finally {
+            isBeginning = false;
+        }
+    }
+
+    /**
+     * A fetch stops waiting for records when it holds up another kind of request. Not so for another fetch: a client that
+     * always has two under way would never rest, and Kafka's own tests expect a closing consumer to wait.
+     */
+    private void hurryFetch() {
+        boolean isFetching = begun > 0 && calls.getFirst().api() == ApiKeys.FETCH;
+        if (isFetching && calls.stream().anyMatch(call -> call.api() != ApiKeys.FETCH)) {
+            calls.getFirst().inTheWay().complete(null);
+        }
+    }
+
+    /** True while the call has to wait for its quota. Waits in short steps, so that a raised quota counts at once. */
+    private boolean pausesFor(Call call) {
+        long waitMs = isPaused ? 0 : Math.min(RequestCosts.delayMs(call), Gatekeeper.LOOK_MS);
+        Gatekeeper gatekeeper = call.caller().gatekeeper();
+        int bytes = (int) callBytes + decoder.unfinishedBytes();
+
+        if (waitMs > 0 && gatekeeper.heldBytes().tryAcquire(bytes)) {
+            isPaused = true;
+            holdBackOrRead();
+            gatekeeper.throttled(waitMs);
+            Runnable resumption = () -> {
+                gatekeeper.heldBytes().release(bytes);
+                isPaused = false;
+                begin();
+                holdBackOrRead();
+            };
+            context.executor().schedule(resumption, waitMs, TimeUnit.MILLISECONDS);
+        } else if (waitMs > 0 && !isMuted) {
+            muteUntilPaid(call.caller(), RequestCosts.kind(call.api()));
+        }
+        return isPaused;
+    }
+
+    /** A call without room to wait is served at once, as Kafka serves all, and its connection waits in its place. */
+    private void muteUntilPaid(Caller caller, Quota.Kind kind) {
+        long waitMs = Math.min(caller.delayMs(kind), Gatekeeper.LOOK_MS);
+        isMuted = waitMs > 0 && context.channel().isActive();
+        if (isMuted) {
+            context.executor().schedule(() -> muteUntilPaid(caller, kind), waitMs, TimeUnit.MILLISECONDS);
+        }
+        decoder.mute(isMuted);
+    }
+
+    /** Null where the next one, if there is any, has to wait. */
+    private Call nextToBegin() {
+        if (begun == calls.size() - gathering.heldCount() || !context.channel().isWritable()) {
+            return null;
+        }
+        Iterator<Call> inOrder = calls.iterator();
+        boolean isOverlapping = true;
+        for (int i = 0; i < begun; i++) {
+            isOverlapping &= inOrder.next().api() == ApiKeys.PRODUCE;
+        }
+        Call next = inOrder.next();
+        return begun == 0 || (isOverlapping && next.api() == ApiKeys.PRODUCE) ? next : null;
+    }
+
+    @Override
+    public void ready() {
+        if (isWriteQueued.compareAndSet(false, true)) {
+            context.executor().execute(this::write);
+        }
+    }
+
+    private void write() {
+        isWriteQueued.set(false);
+        try {
+            writeAnswers();
+        } catch (RuntimeException failed) {
+            exceptionCaught(context, failed);
+        }
+    }
+
+    private void writeAnswers() {
+        boolean hasWritten = false;
+        while (!calls.isEmpty() && calls.peekFirst().isReady()) {
+            Call call = calls.peekFirst();
+            if (call.answer() != null) {
+                hasWritten = true;
+                write(call);
+            } else {
+                call.over().complete(null);
+            }
+            if (call.api() == ApiKeys.PRODUCE) {
+                gathering.answered(nowMs() - call.begunMs());
+            }
+            // Only now: a call whose answer cannot be written ends with the connection.
+            calls.removeFirst();
+            begun--;
+            callBytes -= call.frameBytes();
+            memory.release(call.frameBytes());
+        }
+        if (hasWritten) {
+            context.flush();
+        }
+        holdBackOrRead();
+        begin();
+    }
+
+    private void write(Call call) {
+        boolean isUnderstood = call.isUnderstood();
+        List<ByteBuf> parts = AnswerWriter.write(
+                context.alloc(),
+                call.correlationId(),
+                isUnderstood ? call.api().responseHeaderVersion(call.version()) : 0,
+                call.amendedAnswer(),
+                isUnderstood ? call.version() : 0);
+        for (ByteBuf part : parts.subList(0, parts.size() - 1)) {
+            context.write(part, context.voidPromise());
+        }
+        CompletableFuture<Void> over = call.over();
+        context.write(parts.getLast())
+                .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE)
+                .addListener(written -> over.complete(null));
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext changed) {
+        begin();
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext idle, Object event) {
+        if (event instanceof IdleStateEvent) {
+            idle.close();
+        }
+    }
+
+    /** The requests of a client that has gone are still served, such as to leave a group, and are not answered. */
+    @Override
+    public void channelInactive(ChannelHandlerContext ended) {
+        List<Call> unanswered = List.copyOf(calls);
+        List<Call> unbegun = unanswered.subList(begun, unanswered.size());
+        calls.clear();
+        begun = 0;
+        gathering.release();
+        stopGatherTimer();
+        try {
+            unbegun.stream().filter(call -> !RequestCosts.isUnpaidWrite(call)).forEach(handler::handle);
+        } catch (RuntimeException failed) {
+            exceptionCaught(ended, failed);
+        }
+        for (Call call : unanswered) {
+            memory.release(call.frameBytes());
+            call.over().complete(null);
+        }
+    }
+
+    /** Ends the connection, with a word in the log where it was not the client that went. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext failed, Throwable cause) {
+        if (cause instanceof IOException || cause.getCause() instanceof SSLException) {
+            LOG.debug("connection of {} broke: {}", clientHost(), cause.getMessage());
+        } else if (cause instanceof UnreadableRequestException || cause instanceof IllegalArgumentException) {
+            LOG.warn("ending a Kafka connection of {}: {}", clientHost(), cause.getMessage());
+        } else {
+            LOG.error("ending a Kafka connection of {}", clientHost(), cause);
+        }
+        failed.close();
+    }
+}

@@ -1,0 +1,119 @@
+package io.lograft.broker.kafka.connection;
+
+import io.lograft.access.Quota;
+import io.lograft.broker.access.Mutations;
+import io.lograft.broker.kafka.mapping.KafkaCluster;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.CreatePartitionsRequestData;
+import org.apache.kafka.common.message.CreatePartitionsResponseData;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsResponseData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/**
+ * Charges Kafka's requests to their callers' quotas. An answer tells how long the next request will be held, so that
+ * the client waits by itself and counts no timeout.
+ */
+public final class RequestCosts {
+    private RequestCosts() {}
+
+    static Quota.Kind kind(ApiKeys api) {
+        return switch (api) {
+            case PRODUCE -> Quota.Kind.PRODUCER_BYTE_RATE;
+            case FETCH -> Quota.Kind.CONSUMER_BYTE_RATE;
+            case CREATE_TOPICS,
+                    DELETE_TOPICS,
+                    CREATE_PARTITIONS,
+                    ALTER_CONFIGS,
+                    INCREMENTAL_ALTER_CONFIGS,
+                    ELECT_LEADERS,
+                    ALTER_PARTITION_REASSIGNMENTS -> Quota.Kind.CONTROLLER_MUTATION_RATE;
+            default -> Quota.Kind.REQUEST_PERCENTAGE;
+        };
+    }
+
+    static int delayMs(Call call) {
+        return SignIn.REQUESTS.contains(call.api())
+                ? 0
+                : Math.clamp(call.caller().delayMs(kind(call.api())), 0, Integer.MAX_VALUE);
+    }
+
+    /**
+     * True for records that wait for their quota and want an answer. A client that leaves without the answer sends them
+     * again, so to write them would let it pass its quota by reconnecting.
+     */
+    static boolean isUnpaidWrite(Call call) {
+        return call.<ApiMessage>request() instanceof ProduceRequestData produce
+                && produce.acks() != 0
+                && delayMs(call) > 0;
+    }
+
+    /** For a request that is about to be served. A fetch charges its records itself. */
+    public static void charge(Call call, KafkaCluster cluster) {
+        Quota.Kind kind = kind(call.api());
+        Optional<Quota> quota = call.caller().quota(kind);
+        if (quota.isPresent()
+                || call.caller().quota(Quota.Kind.REQUEST_PERCENTAGE).isPresent()) {
+            call.amend(answer -> tell(answer, call));
+        }
+        if (quota.isEmpty() || kind == Quota.Kind.REQUEST_PERCENTAGE) {
+            return;
+        }
+        if (call.<ApiMessage>request() instanceof FetchRequestData fetch) {
+            // Clients ask for 50 MB at once, which a small quota would pay off for minutes.
+            fetch.setMaxBytes((int) Math.min(fetch.maxBytes(), quota.get().value()));
+        } else {
+            call.caller().charge(kind, cost(call, cluster));
+        }
+    }
+
+    private static int cost(Call call, KafkaCluster cluster) {
+        return switch (call.<ApiMessage>request()) {
+            case ProduceRequestData produce -> call.frameBytes();
+            case CreateTopicsRequestData create ->
+                create.topics().stream()
+                        .mapToInt(topic -> Mutations.toCreate(
+                                cluster.image().topic(topic.name()),
+                                create.validateOnly()
+                                        ? 1
+                                        : Math.max(
+                                                topic.numPartitions(),
+                                                topic.assignments().size())))
+                        .sum();
+            case CreatePartitionsRequestData grow ->
+                grow.topics().stream()
+                        .mapToInt(topic -> Mutations.toGrow(cluster.image().topic(topic.name()), topic.count()))
+                        .sum();
+            case DeleteTopicsRequestData delete ->
+                Stream.concat(
+                                delete.topicNames().stream().map(cluster.image()::topic),
+                                delete.topics().stream().map(topic -> cluster.topic(topic.name(), topic.topicId())))
+                        .mapToInt(Mutations::toDelete)
+                        .sum();
+            default -> 1;
+        };
+    }
+
+    private static void tell(ApiMessage answer, Call call) {
+        int delayMs = delayMs(call);
+        switch (answer) {
+            case ProduceResponseData produced -> produced.setThrottleTimeMs(delayMs);
+            case FetchResponseData fetched -> fetched.setThrottleTimeMs(delayMs);
+            case CreateTopicsResponseData created -> created.setThrottleTimeMs(delayMs);
+            case CreatePartitionsResponseData grown -> grown.setThrottleTimeMs(delayMs);
+            case DeleteTopicsResponseData deleted -> deleted.setThrottleTimeMs(delayMs);
+            default -> {
+                return;
+            }
+        }
+        call.caller().gatekeeper().throttled(delayMs);
+    }
+}

@@ -1,0 +1,363 @@
+package io.lograft.broker.kafka.fetch;
+
+import io.lograft.access.Operation;
+import io.lograft.access.Quota;
+import io.lograft.broker.access.Refusal;
+import io.lograft.broker.budget.Pool;
+import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.kafka.connection.Call;
+import io.lograft.broker.kafka.connection.IncrementalFetch;
+import io.lograft.broker.kafka.connection.LogSlices;
+import io.lograft.broker.kafka.mapping.KafkaErrors;
+import io.lograft.broker.kafka.security.RequestRules;
+import io.lograft.broker.log.LogRead;
+import io.lograft.broker.log.ReadLimit;
+import io.lograft.broker.replica.FetchVerdict;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReadView;
+import io.lograft.broker.service.Leaderships;
+import io.lograft.broker.service.ReadBuffers;
+import io.lograft.broker.service.ReadJudge;
+import io.lograft.broker.service.offset.OffsetFinding;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
+import org.apache.kafka.common.message.FetchResponseData.LeaderIdAndEpoch;
+import org.apache.kafka.common.message.FetchResponseData.NodeEndpoint;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * One request for records: answered once there are as many bytes as the client wants at least, something has gone
+ * wrong, the client's time is over, or another kind of request waits. Owned by: the loop that it was made for.
+ */
+final class Fetch {
+    private static final int LEADERS = 12;
+    private static final int TOPIC_IDS = 13;
+    private static final int LEADERS_WITH_ADDRESSES = 16;
+
+    private final FetchHandler.Environment environment;
+    private final Call call;
+    private final EventLoop loop;
+    private final FetchRequestData request;
+    private final IncrementalFetch session;
+    private final RecordSearch records;
+    private final ReadBuffers.Loan loan;
+    private final Pool.Lease lease;
+    private final FetchResponseData response = new FetchResponseData();
+    private final List<Position> positions = new ArrayList<>();
+    private final AtomicBoolean isLookQueued = new AtomicBoolean();
+    private final Runnable watcher = this::wake;
+    private int unjudged;
+    private int bytesRead;
+    /** A partition has more records than this answer takes, so waiting would only slow its reader. */
+    private boolean isFull;
+
+    private boolean hasFailure;
+    private boolean isWaitOver;
+    /** Null until the fetch waits. */
+    private EventLoop.Timer timer;
+
+    private boolean isEnded;
+
+    /** Where a partition is read. */
+    private static final class Position {
+        final PartitionRuntime partition;
+        final PartitionData answer;
+        final List<ByteBuffer> slices = new ArrayList<>();
+        long offset;
+        int bytes;
+        int bytesLeft;
+
+        Position(PartitionRuntime partition, PartitionData answer, FetchPartition asked) {
+            this.partition = partition;
+            this.answer = answer;
+            this.offset = asked.fetchOffset();
+            this.bytesLeft = asked.partitionMaxBytes();
+        }
+    }
+
+    Fetch(FetchHandler.Environment environment, Call call, EventLoop loop) {
+        this.environment = environment;
+        this.call = call;
+        this.loop = loop;
+        this.request = call.request();
+        this.records = new RecordSearch(call.version());
+        this.loan = environment.memory().loan();
+        this.lease = environment.memory().lease(Tenant.of(call.caller().identity()));
+        this.session = call.connection().fetchSession();
+    }
+
+    void begin() {
+        call.over().thenRun(() -> loop.execute(this::release));
+        Errors refusal = session.begin(request);
+        if (refusal != Errors.NONE) {
+            call.answer(response.setErrorCode(refusal.code()));
+            return;
+        }
+        for (FetchTopic topic : session.topics(request)) {
+            FetchableTopicResponse answer =
+                    new FetchableTopicResponse().setTopic(topic.topic()).setTopicId(topic.topicId());
+            response.responses().add(answer);
+            Optional<Refusal> denial =
+                    RequestRules.ofTopic(call.caller(), Operation.READ, topic.topic(), topic.topicId());
+            for (FetchPartition asked : topic.partitions()) {
+                PartitionData partition = new PartitionData()
+                        .setPartitionIndex(asked.partition())
+                        .setHighWatermark(-1)
+                        .setRecords(LogSlices.NONE);
+                answer.partitions().add(partition);
+                if (denial.isPresent()) {
+                    fail(partition, denial.get().code(), Optional.empty(), -1);
+                    continue;
+                }
+                begin(
+                        environment.cluster().partition(topic.topic(), topic.topicId(), asked.partition()),
+                        asked,
+                        partition);
+            }
+        }
+        isWaitOver = request.maxWaitMs() <= 0 || response.responses().isEmpty();
+        look();
+    }
+
+    private void begin(PartitionId id, FetchPartition asked, PartitionData answer) {
+        Optional<PartitionRuntime> partition = environment.partitions().find(id);
+        if (partition.isEmpty()) {
+            Leaderships.Absence absence = environment.leaderships().absence(id);
+            fail(answer, absence.code(), absence.leader(), absence.leaderEpoch());
+            return;
+        }
+        Position position = new Position(partition.get(), answer, asked);
+        if (LastFetchedEpoch.isPlain(asked, partition.get())) {
+            judge(position, asked);
+            return;
+        }
+        unjudged++;
+        environment
+                .offsets()
+                .find(LastFetchedEpoch.question(id, asked))
+                .thenAccept(end -> loop.execute(() -> epochEndFound(position, asked, end)));
+    }
+
+    private void epochEndFound(Position position, FetchPartition asked, OffsetFinding finding) {
+        unjudged--;
+        switch (finding) {
+            case OffsetFinding.Refused refused ->
+                fail(position.answer, refused.code(), refused.leader(), refused.leaderEpoch());
+            case OffsetFinding.Found end -> {
+                ReadView view = position.partition.view();
+                if (end.offset() == OffsetFinding.NONE || asked.fetchOffset() < view.logStartOffset()) {
+                    fail(position.answer, ErrorCode.OFFSET_OUT_OF_RANGE, Optional.empty(), -1);
+                } else if (LastFetchedEpoch.diverges(asked, end)) {
+                    hasFailure = true;
+                    tellEnds(position.answer, view);
+                    position.answer.setDivergingEpoch(new FetchResponseData.EpochEndOffset()
+                            .setEpoch(end.offsetEpoch())
+                            .setEndOffset(end.offset()));
+                } else {
+                    judge(position, asked);
+                }
+            }
+        }
+        look();
+    }
+
+    private void judge(Position position, FetchPartition asked) {
+        ReadView view = position.partition.view();
+        boolean isPlain = view.isLeader()
+                && (asked.currentLeaderEpoch() < 0 || asked.currentLeaderEpoch() == view.leaderEpoch())
+                && asked.fetchOffset() >= view.logStartOffset()
+                && asked.fetchOffset() <= view.highWatermark();
+        if (isPlain) {
+            positions.add(position);
+            return;
+        }
+        unjudged++;
+        environment
+                .judge()
+                .judge(position.partition, new ReadJudge.Place(asked.fetchOffset(), asked.currentLeaderEpoch(), -1))
+                .thenAccept(verdict -> loop.execute(() -> judged(position, verdict)));
+    }
+
+    private void judged(Position position, FetchVerdict verdict) {
+        unjudged--;
+        switch (verdict) {
+            case FetchVerdict.Committed committed -> positions.add(position);
+            case FetchVerdict.Refused refused -> {
+                position.answer.setLogStartOffset(refused.logStartOffset());
+                fail(position.answer, refused.code(), refused.leader(), refused.leaderEpoch());
+            }
+        }
+        look();
+    }
+
+    private void fail(PartitionData answer, ErrorCode code, Optional<BrokerId> leader, int leaderEpoch) {
+        hasFailure = true;
+        answer.setErrorCode(KafkaErrors.code(ApiKeys.FETCH, code, call.version() >= TOPIC_IDS))
+                .setRecords(LogSlices.NONE);
+        boolean isHinted = code == ErrorCode.NOT_LEADER || code == ErrorCode.FENCED_LEADER_EPOCH;
+        if (!isHinted || leader.isEmpty() || call.version() < LEADERS) {
+            return;
+        }
+        answer.setCurrentLeader(
+                new LeaderIdAndEpoch().setLeaderId(leader.get().value()).setLeaderEpoch(leaderEpoch));
+        if (call.version() >= LEADERS_WITH_ADDRESSES
+                && response.nodeEndpoints().find(leader.get().value()) == null) {
+            environment
+                    .cluster()
+                    .address(leader.get(), call.connection().listener())
+                    .ifPresent(address -> response.nodeEndpoints()
+                            .add(new NodeEndpoint()
+                                    .setNodeId(leader.get().value())
+                                    .setHost(address.host())
+                                    .setPort(address.port())));
+        }
+    }
+
+    /** A partition has changed. Any thread; many calls make one look. */
+    private void wake() {
+        if (isLookQueued.compareAndSet(false, true)) {
+            loop.execute(this::look);
+        }
+    }
+
+    private void look() {
+        isLookQueued.set(false);
+        if (isEnded || unjudged > 0) {
+            return;
+        }
+        long startNs = System.nanoTime();
+        for (Position position : positions) {
+            if (position.answer.errorCode() == 0) {
+                read(position);
+            }
+        }
+        call.caller().chargeTime(System.nanoTime() - startNs);
+        if (bytesRead >= request.minBytes() || isFull || hasFailure || isWaitOver) {
+            answer();
+        } else if (timer == null) {
+            positions.forEach(position -> position.partition.watch(watcher));
+            timer = loop.schedule(request.maxWaitMs(), this::endWait);
+            call.inTheWay().thenRun(() -> loop.execute(this::endWait));
+            // Records that were committed before the watch began have not woken this fetch.
+            wake();
+        }
+    }
+
+    private void endWait() {
+        isWaitOver = true;
+        look();
+    }
+
+    private void read(Position position) {
+        PartitionRuntime partition = position.partition;
+        ReadView view = partition.view();
+        if (!view.isLeader()) {
+            Leaderships.Absence now = environment.leaderships().absence(partition.id());
+            fail(position.answer, ErrorCode.NOT_LEADER, now.leader(), now.leaderEpoch());
+            return;
+        }
+        tellEnds(position.answer, view);
+        if (position.offset < view.highWatermark()) {
+            readBelow(view.highWatermark(), position);
+            isFull |= bytesRead > 0 && position.offset < view.highWatermark();
+        }
+    }
+
+    private static void tellEnds(PartitionData answer, ReadView view) {
+        answer.setHighWatermark(view.highWatermark())
+                .setLastStableOffset(view.highWatermark())
+                .setLogStartOffset(view.logStartOffset());
+    }
+
+    /**
+     * Only the first batch of an answer may exceed the client's limits (KIP-74). Without that exception a large batch
+     * would stop its reader for good. It waits only while its user's other answers leave no room for it.
+     */
+    private void readBelow(long highWatermark, Position position) {
+        PartitionRuntime partition = position.partition;
+        int allowed = environment.memory().answerBytesMax(lease);
+        int room = Math.min(position.bytesLeft, Math.clamp(request.maxBytes(), 0, allowed) - bytesRead);
+        if (allowed == 0 || (room <= 0 && bytesRead > 0)) {
+            return;
+        }
+        int takenMax = bytesRead == 0 ? environment.memory().firstBatchBytesMax(lease) : room;
+        RecordSearch.Source log = (offset, bytesMax, end) ->
+                partition.log().read(offset, new ReadLimit(bytesMax, takenMax), end, loan::buffer);
+        try {
+            switch (records.read(log, position.offset, Math.max(1, room), highWatermark)) {
+                case LogRead.Batches batches -> {
+                    if (batches.sizeBytes() <= takenMax) {
+                        take(position, batches);
+                    }
+                }
+                case LogRead.OutOfRange outside ->
+                    fail(position.answer, ErrorCode.OFFSET_OUT_OF_RANGE, Optional.empty(), -1);
+            }
+        } catch (IOException failed) {
+            partition.readFailed(failed);
+            fail(position.answer, ErrorCode.STORAGE_ERROR, Optional.empty(), -1);
+        }
+    }
+
+    private void take(Position position, LogRead.Batches batches) {
+        position.slices.addAll(batches.slices());
+        position.bytes += batches.sizeBytes();
+        position.bytesLeft -= batches.sizeBytes();
+        position.offset = batches.nextOffset();
+        bytesRead += batches.sizeBytes();
+        lease.take(batches.sizeBytes());
+    }
+
+    private void answer() {
+        end();
+        int bytes = 0;
+        for (Position position : positions) {
+            if (position.bytes > 0 && timer != null) {
+                // The right may have been revoked while the fetch waited.
+                call.caller()
+                        .refusal(Operation.READ, position.partition.id().topic())
+                        .ifPresent(why -> fail(position.answer, why.code(), Optional.empty(), -1));
+            }
+            if (position.bytes > 0 && position.answer.errorCode() == 0) {
+                position.answer.setRecords(new LogSlices(position.slices, position.bytes));
+                bytes += position.bytes;
+                position.partition.traffic().fetched(position.bytes);
+            }
+        }
+        environment.metrics().fetched(bytes);
+        call.caller().charge(Quota.Kind.CONSUMER_BYTE_RATE, bytes);
+        session.end(response);
+        call.answer(response);
+    }
+
+    private void end() {
+        if (!isEnded) {
+            isEnded = true;
+            if (timer != null) {
+                timer.cancel();
+                positions.forEach(position -> position.partition.unwatch(watcher));
+            }
+        }
+    }
+
+    private void release() {
+        end();
+        loan.close();
+        lease.close();
+    }
+}

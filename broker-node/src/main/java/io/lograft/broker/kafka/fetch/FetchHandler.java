@@ -1,0 +1,52 @@
+package io.lograft.broker.kafka.fetch;
+
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.EventLoopGroup;
+import io.lograft.broker.kafka.connection.Call;
+import io.lograft.broker.kafka.connection.RequestHandler;
+import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.service.Leaderships;
+import io.lograft.broker.service.ReadJudge;
+import io.lograft.broker.service.offset.LeaderOffsets;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Hands out committed records. Fetches are served apart from the network loops, as old records may have to be read from
+ * disk. A connection keeps its loop, so such reads delay only the consumers that share it.
+ */
+public final class FetchHandler implements RequestHandler {
+
+    /** The parts that all fetches share. */
+    public record Environment(
+            KafkaCluster cluster,
+            PartitionRegistry partitions,
+            Leaderships leaderships,
+            ReadJudge judge,
+            LeaderOffsets offsets,
+            FetchMemory memory,
+            BrokerMetrics metrics) {}
+
+    private final Environment environment;
+    private final EventLoopGroup loops;
+    private final AtomicInteger connections = new AtomicInteger();
+
+    public FetchHandler(Environment environment, EventLoopGroup loops) {
+        this.environment = environment;
+        this.loops = loops;
+    }
+
+    @Override
+    public void handle(Call call) {
+        EventLoop loop = call.connection().fetchLoop(() -> loops.loopFor(connections.getAndIncrement()));
+        loop.execute(() -> {
+            try {
+                new Fetch(environment, call, loop).begin();
+            } catch (RuntimeException failed) {
+                // Nothing that a client asks for ends the loop, which others share.
+                call.connection().fail(failed);
+            }
+        });
+    }
+}

@@ -1,0 +1,41 @@
+package io.lograft.broker.kafka.fetch;
+
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReadView;
+import io.lograft.broker.service.offset.OffsetFinding;
+import io.lograft.broker.service.offset.OffsetQuestion;
+import io.lograft.model.PartitionId;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+
+/**
+ * Kafka's rule for the field {@code last_fetched_epoch} of a fetch: the offset must not be beyond the end of that epoch.
+ * It need not be the epoch of the record before the offset, and some clients send the leader's.
+ */
+final class LastFetchedEpoch {
+    private LastFetchedEpoch() {}
+
+    /** True if the fetch keeps the rule for certain, so that the end of its epoch need not be looked up. */
+    static boolean isPlain(FetchPartition asked, PartitionRuntime partition) {
+        int epoch = asked.lastFetchedEpoch();
+        if (epoch < 0) {
+            return true;
+        }
+        ReadView view = partition.view();
+        long offset = asked.fetchOffset();
+        boolean isAtStart = offset == view.logStartOffset() && epoch <= view.leaderEpoch();
+        boolean isOfLeader = epoch == view.leaderEpoch() && offset <= view.highWatermark();
+        return isAtStart || isOfLeader || epoch == partition.log().epochAt(offset - 1);
+    }
+
+    static OffsetQuestion question(PartitionId partition, FetchPartition asked) {
+        return new OffsetQuestion(
+                partition,
+                asked.currentLeaderEpoch(),
+                new OffsetQuestion.Position.EndOfEpoch(asked.lastFetchedEpoch()));
+    }
+
+    /** True if the client has read records that the log does not have. */
+    static boolean diverges(FetchPartition asked, OffsetFinding.Found end) {
+        return end.offsetEpoch() < asked.lastFetchedEpoch() || end.offset() < asked.fetchOffset();
+    }
+}

@@ -1,0 +1,2 @@
+/** The requests of consumer groups: their coordinators, members and committed offsets. */
+package io.lograft.broker.kafka.group;

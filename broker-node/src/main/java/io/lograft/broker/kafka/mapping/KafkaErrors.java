@@ -1,0 +1,246 @@
+package io.lograft.broker.kafka.mapping;
+
+import static org.apache.kafka.common.protocol.ApiKeys.CONSUMER_GROUP_DESCRIBE;
+import static org.apache.kafka.common.protocol.ApiKeys.CONSUMER_GROUP_HEARTBEAT;
+import static org.apache.kafka.common.protocol.ApiKeys.DELETE_GROUPS;
+import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_GROUPS;
+import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_QUORUM;
+import static org.apache.kafka.common.protocol.ApiKeys.FETCH;
+import static org.apache.kafka.common.protocol.ApiKeys.FIND_COORDINATOR;
+import static org.apache.kafka.common.protocol.ApiKeys.HEARTBEAT;
+import static org.apache.kafka.common.protocol.ApiKeys.INIT_PRODUCER_ID;
+import static org.apache.kafka.common.protocol.ApiKeys.JOIN_GROUP;
+import static org.apache.kafka.common.protocol.ApiKeys.LEAVE_GROUP;
+import static org.apache.kafka.common.protocol.ApiKeys.LIST_GROUPS;
+import static org.apache.kafka.common.protocol.ApiKeys.LIST_OFFSETS;
+import static org.apache.kafka.common.protocol.ApiKeys.OFFSET_COMMIT;
+import static org.apache.kafka.common.protocol.ApiKeys.OFFSET_DELETE;
+import static org.apache.kafka.common.protocol.ApiKeys.OFFSET_FETCH;
+import static org.apache.kafka.common.protocol.ApiKeys.OFFSET_FOR_LEADER_EPOCH;
+import static org.apache.kafka.common.protocol.ApiKeys.PRODUCE;
+import static org.apache.kafka.common.protocol.ApiKeys.SYNC_GROUP;
+
+import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.group.RefusalReason;
+import io.lograft.model.ErrorCode;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The one table of the error codes that Kafka's clients get. A client decides by the request and the code whether it
+ * retries or fails, so a code is chosen by what clients do about it in that request, not by its name. {@link #RULES}
+ * has the cases that depend on the request; all others have the code of the same meaning.
+ */
+public final class KafkaErrors {
+    /** Trouble that passes by itself, and that any request can meet. */
+    static final Set<ErrorCode> TRANSIENT = EnumSet.of(
+            ErrorCode.BUSY,
+            ErrorCode.REQUEST_TIMED_OUT,
+            ErrorCode.UNAVAILABLE,
+            ErrorCode.OUTCOME_UNKNOWN,
+            ErrorCode.CONTROLLER_UNAVAILABLE,
+            ErrorCode.NOT_CONTROLLER,
+            ErrorCode.BROKER_FENCED);
+
+    private static final Set<ApiKeys> OFFSET_LOOKUPS = EnumSet.of(LIST_OFFSETS, OFFSET_FOR_LEADER_EPOCH);
+
+    /** Requests that go to the coordinator of a group. */
+    private static final Set<ApiKeys> TO_COORDINATOR = EnumSet.of(
+            JOIN_GROUP,
+            SYNC_GROUP,
+            HEARTBEAT,
+            LEAVE_GROUP,
+            CONSUMER_GROUP_HEARTBEAT,
+            OFFSET_COMMIT,
+            OFFSET_FETCH,
+            OFFSET_DELETE,
+            DESCRIBE_GROUPS,
+            CONSUMER_GROUP_DESCRIBE,
+            DELETE_GROUPS);
+
+    /** The first rule that fits counts. */
+    private static final List<Rule> RULES = List.of(
+            // By this code producers know that nothing was appended, and send again. An unknown producer is
+            // accepted then; by its own code many of them give up.
+            rule(PRODUCE, Errors.NOT_ENOUGH_REPLICAS, ErrorCode.BUSY, ErrorCode.UNKNOWN_PRODUCER),
+            rule(PRODUCE, Errors.INVALID_RECORD, ErrorCode.INVALID_REQUEST),
+            // Consumers throw every code at the application that they do not expect of a fetch.
+            new Rule(
+                    Set.of(FETCH),
+                    Errors.NOT_LEADER_OR_FOLLOWER,
+                    transientOr(
+                            ErrorCode.LEADER_NOT_AVAILABLE,
+                            ErrorCode.OFFSET_NOT_AVAILABLE,
+                            ErrorCode.STORAGE_ERROR,
+                            ErrorCode.DISK_FULL)),
+            // Clients that are older than OFFSET_NOT_AVAILABLE know this code too.
+            new Rule(
+                    OFFSET_LOOKUPS,
+                    Errors.LEADER_NOT_AVAILABLE,
+                    transientOr(ErrorCode.OFFSET_NOT_AVAILABLE, ErrorCode.STORAGE_ERROR, ErrorCode.DISK_FULL)),
+            // After the other codes about a coordinator, Java's producer looks for one of transactions.
+            new Rule(
+                    Set.of(INIT_PRODUCER_ID, LIST_GROUPS),
+                    Errors.COORDINATOR_LOAD_IN_PROGRESS,
+                    transientOr(ErrorCode.COORDINATOR_NOT_AVAILABLE)),
+            new Rule(Set.of(FIND_COORDINATOR), Errors.COORDINATOR_NOT_AVAILABLE, transientOr()),
+            // Java's consumer fails if SyncGroup, Heartbeat or LeaveGroup tell it that the coordinator is loading.
+            new Rule(
+                    Set.of(JOIN_GROUP, CONSUMER_GROUP_HEARTBEAT, OFFSET_COMMIT, OFFSET_FETCH),
+                    Errors.COORDINATOR_LOAD_IN_PROGRESS,
+                    Set.of(ErrorCode.BUSY)),
+            // COORDINATOR_NOT_AVAILABLE is fatal in OffsetFetch for Java before 3.9, and in JoinGroup for Sarama.
+            new Rule(TO_COORDINATOR, Errors.NOT_COORDINATOR, transientOr(ErrorCode.COORDINATOR_NOT_AVAILABLE)),
+            // To Kafka's clients, a commit from outside a group with members is that of an unknown member.
+            rule(OFFSET_COMMIT, Errors.UNKNOWN_MEMBER_ID, ErrorCode.GROUP_NOT_EMPTY),
+            // After these two a member joins again.
+            rule(CONSUMER_GROUP_HEARTBEAT, Errors.FENCED_MEMBER_EPOCH, ErrorCode.ILLEGAL_GENERATION),
+            rule(CONSUMER_GROUP_HEARTBEAT, Errors.UNKNOWN_MEMBER_ID, ErrorCode.UNKNOWN_GROUP),
+            // Retrying cannot help, and librdkafka retries every code in silence that it does not know as fatal.
+            rule(CONSUMER_GROUP_HEARTBEAT, Errors.GROUP_ID_NOT_FOUND, ErrorCode.INCONSISTENT_GROUP_PROTOCOL),
+            rule(
+                    CONSUMER_GROUP_HEARTBEAT,
+                    Errors.INVALID_REQUEST,
+                    ErrorCode.INVALID_SESSION_TIMEOUT,
+                    ErrorCode.INVALID_GROUP_ID,
+                    ErrorCode.INVALID_TOPIC_NAME),
+            // Java asks another broker then.
+            new Rule(Set.of(DESCRIBE_QUORUM), Errors.NOT_CONTROLLER, transientOr()),
+            // Every broker forwards to the controller, so a client has no other broker to look for.
+            new Rule(EnumSet.allOf(ApiKeys.class), Errors.REQUEST_TIMED_OUT, transientOr()));
+
+    /** In these requests, these causes are answered with this code. */
+    private record Rule(Set<ApiKeys> requests, Errors sent, Set<ErrorCode> causes) {}
+
+    private KafkaErrors() {}
+
+    private static Rule rule(ApiKeys request, Errors sent, ErrorCode... causes) {
+        return new Rule(Set.of(request), sent, Set.of(causes));
+    }
+
+    private static Set<ErrorCode> transientOr(ErrorCode... others) {
+        Set<ErrorCode> causes = EnumSet.copyOf(TRANSIENT);
+        causes.addAll(List.of(others));
+        return causes;
+    }
+
+    public static Errors of(ApiKeys request, ErrorCode cause) {
+        if (cause == ErrorCode.NONE) {
+            return Errors.NONE;
+        }
+        for (Rule rule : RULES) {
+            if (rule.requests().contains(request) && rule.causes().contains(cause)) {
+                return rule.sent();
+            }
+        }
+        return ofSameMeaning(cause);
+    }
+
+    public static short code(ApiKeys request, ErrorCode cause) {
+        return of(request, cause).code();
+    }
+
+    /** For a request whose newer versions name topics by their ids. */
+    public static short code(ApiKeys request, ErrorCode cause, boolean isById) {
+        return isById && cause == ErrorCode.UNKNOWN_TOPIC ? Errors.UNKNOWN_TOPIC_ID.code() : code(request, cause);
+    }
+
+    /** The code of a coordinator's refusal; none for every other reply. */
+    public static short code(ApiKeys request, GroupReply reply) {
+        return reply instanceof GroupReply.Refused refused
+                ? code(request, refused.code(), refused.reason())
+                : Errors.NONE.code();
+    }
+
+    public static short code(ApiKeys request, GroupReply.CommitResult result) {
+        return code(request, result.code(), result.reason());
+    }
+
+    private static short code(ApiKeys request, ErrorCode cause, Optional<RefusalReason> reason) {
+        return reason.map(KafkaErrors::of).orElseGet(() -> of(request, cause)).code();
+    }
+
+    public static Errors of(RefusalReason reason) {
+        return switch (reason) {
+            case GROUP_FULL -> Errors.GROUP_MAX_SIZE_REACHED;
+            case INSTANCE_ID_IN_USE -> Errors.UNRELEASED_INSTANCE_ID;
+            case UNKNOWN_ASSIGNOR -> Errors.UNSUPPORTED_ASSIGNOR;
+            case INVALID_PATTERN -> Errors.INVALID_REGULAR_EXPRESSION;
+            case METADATA_TOO_LARGE -> Errors.OFFSET_METADATA_TOO_LARGE;
+            case STALE_MEMBER_EPOCH -> Errors.STALE_MEMBER_EPOCH;
+            case TOPIC_SUBSCRIBED -> Errors.GROUP_SUBSCRIBED_TO_TOPIC;
+        };
+    }
+
+    private static Errors ofSameMeaning(ErrorCode code) {
+        return switch (code) {
+            case NONE -> Errors.NONE;
+            case UNAUTHENTICATED -> Errors.SASL_AUTHENTICATION_FAILED;
+            case TOPIC_AUTHORIZATION_FAILED -> Errors.TOPIC_AUTHORIZATION_FAILED;
+            case GROUP_AUTHORIZATION_FAILED -> Errors.GROUP_AUTHORIZATION_FAILED;
+            case CLUSTER_AUTHORIZATION_FAILED -> Errors.CLUSTER_AUTHORIZATION_FAILED;
+            case TRANSACTIONAL_ID_AUTHORIZATION_FAILED -> Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+            case SECURITY_DISABLED -> Errors.SECURITY_DISABLED;
+
+            case INTERNAL, DUPLICATE_BROKER_ID, CLUSTER_ID_MISMATCH -> Errors.UNKNOWN_SERVER_ERROR;
+            case INVALID_REQUEST,
+                    ALREADY_A_VOTER,
+                    UNKNOWN_VOTER,
+                    MAJORITY_WOULD_BE_LOST,
+                    VOTER_NOT_CAUGHT_UP,
+                    VOTER_CHANGE_IN_PROGRESS -> Errors.INVALID_REQUEST;
+            case UNSUPPORTED_VERSION -> Errors.UNSUPPORTED_VERSION;
+
+            case BUSY, REQUEST_TIMED_OUT, UNAVAILABLE, OUTCOME_UNKNOWN, CONTROLLER_UNAVAILABLE ->
+                Errors.REQUEST_TIMED_OUT;
+            case UNKNOWN_TOPIC, UNKNOWN_PARTITION -> Errors.UNKNOWN_TOPIC_OR_PARTITION;
+            case TOPIC_ALREADY_EXISTS -> Errors.TOPIC_ALREADY_EXISTS;
+            case TOPIC_DELETION_DISABLED -> Errors.TOPIC_DELETION_DISABLED;
+            case INVALID_TOPIC_NAME -> Errors.INVALID_TOPIC_EXCEPTION;
+            case INVALID_PARTITION_COUNT -> Errors.INVALID_PARTITIONS;
+            case INVALID_REPLICATION_FACTOR -> Errors.INVALID_REPLICATION_FACTOR;
+            case INVALID_CONFIG -> Errors.INVALID_CONFIG;
+            case POLICY_VIOLATION, UNSAFE_CHANGE -> Errors.POLICY_VIOLATION;
+            case RECORD_TOO_LARGE -> Errors.MESSAGE_TOO_LARGE;
+            case CORRUPT_BATCH -> Errors.CORRUPT_MESSAGE;
+            case UNSUPPORTED_COMPRESSION -> Errors.UNSUPPORTED_COMPRESSION_TYPE;
+            case UNSUPPORTED_FORMAT -> Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT;
+            case UNKNOWN_PRODUCER -> Errors.UNKNOWN_PRODUCER_ID;
+            case PRODUCER_FENCED -> Errors.INVALID_PRODUCER_EPOCH;
+            case OUT_OF_ORDER_SEQUENCE -> Errors.OUT_OF_ORDER_SEQUENCE_NUMBER;
+            case DUPLICATE_SEQUENCE -> Errors.DUPLICATE_SEQUENCE_NUMBER;
+            case NOT_ENOUGH_REPLICAS -> Errors.NOT_ENOUGH_REPLICAS;
+            case NOT_ENOUGH_REPLICAS_AFTER_APPEND -> Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND;
+            case DISK_FULL, STORAGE_ERROR -> Errors.KAFKA_STORAGE_ERROR;
+            case INVALID_TIMESTAMP -> Errors.INVALID_TIMESTAMP;
+            case OFFSET_OUT_OF_RANGE, LOG_TRUNCATED -> Errors.OFFSET_OUT_OF_RANGE;
+            case OFFSET_NOT_AVAILABLE -> Errors.OFFSET_NOT_AVAILABLE;
+            case NOT_LEADER -> Errors.NOT_LEADER_OR_FOLLOWER;
+            case FENCED_LEADER_EPOCH -> Errors.FENCED_LEADER_EPOCH;
+            case UNKNOWN_LEADER_EPOCH -> Errors.UNKNOWN_LEADER_EPOCH;
+            case LEADER_NOT_AVAILABLE -> Errors.LEADER_NOT_AVAILABLE;
+            case NOT_CONTROLLER -> Errors.NOT_CONTROLLER;
+            case STALE_BROKER_EPOCH, STALE_PARTITION_EPOCH -> Errors.STALE_BROKER_EPOCH;
+            case UNKNOWN_BROKER, BROKER_FENCED -> Errors.BROKER_NOT_AVAILABLE;
+            case INELIGIBLE_REPLICA -> Errors.INELIGIBLE_REPLICA;
+            case ELECTION_NOT_NEEDED -> Errors.ELECTION_NOT_NEEDED;
+            case NO_ELIGIBLE_LEADER -> Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE;
+            case NO_REASSIGNMENT -> Errors.NO_REASSIGNMENT_IN_PROGRESS;
+            case NOT_COORDINATOR -> Errors.NOT_COORDINATOR;
+            case COORDINATOR_NOT_AVAILABLE -> Errors.COORDINATOR_NOT_AVAILABLE;
+            case ILLEGAL_GENERATION -> Errors.ILLEGAL_GENERATION;
+            case UNKNOWN_MEMBER -> Errors.UNKNOWN_MEMBER_ID;
+            case REBALANCE_IN_PROGRESS -> Errors.REBALANCE_IN_PROGRESS;
+            case INCONSISTENT_GROUP_PROTOCOL -> Errors.INCONSISTENT_GROUP_PROTOCOL;
+            case INVALID_SESSION_TIMEOUT -> Errors.INVALID_SESSION_TIMEOUT;
+            case FENCED_INSTANCE_ID -> Errors.FENCED_INSTANCE_ID;
+            case GROUP_NOT_EMPTY -> Errors.NON_EMPTY_GROUP;
+            case UNKNOWN_GROUP -> Errors.GROUP_ID_NOT_FOUND;
+            case INVALID_GROUP_ID -> Errors.INVALID_GROUP_ID;
+        };
+    }
+}

@@ -1,0 +1,226 @@
+package io.lograft.broker.kafka.produce;
+
+import io.lograft.access.Operation;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.Refusal;
+import io.lograft.broker.kafka.connection.Call;
+import io.lograft.broker.kafka.connection.RequestHandler;
+import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.mapping.KafkaErrors;
+import io.lograft.broker.kafka.security.RequestRules;
+import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.replica.RequiredAcks;
+import io.lograft.broker.service.ProduceIntake;
+import io.lograft.broker.service.ProduceLimits;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.record.RecordFault;
+import io.lograft.record.SentSequences;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
+import org.apache.kafka.common.message.ProduceResponseData.LeaderIdAndEpoch;
+import org.apache.kafka.common.message.ProduceResponseData.NodeEndpoint;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+
+/** Takes records into the partitions that are led here. */
+public final class ProduceHandler implements RequestHandler {
+    private static final int ACKS_ALL = -1;
+    /** The first version whose answers name the new leader. */
+    private static final int LEADER_HINTS = 10;
+
+    private static final int TOPIC_IDS = 13;
+
+    private final KafkaCluster cluster;
+    private final ProduceIntake.Environment intakes;
+    private final ProduceLimits limits;
+    private final AtomicInteger connections = new AtomicInteger();
+
+    public ProduceHandler(KafkaCluster cluster, ProduceIntake.Environment intakes, ProduceLimits limits) {
+        this.cluster = cluster;
+        this.intakes = intakes;
+        this.limits = limits;
+    }
+
+    @Override
+    public void handle(Call call) {
+        ProduceRequestData request = call.request();
+        Optional<RequiredAcks> acks = acks(request.acks());
+        ProduceIntake intake = call.connection()
+                .produceIntake(() -> new ProduceIntake(intakes, connections.getAndIncrement(), () -> {}));
+        Answers answers = new Answers(call, request);
+        int index = 0;
+        for (TopicProduceData topic : request.topicData()) {
+            for (PartitionProduceData data : topic.partitionData()) {
+                int at = index++;
+                Optional<Refusal> refusal = refusal(call.caller(), topic, data);
+                if (refusal.isPresent()) {
+                    answers.take(
+                            at,
+                            Errors.forCode(KafkaErrors.code(
+                                    ApiKeys.PRODUCE, refusal.get().code(), call.version() >= TOPIC_IDS)),
+                            refusal.get().message());
+                } else if (acks.isEmpty()) {
+                    answers.take(at, Errors.INVALID_REQUIRED_ACKS, "acks is " + request.acks());
+                } else if (!(data.records() instanceof MemoryRecords records)
+                        || !records.buffer().hasRemaining()) {
+                    answers.take(at, Errors.INVALID_RECORD, "the request has no records for the partition");
+                } else {
+                    ByteBuffer bytes = forTheLog(records.buffer(), call.frameBytes());
+                    PartitionId partition = cluster.partition(topic.name(), topic.topicId(), data.index());
+                    intake.accept(
+                            new ProduceIntake.Batch(
+                                    partition,
+                                    bytes,
+                                    acks.get(),
+                                    limits.timeoutMs(request.timeoutMs()),
+                                    -1,
+                                    SentSequences.NONE,
+                                    call.caller().producerUser()),
+                            (outcome, appendTimeMs) -> answers.take(at, outcome, appendTimeMs));
+                }
+            }
+        }
+        if (index == 0) {
+            answers.end();
+        }
+    }
+
+    /**
+     * The log keeps a batch in memory for a while and counts only its size, so a small one must not keep a large frame.
+     */
+    public static ByteBuffer forTheLog(ByteBuffer batch, int frameBytes) {
+        return batch.remaining() >= frameBytes / 2
+                ? batch.slice()
+                : ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
+    }
+
+    private static Optional<Refusal> refusal(Caller caller, TopicProduceData topic, PartitionProduceData data) {
+        return RequestRules.ofTopic(caller, Operation.WRITE, topic.name(), topic.topicId())
+                .or(() -> data.records() instanceof MemoryRecords records
+                        ? caller.refusalToWriteAs(records.buffer(), "")
+                        : Optional.empty());
+    }
+
+    private static Optional<RequiredAcks> acks(short asked) {
+        return switch (asked) {
+            case ACKS_ALL -> Optional.of(RequiredAcks.ALL);
+            case 1 -> Optional.of(RequiredAcks.LEADER);
+            case 0 -> Optional.of(RequiredAcks.NONE);
+            default -> Optional.empty();
+        };
+    }
+
+    /** Collects what became of the batches of one request. */
+    private final class Answers {
+        private final Call call;
+        private final boolean isAnswered;
+        private final ProduceResponseData response = new ProduceResponseData();
+        private final List<PartitionProduceResponse> partitions = new ArrayList<>();
+        /** Batches without an outcome. */
+        private final AtomicInteger open;
+
+        private final AtomicInteger blamedRecords = new AtomicInteger();
+
+        Answers(Call call, ProduceRequestData request) {
+            this.call = call;
+            this.isAnswered = request.acks() != 0;
+            for (TopicProduceData topic : request.topicData()) {
+                TopicProduceResponse answer =
+                        new TopicProduceResponse().setName(topic.name()).setTopicId(topic.topicId());
+                for (PartitionProduceData data : topic.partitionData()) {
+                    PartitionProduceResponse partition = new PartitionProduceResponse()
+                            .setIndex(data.index())
+                            .setBaseOffset(-1);
+                    partitions.add(partition);
+                    answer.partitionResponses().add(partition);
+                }
+                response.responses().add(answer);
+            }
+            open = new AtomicInteger(partitions.size());
+        }
+
+        private void settled() {
+            if (open.decrementAndGet() == 0) {
+                end();
+            }
+        }
+
+        private void end() {
+            if (isAnswered) {
+                call.answer(response);
+            } else if (partitions.stream().anyMatch(partition -> partition.errorCode() != 0)) {
+                // The only way to tell a client that waits for no answers.
+                call.connection().end("records sent with acks=0 were refused");
+            } else {
+                call.end();
+            }
+        }
+
+        void take(int at, Errors error, String message) {
+            partitions.get(at).setErrorCode(error.code()).setErrorMessage(message);
+            settled();
+        }
+
+        void take(int at, ProduceOutcome outcome, long appendTimeMs) {
+            PartitionProduceResponse partition = partitions.get(at);
+            switch (outcome) {
+                case ProduceOutcome.Acknowledged acknowledged ->
+                    partition
+                            .setBaseOffset(acknowledged.baseOffset())
+                            .setLogAppendTimeMs(appendTimeMs)
+                            .setLogStartOffset(acknowledged.logStartOffset());
+                case ProduceOutcome.Refused refused -> refuse(partition, refused);
+            }
+            settled();
+        }
+
+        private void refuse(PartitionProduceResponse partition, ProduceOutcome.Refused refused) {
+            partition
+                    .setErrorCode(KafkaErrors.code(ApiKeys.PRODUCE, refused.code(), call.version() >= TOPIC_IDS))
+                    .setErrorMessage(refused.message());
+            for (RecordFault record : refused.records()) {
+                if (blamedRecords.incrementAndGet() <= RecordFault.NAMED_MAX) {
+                    partition
+                            .recordErrors()
+                            .add(new BatchIndexAndErrorMessage()
+                                    .setBatchIndex(record.index())
+                                    .setBatchIndexErrorMessage(record.message()));
+                }
+            }
+            boolean isHinted = call.version() >= LEADER_HINTS
+                    && (refused.code() == ErrorCode.NOT_LEADER || refused.code() == ErrorCode.FENCED_LEADER_EPOCH);
+            if (isHinted && refused.leader().isPresent()) {
+                hint(partition, refused.leader().get(), refused.leaderEpoch());
+            }
+        }
+
+        private void hint(PartitionProduceResponse partition, BrokerId leader, int epoch) {
+            cluster.address(leader, call.connection().listener()).ifPresent(address -> {
+                partition.setCurrentLeader(
+                        new LeaderIdAndEpoch().setLeaderId(leader.value()).setLeaderEpoch(epoch));
+                synchronized (response) {
+                    if (response.nodeEndpoints().find(leader.value()) == null) {
+                        response.nodeEndpoints()
+                                .add(new NodeEndpoint()
+                                        .setNodeId(leader.value())
+                                        .setHost(address.host())
+                                        .setPort(address.port()));
+                    }
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package io.lograft.broker.kafka.produce;
+
+import io.lograft.broker.kafka.connection.Call;
+import io.lograft.broker.kafka.connection.RequestHandler;
+import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.mapping.KafkaErrors;
+import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.service.Leaderships;
+import io.lograft.model.PartitionId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.message.DescribeProducersResponseData;
+import org.apache.kafka.common.message.DescribeProducersResponseData.PartitionResponse;
+import org.apache.kafka.common.message.DescribeProducersResponseData.ProducerState;
+import org.apache.kafka.common.message.DescribeProducersResponseData.TopicResponse;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Describes the idempotent producers that this broker's replicas remember, whether they lead or follow. */
+public final class ProducersHandler implements RequestHandler {
+    /** The coordinator's epoch and the first offset of a producer that has no transaction. */
+    private static final int NO_TRANSACTION = -1;
+
+    private final KafkaCluster cluster;
+    private final PartitionRegistry partitions;
+    private final Leaderships leaderships;
+
+    public ProducersHandler(KafkaCluster cluster, PartitionRegistry partitions, Leaderships leaderships) {
+        this.cluster = cluster;
+        this.partitions = partitions;
+        this.leaderships = leaderships;
+    }
+
+    @Override
+    public void handle(Call call) {
+        DescribeProducersRequestData request = call.request();
+        // A partition that is named again would repeat all its producers.
+        Map<String, Set<Integer>> wanted = new LinkedHashMap<>();
+        request.topics()
+                .forEach(topic -> wanted.computeIfAbsent(topic.name(), name -> new LinkedHashSet<>())
+                        .addAll(topic.partitionIndexes()));
+        List<CompletableFuture<TopicResponse>> topics = new ArrayList<>();
+        wanted.forEach((name, numbers) -> topics.add(Call.all(
+                numbers.stream().map(number -> describe(name, number)).toList(),
+                all -> new TopicResponse().setName(name).setPartitions(all))));
+        call.answerWith(Call.all(topics, all -> new DescribeProducersResponseData().setTopics(all)));
+    }
+
+    private CompletableFuture<PartitionResponse> describe(String topic, int number) {
+        PartitionResponse answer = new PartitionResponse().setPartitionIndex(number);
+        PartitionId id = cluster.partition(topic, Uuid.ZERO_UUID, number);
+        Optional<PartitionRuntime> replica = partitions.find(id);
+        if (replica.isEmpty()) {
+            return CompletableFuture.completedFuture(answer.setErrorCode(KafkaErrors.code(
+                    ApiKeys.DESCRIBE_PRODUCERS, leaderships.absence(id).code())));
+        }
+        CompletableFuture<PartitionResponse> described = new CompletableFuture<>();
+        boolean isAsked = replica.get()
+                .producers(lastBatches -> described.complete(answer.setActiveProducers(
+                        lastBatches.stream().map(ProducersHandler::stateAfter).toList())));
+        if (!isAsked) {
+            // Kafka's admin client asks again after this error only.
+            described.complete(answer.setErrorCode(Errors.NOT_LEADER_OR_FOLLOWER.code()));
+        }
+        return described;
+    }
+
+    private static ProducerState stateAfter(ProducerStates.Entry batch) {
+        return new ProducerState()
+                .setProducerId(batch.producerId())
+                .setProducerEpoch(batch.epoch())
+                .setLastSequence(batch.lastSequence())
+                .setLastTimestamp(batch.appendedMs())
+                .setCoordinatorEpoch(NO_TRANSACTION)
+                .setCurrentTxnStartOffset(NO_TRANSACTION);
+    }
+}

@@ -1,0 +1,2 @@
+/** The requests that write records, and those about idempotent producers. */
+package io.lograft.broker.kafka.produce;

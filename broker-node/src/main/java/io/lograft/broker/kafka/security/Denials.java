@@ -1,0 +1,71 @@
+package io.lograft.broker.kafka.security;
+
+import io.lograft.broker.access.Refusal;
+import io.lograft.broker.kafka.connection.Call;
+import io.lograft.broker.kafka.mapping.KafkaErrors;
+import io.lograft.model.ErrorCode;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.kafka.common.message.DeleteTopicsResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.Message;
+import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.requests.AbstractRequest;
+
+/** Answers that say no, in the shape that Kafka's library gives each kind of request. */
+public final class Denials {
+    private Denials() {}
+
+    /** The request as the class of Kafka's library that can check and refuse it. */
+    static AbstractRequest parsed(Call call, ApiMessage request) {
+        return AbstractRequest.parseRequest(
+                        call.api(), call.version(), MessageUtil.toByteBufferAccessor(request, call.version()))
+                .request;
+    }
+
+    /** For all that the request asks. */
+    public static ApiMessage of(Call call, ApiMessage request, Refusal why) {
+        Errors error = why.code() == ErrorCode.UNKNOWN_TOPIC
+                ? Errors.UNKNOWN_TOPIC_ID
+                : KafkaErrors.of(call.api(), why.code());
+        ApiMessage denial = parsed(call, request)
+                .getErrorResponse(0, error.exception(why.message()))
+                .data();
+        if (denial instanceof DeleteTopicsResponseData deletions) {
+            // The library leaves the message out of this one.
+            deletions.responses().forEach(each -> each.setErrorMessage(why.message()));
+        }
+        return denial;
+    }
+
+    /** Takes the items that are refused out of a call's request, and adds their denials to its answer. */
+    @SuppressWarnings("unchecked") // A copy has the class of its original, and an answer that of its request.
+    static <Q extends ApiMessage, I, R extends ApiMessage, O extends Message> void each(
+            Call call,
+            Function<Q, Collection<I>> items,
+            Function<I, Optional<Refusal>> judge,
+            Function<R, Collection<O>> results) {
+        Q request = call.request();
+        List<I> asked = List.copyOf(items.apply(request));
+        List<Optional<Refusal>> verdicts = asked.stream().map(judge).toList();
+        if (verdicts.stream().allMatch(Optional::isEmpty)) {
+            return;
+        }
+        items.apply(request).clear();
+        Q empty = (Q) request.duplicate();
+        List<O> denials = new ArrayList<>();
+        for (int at = 0; at < asked.size(); at++) {
+            Q holder = verdicts.get(at).isEmpty() ? request : (Q) empty.duplicate();
+            // Kafka's collections take no item that another one has held.
+            items.apply(holder).add(asked.get(at) instanceof Message item ? (I) item.duplicate() : asked.get(at));
+            verdicts.get(at)
+                    .ifPresent(why -> results.apply((R) of(call, holder, why))
+                            .forEach(denial -> denials.add((O) denial.duplicate())));
+        }
+        call.amend((R answer) -> results.apply(answer).addAll(denials));
+    }
+}

@@ -1,0 +1,30 @@
+package io.lograft.broker.kafka.security;
+
+import io.lograft.broker.access.login.SubjectNames;
+import java.io.IOException;
+import java.security.cert.CertificateException;
+import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
+
+/** Applies {@code ssl.principal.mapping.rules} by Kafka's own library, so that rules mean what they mean there. */
+public final class PrincipalRules implements SubjectNames {
+    private final SslPrincipalMapper mapper;
+
+    /** Throws IllegalArgumentException for malformed rules. */
+    public PrincipalRules(String rules) {
+        mapper = SslPrincipalMapper.fromRules(rules);
+    }
+
+    @Override
+    public String userOf(String subject) throws CertificateException {
+        try {
+            return mapper.getName(subject);
+        } catch (IOException noRule) {
+            throw new CertificateException(
+                    "no rule of ssl.principal.mapping.rules matches the subject " + subject, noRule);
+        } catch (IndexOutOfBoundsException | IllegalArgumentException badReplacement) {
+            throw new CertificateException(
+                    "ssl.principal.mapping.rules has a malformed replacement: " + badReplacement.getMessage(),
+                    badReplacement);
+        }
+    }
+}

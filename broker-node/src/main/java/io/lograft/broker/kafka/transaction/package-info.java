@@ -1,0 +1,2 @@
+/** The answers to transactional producers. */
+package io.lograft.broker.kafka.transaction;

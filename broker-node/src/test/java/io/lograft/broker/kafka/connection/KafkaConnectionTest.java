@@ -1,0 +1,386 @@
+package io.lograft.broker.kafka.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.access.Quota;
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.access.TestAccess;
+import io.lograft.broker.access.login.Logins;
+import io.lograft.broker.budget.Tenant;
+import io.lograft.metadata.image.ClusterImage;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.RequestHeaderData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Frames and the order of answers, without a network. */
+final class KafkaConnectionTest {
+    private static final int FRAME_BYTES_MAX = 10_000;
+    private static final int SMALL_SHARE_BYTES = 2_000;
+    private static final int GATHER_MS = 50;
+    private static final Connections.Gather NEVER = new Connections.Gather(Duration.ZERO, () -> true);
+
+    private final List<Call> begun = new ArrayList<>();
+    private final FrameMemory memory = new FrameMemory(8 * SMALL_SHARE_BYTES);
+
+    private EmbeddedChannel connect() {
+        return connect("anybody");
+    }
+
+    private EmbeddedChannel connect(String user) {
+        FrameMemory.Frames frames = framesOf(user);
+        FrameDecoder decoder = new FrameDecoder(frames, () -> FRAME_BYTES_MAX);
+        return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, frames, decoder, 0, anybody(), NEVER));
+    }
+
+    private FrameMemory.Frames framesOf(String user) {
+        return memory.open(() -> new Tenant(user));
+    }
+
+    private static ByteBuf request(ApiKeys api, int version, int correlationId, ApiMessage request) {
+        RequestHeaderData header = new RequestHeaderData()
+                .setRequestApiKey(api.id)
+                .setRequestApiVersion((short) version)
+                .setCorrelationId(correlationId)
+                .setClientId("test");
+        ObjectSerializationCache cache = new ObjectSerializationCache();
+        short headerVersion = api.requestHeaderVersion((short) version);
+        int size = header.size(cache, headerVersion) + request.size(cache, (short) version);
+        ByteBuffer frame = ByteBuffer.allocate(4 + size).putInt(size);
+        ByteBufferAccessor fields = new ByteBufferAccessor(frame);
+        header.write(fields, cache, headerVersion);
+        request.write(fields, cache, (short) version);
+        return Unpooled.wrappedBuffer(frame.flip());
+    }
+
+    private static ByteBuf heartbeat(int correlationId) {
+        return request(
+                ApiKeys.HEARTBEAT,
+                3,
+                correlationId,
+                new HeartbeatRequestData().setGroupId("g").setMemberId("m"));
+    }
+
+    private static ByteBuf produce(int correlationId) {
+        return request(ApiKeys.PRODUCE, 9, correlationId, new ProduceRequestData().setAcks((short) -1));
+    }
+
+    private static ByteBuf produce(int correlationId, int bytes) {
+        ByteBuf padded = Unpooled.buffer(4 + bytes).writeBytes(produce(correlationId));
+        return padded.setInt(0, bytes).writerIndex(padded.capacity());
+    }
+
+    private static ByteBuf bulk(int correlationId) {
+        return produce(correlationId, Gathering.BULK_BYTES_MIN);
+    }
+
+    /** Correlation ids of what has been sent to the client. */
+    private static List<Integer> answered(EmbeddedChannel channel) {
+        channel.runPendingTasks();
+        List<Integer> ids = new ArrayList<>();
+        for (ByteBuf answer = channel.readOutbound(); answer != null; answer = channel.readOutbound()) {
+            ids.add(answer.getInt(4));
+            assertThat(answer.getInt(0)).isEqualTo(answer.readableBytes() - 4);
+            answer.release();
+        }
+        return ids;
+    }
+
+    @Test
+    void producedBatchesOverlapAndTheirAnswersKeepTheOrderOfTheRequests() {
+        EmbeddedChannel channel = connect();
+        channel.writeInbound(produce(1), produce(2), heartbeat(3), produce(4));
+        assertThat(begun).extracting(Call::correlationId).containsExactly(1, 2);
+
+        begun.get(1).answer(new ProduceResponseData());
+        assertThat(answered(channel)).isEmpty();
+        begun.get(0).answer(new ProduceResponseData());
+        assertThat(answered(channel)).containsExactly(1, 2);
+
+        assertThat(begun).extracting(Call::correlationId).containsExactly(1, 2, 3);
+        begun.get(2).answer(new HeartbeatResponseData());
+        assertThat(answered(channel)).containsExactly(3);
+        assertThat(begun).hasSize(4);
+    }
+
+    /** A consumer that closes in a hurry commits, leaves its group, and does not stay for the answers. */
+    @Test
+    void whatAClientAskedForBeforeItWentIsStillDone() {
+        EmbeddedChannel channel = connect();
+        channel.writeInbound(heartbeat(1), heartbeat(2), heartbeat(3));
+        assertThat(begun).extracting(Call::correlationId).containsExactly(1);
+        channel.close();
+        assertThat(begun).extracting(Call::correlationId).containsExactly(1, 2, 3);
+        begun.forEach(call -> call.answer(new HeartbeatResponseData()));
+        assertThat(answered(channel)).isEmpty();
+    }
+
+    @Test
+    void whatAMutedClientAskedForBeforeItWentIsStillDone() {
+        EmbeddedChannel channel = connect();
+        channel.pipeline().get(FrameDecoder.class).mute(true);
+        channel.writeInbound(heartbeat(1), heartbeat(2));
+        assertThat(begun).isEmpty();
+        channel.close();
+        assertThat(begun).extracting(Call::correlationId).containsExactly(1, 2);
+    }
+
+    @Test
+    void aCallThatWantsNoAnswerLetsTheNextOneGoOn() {
+        EmbeddedChannel channel = connect();
+        channel.writeInbound(produce(1), heartbeat(2));
+        begun.getFirst().end();
+        assertThat(answered(channel)).isEmpty();
+        begun.get(1).answer(new HeartbeatResponseData());
+        assertThat(answered(channel)).containsExactly(2);
+    }
+
+    @Test
+    void framesAreFoundHoweverTheBytesAreCut() {
+        EmbeddedChannel channel = connect();
+        ByteBuf two = Unpooled.wrappedBuffer(heartbeat(1), heartbeat(2));
+        while (two.isReadable()) {
+            channel.writeInbound(two.readRetainedSlice(1));
+        }
+        two.release();
+        begun.getFirst().answer(new HeartbeatResponseData());
+        assertThat(answered(channel)).containsExactly(1);
+        assertThat(begun).extracting(Call::correlationId).containsExactly(1, 2);
+    }
+
+    @Test
+    void aConnectionWaitsForMemoryWhileOthersHaveIt() {
+        FrameMemory.Frames others = framesOf("anybody");
+        assertThat(others.take(SMALL_SHARE_BYTES, () -> {})).isTrue();
+        EmbeddedChannel channel = connect();
+        channel.writeInbound(heartbeat(1), heartbeat(2));
+        assertThat(begun).isEmpty();
+        assertThat(channel.config().isAutoRead()).isFalse();
+
+        others.release(SMALL_SHARE_BYTES);
+        channel.runPendingTasks();
+        assertThat(begun).extracting(Call::correlationId).containsExactly(1);
+        assertThat(channel.config().isAutoRead()).isTrue();
+        channel.close();
+        channel.runPendingTasks();
+        assertThat(others.take(SMALL_SHARE_BYTES, () -> {})).isTrue();
+        assertThat(framesOf("other").take(SMALL_SHARE_BYTES / 4, () -> {}))
+                .as("all of it is free again")
+                .isTrue();
+    }
+
+    @Test
+    void framesThatOneUserAnnouncesHoldUpNoOtherUser() {
+        for (int i = 0; i < 50; i++) {
+            connect("greedy").writeInbound(Unpooled.copyInt(SMALL_SHARE_BYTES / 20));
+        }
+        connect("greedy").writeInbound(heartbeat(1));
+        connect("other").writeInbound(heartbeat(2));
+        assertThat(begun).extracting(Call::correlationId).containsExactly(2);
+    }
+
+    @Test
+    void aConnectionCountsForItsAddressUntilItSignsIn() {
+        SignIn signIn = anybody();
+        assertThat(signIn.tenant()).isEqualTo(Tenant.at(signIn.host()));
+        signIn.encrypted(host -> TestAccess.user("alice"));
+        assertThat(signIn.tenant()).isEqualTo(new Tenant("User:alice"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a TLS handshake, 16030102000100",
+        "HTTP, 474554202f20485454502f312e31",
+        "HTTP/2, 505249202a20485454502f322e30",
+        "less than a header, 000000020001",
+        "nothing, 00000000",
+        "2 GiB, 7fffffff",
+        "a negative size, ffffffff",
+        "request 999, 0000000803e7000000000001",
+        "Produce 1, 000000080000000100000001",
+        "Metadata 99, 000000080003006300000001",
+        "a heartbeat that ends early, 00000008000c000000000001",
+    })
+    void whatIsNoRequestEndsTheConnection(String what, String bytes) {
+        EmbeddedChannel channel = connect();
+        channel.writeInbound(Unpooled.wrappedBuffer(HexFormat.of().parseHex(bytes)));
+        assertThat(channel.isOpen()).as(what).isFalse();
+        assertThat(begun).isEmpty();
+    }
+
+    @Test
+    void aCallIsOverWithItsAnswerOrItsConnection() {
+        EmbeddedChannel channel = connect();
+        channel.writeInbound(heartbeat(1), heartbeat(2));
+        begun.getFirst().answer(new HeartbeatResponseData());
+        assertThat(answered(channel)).containsExactly(1);
+        assertThat(begun.getFirst().over()).isDone();
+        assertThat(begun.getLast().over()).isNotDone();
+        channel.close();
+        assertThat(begun.getLast().over()).isDone();
+    }
+
+    @Test
+    void aFrameThatComesDropByDropEndsItsConnection() {
+        EmbeddedChannel dripping = connect();
+        EmbeddedChannel busy = connect();
+        ByteBuf slow = heartbeat(1);
+        ByteBuf many = Unpooled.wrappedBuffer(heartbeat(1), heartbeat(2), heartbeat(3));
+        for (int check = 0; check < 2; check++) {
+            dripping.writeInbound(slow.readRetainedSlice(5));
+            busy.writeInbound(many.readRetainedSlice(slow.capacity() + 5));
+            for (EmbeddedChannel channel : List.of(dripping, busy)) {
+                channel.advanceTimeBy(FrameDecoder.UNFINISHED_SECONDS, TimeUnit.SECONDS);
+                channel.runPendingTasks();
+            }
+        }
+        assertThat(dripping.isOpen()).isFalse();
+        assertThat(busy.isOpen()).as("within another frame at each check").isTrue();
+    }
+
+    @Test
+    void framesThatWaitHoldUpNoSmallerOnes() {
+        assertThat(framesOf("anybody").take(50 << 20, () -> {})).isTrue();
+        assertThat(framesOf("anybody").take(50 << 20, () -> {})).isFalse();
+        assertThat(framesOf("anybody").take(1 << 20, () -> {})).isTrue();
+        assertThat(framesOf("anybody").take(1 << 20, () -> {})).isFalse();
+        connect().writeInbound(heartbeat(1));
+        assertThat(begun).hasSize(1);
+    }
+
+    @Test
+    void aProducerIsNotReadWhileManyOfItsBytesWait() {
+        EmbeddedChannel channel = connectWithPlenty(NEVER);
+        while (channel.config().isAutoRead()) {
+            channel.writeInbound(produce(begun.size(), 1 << 20));
+        }
+        assertThat(begun).hasSize(8);
+        begun.getFirst().answer(new ProduceResponseData());
+        assertThat(answered(channel)).containsExactly(0);
+        assertThat(channel.config().isAutoRead()).isTrue();
+    }
+
+    @Test
+    void gatheredRequestsBeginTogetherAndInTheirOrder() {
+        EmbeddedChannel channel = connectGathering();
+        channel.writeInbound(bulk(1), bulk(2), bulk(3));
+        assertThat(begun).isEmpty();
+        channel.writeInbound(bulk(4), bulk(5));
+        assertThat(begun).extracting(Call::correlationId).containsExactly(1, 2, 3, 4);
+
+        begun.forEach(call -> call.answer(new ProduceResponseData()));
+        assertThat(answered(channel)).containsExactly(1, 2, 3, 4);
+        assertThat(begun).as("an answer does not end the next wait").hasSize(4);
+    }
+
+    @Test
+    void theTimeOfAGroupCountsFromItsFirstRequest() {
+        EmbeddedChannel channel = connectGathering();
+        channel.writeInbound(bulk(1), bulk(2), bulk(3));
+        pass(channel, GATHER_MS - 1);
+        channel.writeInbound(bulk(4), bulk(5));
+        pass(channel, GATHER_MS - 1);
+        channel.writeInbound(bulk(6));
+        assertThat(begun).hasSize(4);
+        pass(channel, 1);
+        assertThat(begun).hasSize(6);
+    }
+
+    @Test
+    void aRequestOfAnotherKindEndsTheWait() {
+        EmbeddedChannel channel = connectGathering();
+        channel.writeInbound(bulk(1), heartbeat(2));
+        assertThat(begun).extracting(Call::correlationId).containsExactly(1);
+    }
+
+    /** With acks=0 a producer closes right after its last request. */
+    @Test
+    void heldRequestsOfAClientThatWentAreServedOnce() {
+        EmbeddedChannel channel = connectGathering();
+        channel.writeInbound(bulk(1), bulk(2));
+        channel.close();
+        pass(channel, GATHER_MS);
+        assertThat(begun).extracting(Call::correlationId).containsExactly(1, 2);
+    }
+
+    /** A producer on busy cores that has shown that it sends on, and has all its answers, which were slow. */
+    private EmbeddedChannel connectGathering() {
+        EmbeddedChannel channel = connectWithPlenty(new Connections.Gather(Duration.ofMillis(GATHER_MS), () -> true));
+        channel.freezeTime();
+        channel.writeInbound(bulk(0), bulk(0), bulk(0), bulk(0));
+        pass(channel, 10 * GATHER_MS);
+        begun.forEach(call -> call.answer(new ProduceResponseData()));
+        assertThat(answered(channel)).hasSize(4);
+        begun.clear();
+        return channel;
+    }
+
+    private EmbeddedChannel connectWithPlenty(Connections.Gather gather) {
+        FrameMemory.Frames plenty = new FrameMemory(1 << 30).open(() -> new Tenant("anybody"));
+        FrameDecoder decoder = new FrameDecoder(plenty, () -> 1 << 20);
+        return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, plenty, decoder, 0, anybody(), gather));
+    }
+
+    private static void pass(EmbeddedChannel channel, int ms) {
+        channel.advanceTimeBy(ms, TimeUnit.MILLISECONDS);
+        channel.runPendingTasks();
+    }
+
+    private static SignIn anybody() {
+        return new SignIn(TestAccess.logins(SecurityMode.OPEN, ClusterImage::empty), new EmbeddedChannel());
+    }
+
+    @Test
+    void aProducerDoesNotPassItsQuotaByReconnecting() {
+        EmbeddedChannel channel = connectInDebt(new TestAccess(SecurityMode.OPEN));
+        channel.writeInbound(produce(1), heartbeat(2));
+        channel.close();
+        assertThat(begun).extracting(Call::correlationId).containsExactly(2);
+    }
+
+    @Test
+    void withoutRoomToWaitACallIsServedAndItsConnectionWaits() {
+        TestAccess access = new TestAccess(SecurityMode.OPEN);
+        access.gatekeeper.heldBytes().drainPermits();
+        EmbeddedChannel channel = connectInDebt(access);
+        channel.writeInbound(Unpooled.wrappedBuffer(produce(1), produce(2)));
+        assertThat(begun).hasSize(1);
+        begun.getFirst().answer(new ProduceResponseData());
+        assertThat(answered(channel)).containsExactly(1);
+        assertThat(channel.config().isAutoRead()).isFalse();
+
+        access.pass(60_000);
+        channel.advanceTimeBy(1, TimeUnit.SECONDS);
+        channel.runPendingTasks();
+        assertThat(begun).hasSize(2);
+        assertThat(channel.config().isAutoRead()).isTrue();
+    }
+
+    private EmbeddedChannel connectInDebt(TestAccess access) {
+        access.put(new Quota(new Quota.Owner("", "test"), Quota.Kind.PRODUCER_BYTE_RATE, 100));
+        access.caller("any", "test").charge(Quota.Kind.PRODUCER_BYTE_RATE, 1_000);
+        FrameMemory.Frames frames = framesOf("anybody");
+        FrameDecoder decoder = new FrameDecoder(frames, () -> FRAME_BYTES_MAX);
+        SignIn signIn = new SignIn(
+                new Logins(access.gatekeeper, Optional.empty(), Runnable::run, Runnable::run), new EmbeddedChannel());
+        return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, frames, decoder, 0, signIn, NEVER));
+    }
+}
