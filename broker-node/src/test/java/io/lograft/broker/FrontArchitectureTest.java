@@ -185,6 +185,7 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule KAFKAS_PROTOCOL = kafkaMayUseOnly(
             "kafka",
+            ROOT + "budget",
             ROOT + "access",
             ROOT + "access.login",
             ROOT + "concurrent",
@@ -256,8 +257,8 @@ final class FrontArchitectureTest {
             RECORD);
 
     @ArchTest
-    static final ArchRule KAFKAS_TRANSACTIONS =
-            kafkaMayUseOnly("kafka.transaction", ROOT + "kafka.connection", ROOT + "kafka.mapping", LOGGER);
+    static final ArchRule KAFKAS_TRANSACTIONS = kafkaMayUseOnly(
+            "kafka.transaction", ROOT + "access", ROOT + "kafka.connection", ROOT + "kafka.mapping", LOGGER);
 
     @ArchTest
     static final ArchRule KAFKAS_FETCHES = kafkaMayUseOnly(
@@ -280,6 +281,7 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule KAFKAS_GROUPS = kafkaMayUseOnly(
             "kafka.group",
+            ROOT + "access",
             ROOT + "group",
             ROOT + "kafka.connection",
             ROOT + "kafka.mapping",
@@ -289,6 +291,7 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule KAFKAS_ADMINISTRATION = kafkaMayUseOnly(
             "kafka.admin",
+            ROOT + "replica",
             ROOT + "access",
             ROOT + "kafka.connection",
             ROOT + "kafka.mapping",
@@ -300,6 +303,7 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule KAFKAS_VIEW_OF_THE_CLUSTER = kafkaMayUseOnly(
             "kafka.cluster",
+            ROOT + "service",
             ROOT + "access",
             ROOT + "kafka.admin",
             ROOT + "kafka.connection",
