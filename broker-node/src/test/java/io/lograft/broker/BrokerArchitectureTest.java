@@ -287,17 +287,26 @@ final class BrokerArchitectureTest {
                     "java.util.stream");
 
     @ArchTest
-    static final ArchRule COORDINATORS = mayUseOnly(
+    static final ArchRule GROUP_RUNTIME = mayUseOnly(
             "group.runtime",
             ROOT + "concurrent",
+            ROOT + "coordinator",
             ROOT + "group",
+            ROOT + "replica.runtime",
+            METADATA,
+            WIRE,
+            MESSAGES,
+            PROTOBUF);
+
+    @ArchTest
+    static final ArchRule COORDINATORS = mayUseOnly(
+            "coordinator",
+            ROOT + "concurrent",
             ROOT + "log",
             ROOT + "replica",
             ROOT + "replica.runtime",
             METADATA,
-            WIRE,
             RECORD,
-            MESSAGES,
             PROTOBUF,
             LOGGER);
 

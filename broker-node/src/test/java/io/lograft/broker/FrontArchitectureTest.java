@@ -28,6 +28,7 @@ final class FrontArchitectureTest {
             ROOT + "access",
             "io.lograft.access",
             ROOT + "concurrent",
+            ROOT + "coordinator",
             ROOT + "group",
             ROOT + "group.runtime",
             ROOT + "validation",
@@ -174,6 +175,7 @@ final class FrontArchitectureTest {
             ROOT + "transport",
             ROOT + "api",
             ROOT + "service",
+            ROOT + "coordinator",
             ROOT + "group",
             ROOT + "group.runtime",
             METADATA,
@@ -281,6 +283,7 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule KAFKAS_GROUPS = kafkaMayUseOnly(
             "kafka.group",
+            ROOT + "coordinator",
             ROOT + "access",
             ROOT + "group",
             ROOT + "kafka.connection",

@@ -21,7 +21,7 @@ import io.lograft.broker.controller.LivenessSettings;
 import io.lograft.broker.gateway.LogServiceApi;
 import io.lograft.broker.gateway.OwnClients;
 import io.lograft.broker.gateway.ReadBudget;
-import io.lograft.broker.group.runtime.CoordinatorRuntime;
+import io.lograft.broker.group.runtime.GroupCoordinators;
 import io.lograft.broker.host.DirectoryAdmin;
 import io.lograft.broker.host.LogStorages;
 import io.lograft.broker.metrics.MicrometerMetrics;
@@ -194,8 +194,8 @@ public final class BrokerNode implements AutoCloseable {
         return session.image();
     }
 
-    private CoordinatorRuntime coordinatorRuntime() {
-        CoordinatorRuntime made = new CoordinatorRuntime(
+    private GroupCoordinators coordinatorRuntime() {
+        GroupCoordinators made = new GroupCoordinators(
                 systemThreads.loops("group", LOOPS, member.clocks()),
                 member.clocks()::isSound,
                 session::image,

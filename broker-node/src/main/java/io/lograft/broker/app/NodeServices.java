@@ -24,7 +24,7 @@ import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.controller.ControllerNode;
-import io.lograft.broker.group.runtime.CoordinatorRuntime;
+import io.lograft.broker.group.runtime.GroupCoordinators;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.transport.ReplicationServer;
@@ -67,13 +67,13 @@ final class NodeServices {
             return clients.peers();
         }
 
-        CoordinatorRuntime coordinators() {
+        GroupCoordinators coordinators() {
             return clients.coordinators();
         }
     }
 
     /** The parts that serve clients besides the partitions themselves. */
-    record Clients(ImageFacts facts, PeerChannels peers, CoordinatorRuntime coordinators) {}
+    record Clients(ImageFacts facts, PeerChannels peers, GroupCoordinators coordinators) {}
 
     /** The threads that serve. */
     record Threads(EventLoop metadata, EventLoopGroup fetch, EventLoopGroup codec) {}

@@ -5,7 +5,7 @@ import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.GroupConfig;
 import io.lograft.broker.cluster.BlockProducerIds;
 import io.lograft.broker.cluster.BrokerSession;
-import io.lograft.broker.group.runtime.OffsetsTopic;
+import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.service.GroupCoordination;
 import io.lograft.broker.service.LeadershipBarrier;
 import io.lograft.broker.service.PartitionChanges;
@@ -15,6 +15,7 @@ import io.lograft.broker.service.ProducerIds;
 import io.lograft.broker.service.ReadJudge;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.quorum.QuorumReader;
+import io.lograft.model.InternalTopic;
 
 /** The services for the clients of every protocol; made once for a broker. */
 record SharedServices(
@@ -48,17 +49,18 @@ record SharedServices(
                         parts.facts(),
                         barrier,
                         threads.fetch().loopFor(0)),
-                new GroupCoordination(parts.coordinators(), offsetsTopic(parts), state, barrier),
+                new GroupCoordination(parts.coordinators(), offsetsTopic(parts), barrier),
                 new PartitionChanges(state, session::submit),
                 new QuorumReader(new QuorumFacts(parts), QuorumMessages.over(parts.peers()::channelTo)));
     }
 
-    private static OffsetsTopic offsetsTopic(NodeServices.Parts parts) {
+    private static CoordinatorTopic offsetsTopic(NodeServices.Parts parts) {
         GroupConfig config = parts.config().groups();
-        return new OffsetsTopic(
+        return new CoordinatorTopic(
+                InternalTopic.OFFSETS,
                 parts.session()::image,
                 parts.session()::submit,
-                new OffsetsTopic.Settings(
+                new CoordinatorTopic.Settings(
                         config.partitionCount(),
                         config.replicationFactor(),
                         config.segmentBytes(),

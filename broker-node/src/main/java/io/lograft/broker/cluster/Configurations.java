@@ -56,7 +56,8 @@ final class Configurations {
                 log,
                 log.cleanup().compacts() ? rules.requiringKeys() : rules,
                 configuration,
-                joining(partition));
+                joining(partition),
+                topic.internal());
     }
 
     /** The followers that a leader fills at a limited rate. */

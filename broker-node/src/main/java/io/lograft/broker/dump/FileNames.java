@@ -1,5 +1,6 @@
 package io.lograft.broker.dump;
 
+import io.lograft.model.InternalTopic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -27,7 +28,7 @@ final class FileNames {
     /** Kafka's mark of a clean stop. */
     static final String KAFKA_CLEAN = ".kafka_cleanshutdown";
 
-    static final String GROUP_LOG = "__consumer_offsets";
+    static final String GROUP_LOG = InternalTopic.OFFSETS.topicName();
 
     private static final int OFFSET_DIGITS = 20;
 

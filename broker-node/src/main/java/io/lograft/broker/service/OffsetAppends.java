@@ -8,7 +8,6 @@ import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ProduceWork;
 import io.lograft.broker.validation.ProduceCheck;
 import io.lograft.broker.validation.ProduceRules;
-import io.lograft.metadata.control.TopicRules;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.record.BatchFault;
@@ -69,10 +68,9 @@ public final class OffsetAppends {
             return;
         }
         PartitionRuntime partition = found.get();
-        if (partition.topicPartition().topic().equals(TopicRules.OFFSETS_TOPIC)) {
+        if (partition.internalTopic().isPresent()) {
             reply.accept(stopped(
-                    ErrorCode.INVALID_REQUEST,
-                    partition.name() + " is written by the coordinators of consumer groups only"));
+                    ErrorCode.INVALID_REQUEST, partition.internalTopic().get().refusalToWrite(partition.name())));
             return;
         }
         EventLoop codec = environment.codecs().loopFor(count.getAndIncrement());

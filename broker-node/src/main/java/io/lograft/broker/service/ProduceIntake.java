@@ -11,7 +11,6 @@ import io.lograft.broker.replica.runtime.ProduceWork;
 import io.lograft.broker.replica.transport.Flushable;
 import io.lograft.broker.validation.ProduceCheck;
 import io.lograft.broker.validation.Rewinds;
-import io.lograft.metadata.control.TopicRules;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.record.BatchFault;
@@ -100,11 +99,11 @@ public final class ProduceIntake {
             return;
         }
         PartitionRuntime partition = found.get();
-        if (partition.topicPartition().topic().equals(TopicRules.OFFSETS_TOPIC)) {
+        if (partition.internalTopic().isPresent()) {
             refuse(
                     reply,
                     ErrorCode.INVALID_REQUEST,
-                    partition.name() + " is written by the coordinators of consumer groups only");
+                    partition.internalTopic().get().refusalToWrite(partition.name()));
             return;
         }
         ProduceCheck check = partition.produceCheck();

@@ -25,9 +25,9 @@ import io.lograft.broker.replica.transport.LeaderConnections;
 import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.broker.validation.ProduceRules;
-import io.lograft.metadata.control.TopicRules;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
+import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -161,7 +161,7 @@ public final class FuzzedBroker implements AutoCloseable {
     }
 
     private static TopicPartition name(PartitionId id) {
-        return new TopicPartition(id.equals(OFFSETS) ? TopicRules.OFFSETS_TOPIC : NAME, id.partition());
+        return new TopicPartition(id.equals(OFFSETS) ? InternalTopic.OFFSETS.topicName() : NAME, id.partition());
     }
 
     private static ReplicaSpec spec(PartitionId id, BrokerId leader) {

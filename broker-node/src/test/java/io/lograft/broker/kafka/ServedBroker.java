@@ -2,6 +2,7 @@ package io.lograft.broker.kafka;
 
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
+import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.fuzz.FuzzedDirectories;
 import io.lograft.broker.fuzz.FuzzedMetadata;
@@ -11,8 +12,7 @@ import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.consumer.ConsumerGroup;
-import io.lograft.broker.group.runtime.CoordinatorRuntime;
-import io.lograft.broker.group.runtime.OffsetsTopic;
+import io.lograft.broker.group.runtime.GroupCoordinators;
 import io.lograft.broker.kafka.connection.Connections;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.service.AccessChanges;
@@ -36,6 +36,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
 import io.lograft.model.SettingValue;
 import io.netty.buffer.ByteBuf;
@@ -80,11 +81,11 @@ public final class ServedBroker implements AutoCloseable {
     }
 
     private KafkaService service(long memoryBytes) {
-        metadata.topic(FuzzedBroker.OFFSETS.topic(), CoordinatorRuntime.OFFSETS_TOPIC, 1);
+        metadata.topic(FuzzedBroker.OFFSETS.topic(), InternalTopic.OFFSETS.topicName(), 1);
         metadata.topic(FuzzedBroker.TOPIC, TOPIC, 3);
         LeadershipBarrier barrier = () -> CompletableFuture.completedFuture(null);
         ClusterState state = new FuzzedState(metadata);
-        CoordinatorRuntime coordinators = new CoordinatorRuntime(
+        GroupCoordinators coordinators = new GroupCoordinators(
                 broker.loops(),
                 () -> true,
                 metadata::image,
@@ -92,8 +93,11 @@ public final class ServedBroker implements AutoCloseable {
                 ServedBroker::group,
                 (reader, topic) -> true);
         broker.registry().find(FuzzedBroker.OFFSETS).ifPresent(coordinators::added);
-        OffsetsTopic offsetsTopic = new OffsetsTopic(
-                metadata::image, metadata::submit, new OffsetsTopic.Settings(1, 1, 1 << 20, TopicDefaults.STANDARD));
+        CoordinatorTopic offsetsTopic = new CoordinatorTopic(
+                InternalTopic.OFFSETS,
+                metadata::image,
+                metadata::submit,
+                new CoordinatorTopic.Settings(1, 1, 1 << 20, TopicDefaults.STANDARD));
         SettingSources settings =
                 new SettingSources(state.self(), Map.of("log.retention.ms", new SettingValue("1s", "--set")));
         return new KafkaService(
@@ -111,7 +115,7 @@ public final class ServedBroker implements AutoCloseable {
                         new ReadJudge(ServedBroker::leadership, barrier),
                         new LeaderOffsets(broker.registry(), ServedBroker::leadership, barrier, broker.loop()),
                         barrier,
-                        new GroupCoordination(coordinators, offsetsTopic, state, barrier),
+                        new GroupCoordination(coordinators, offsetsTopic, barrier),
                         new PartitionChanges(state, metadata::submit),
                         new QuorumReader(new LoneVoter(), leader -> Optional.empty()),
                         new FuzzedDirectories(),

@@ -1,5 +1,6 @@
 package io.lograft.cli.kafka;
 
+import io.lograft.model.InternalTopic;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -9,8 +10,6 @@ import java.util.regex.PatternSyntaxException;
 record TopicChoice(ToolLine line, ToolLookups surroundings) {
     /** The characters of a topic's name; anything else in one makes it a pattern. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]+");
-
-    private static final String INTERNAL = "__consumer_offsets";
 
     /** Those of {@code --topic}; all without it. */
     List<String> names() {
@@ -35,7 +34,8 @@ record TopicChoice(ToolLine line, ToolLookups surroundings) {
     }
 
     private boolean isWanted(String topic) {
-        return !topic.equals(INTERNAL) || !(line.has("exclude-internal") || line.has("exclude-internal-topics"));
+        return InternalTopic.named(topic).isEmpty()
+                || !(line.has("exclude-internal") || line.has("exclude-internal-topics"));
     }
 
     /** Kafka takes commas between alternatives. */

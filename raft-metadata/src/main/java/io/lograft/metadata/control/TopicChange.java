@@ -19,6 +19,7 @@ import io.lograft.model.Amount;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
+import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
@@ -48,13 +49,14 @@ final class TopicChange {
         if (refusal.isPresent()) {
             return new Decision(List.of(), refusal.get());
         }
-        if (command.name().equals(TopicRules.OFFSETS_TOPIC) && !command.internal()) {
-            return Decision.refused(
-                    ErrorCode.INVALID_TOPIC_NAME,
-                    "'" + command.name()
-                            + "' is the internal topic for consumer groups, which is created with the first group");
-        }
         Optional<TopicImage> present = image.topic(command.name());
+        Optional<InternalTopic> reserved =
+                InternalTopic.named(command.name()).filter(topic -> topic.isReservedIn(image.metadataVersion()));
+        // A topic that a user created before its name was reserved exists like any other.
+        boolean isUsers = present.isPresent() && present.get().internalTopic().isEmpty();
+        if (reserved.isPresent() && !command.internal() && !isUsers) {
+            return Decision.refused(ErrorCode.INVALID_TOPIC_NAME, reserved.get().refusalToCreate());
+        }
         if (present.isPresent()) {
             return exists(command, present.get());
         }
@@ -116,8 +118,7 @@ final class TopicChange {
             return unknown(command.name(), id);
         }
         if (topic.get().internal()) {
-            return Decision.refused(
-                    ErrorCode.INVALID_REQUEST, "'" + command.name() + "' is an internal topic and cannot be deleted");
+            return Decision.refused(ErrorCode.INVALID_REQUEST, InternalTopic.refusalToDelete(command.name()));
         }
         TopicId id = topic.get().id();
         int partitionCount = topic.get().partitions().size();
@@ -164,9 +165,8 @@ final class TopicChange {
             return Optional.of(unknown(command.name(), ""));
         }
         if (topic.get().internal()) {
-            return Optional.of(Decision.refused(
-                    ErrorCode.INVALID_REQUEST,
-                    "'" + command.name() + "' is an internal topic; groups would move to other partitions"));
+            return Optional.of(
+                    Decision.refused(ErrorCode.INVALID_REQUEST, InternalTopic.refusalToAddPartitions(command.name())));
         }
         int present = topic.get().partitions().size();
         if (command.partitionCount() < present || command.partitionCount() > TopicRules.PARTITIONS_MAX) {

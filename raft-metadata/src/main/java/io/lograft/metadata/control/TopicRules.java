@@ -25,9 +25,6 @@ public final class TopicRules {
      */
     public static final int REPLICAS_MAX = 64;
 
-    /** Name of the internal topic that holds consumer groups; users neither make it nor delete it nor write to it. */
-    public static final String OFFSETS_TOPIC = "__consumer_offsets";
-
     /** Longest name of a topic. */
     public static final int NAME_CHARS_MAX = 249;
 

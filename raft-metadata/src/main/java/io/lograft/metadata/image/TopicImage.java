@@ -4,6 +4,7 @@ import io.lograft.metadata.command.MetadataRecord.TopicRecord;
 import io.lograft.metadata.command.TopicGrowth;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.FlushMode;
+import io.lograft.model.InternalTopic;
 import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.Locale;
@@ -80,5 +81,10 @@ public record TopicImage(
 
     TopicImage withPartitions(List<PartitionImage> changed) {
         return new TopicImage(id, name, minInsyncReplicas, flushMode, configs, internal, growth, changed);
+    }
+
+    /** The internal topic that this is; empty for a user's topic, even if it has the name of one. */
+    public Optional<InternalTopic> internalTopic() {
+        return InternalTopic.of(name(), internal());
     }
 }

@@ -10,6 +10,7 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
+import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.List;
@@ -165,10 +166,10 @@ final class MetadataControlTest {
 
     @Test
     void theTopicOfConsumerGroupsBelongsToTheBrokers() {
-        assertRefused(ErrorCode.INVALID_TOPIC_NAME, create(TopicRules.OFFSETS_TOPIC, 2, 3, Map.of()));
+        assertRefused(ErrorCode.INVALID_TOPIC_NAME, create(InternalTopic.OFFSETS.topicName(), 2, 3, Map.of()));
         assertThat(world.submit(new MetadataCommand.CreateTopic(
                                 ID,
-                                TopicRules.OFFSETS_TOPIC,
+                                InternalTopic.OFFSETS.topicName(),
                                 2,
                                 3,
                                 new TreeMap<>(Map.of("cleanup.policy", "compact")),
@@ -179,8 +180,10 @@ final class MetadataControlTest {
                         .isOk())
                 .isTrue();
         assertRefused(
-                ErrorCode.INVALID_REQUEST, new MetadataCommand.DeleteTopic(TopicRules.OFFSETS_TOPIC, Optional.empty()));
-        assertRefused(ErrorCode.INVALID_REQUEST, new MetadataCommand.AddPartitions(TopicRules.OFFSETS_TOPIC, 9, 7));
+                ErrorCode.INVALID_REQUEST,
+                new MetadataCommand.DeleteTopic(InternalTopic.OFFSETS.topicName(), Optional.empty()));
+        assertRefused(
+                ErrorCode.INVALID_REQUEST, new MetadataCommand.AddPartitions(InternalTopic.OFFSETS.topicName(), 9, 7));
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
+import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.List;
@@ -142,12 +143,14 @@ final class TopicSettingsChangeTest {
 
     @Test
     void theTopicOfConsumerGroupsStaysCompacted() {
-        create(TopicRules.OFFSETS_TOPIC, Map.of("cleanup.policy", "compact"), true);
+        create(InternalTopic.OFFSETS.topicName(), Map.of("cleanup.policy", "compact"), true);
         assertRefused(
                 ErrorCode.INVALID_CONFIG,
-                alter(TopicRules.OFFSETS_TOPIC, Map.of("cleanup.policy", "delete"), List.of()));
-        assertRefused(ErrorCode.INVALID_CONFIG, alter(TopicRules.OFFSETS_TOPIC, Map.of(), List.of("cleanup.policy")));
-        assertThat(alter(TopicRules.OFFSETS_TOPIC, Map.of("segment.bytes", "65536"), List.of())
+                alter(InternalTopic.OFFSETS.topicName(), Map.of("cleanup.policy", "delete"), List.of()));
+        assertRefused(
+                ErrorCode.INVALID_CONFIG,
+                alter(InternalTopic.OFFSETS.topicName(), Map.of(), List.of("cleanup.policy")));
+        assertThat(alter(InternalTopic.OFFSETS.topicName(), Map.of("segment.bytes", "65536"), List.of())
                         .isOk())
                 .isTrue();
     }

@@ -3,12 +3,12 @@ package io.lograft.broker.api.group;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.api.ClusterFacts;
+import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.group.runtime.CoordinatorRuntime;
+import io.lograft.broker.group.runtime.GroupCoordinators;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.GroupCoordination;
-import io.lograft.broker.service.GroupCoordination.Coordinator;
 import io.lograft.broker.transport.Callers;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -50,14 +50,14 @@ import java.util.function.Supplier;
 public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase {
     private static final int GROUPS_MAX = 1_000;
 
-    private final CoordinatorRuntime coordinators;
+    private final GroupCoordinators coordinators;
     private final GroupCoordination coordination;
     private final ClusterState state;
     private final ClusterFacts facts;
 
     /** Serves the groups that are coordinated here, and tells where others are. */
     public GroupServiceApi(
-            CoordinatorRuntime coordinators, GroupCoordination coordination, ClusterState state, ClusterFacts facts) {
+            GroupCoordinators coordinators, GroupCoordination coordination, ClusterState state, ClusterFacts facts) {
         this.coordinators = coordinators;
         this.coordination = coordination;
         this.state = state;
@@ -72,8 +72,8 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
     public void findCoordinator(FindCoordinatorRequest request, StreamObserver<FindCoordinatorResponse> client) {
         var unused = coordination.find(request.getGroupId()).thenAccept(coordinator -> {
             switch (coordinator) {
-                case Coordinator.Found found -> replyWithCoordinator(found.broker(), client);
-                case Coordinator.Missing missing ->
+                case CoordinatorLocation.Found found -> replyWithCoordinator(found.broker(), client);
+                case CoordinatorLocation.Missing missing ->
                     client.onError(GrpcErrors.exception(missing.code(), missing.message()));
             }
         });

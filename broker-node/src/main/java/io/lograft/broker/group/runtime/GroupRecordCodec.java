@@ -2,6 +2,7 @@ package io.lograft.broker.group.runtime;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.lograft.broker.coordinator.ShardRecord;
 import io.lograft.broker.group.Bytes;
 import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupRecord;
@@ -27,10 +28,7 @@ import java.util.Optional;
 public final class GroupRecordCodec {
     private GroupRecordCodec() {}
 
-    /** A record as it is in the log; without a value it removes its key. */
-    record Encoded(ByteString key, Optional<ByteString> value) {}
-
-    static Encoded encode(GroupRecord record) {
+    static ShardRecord encode(GroupRecord record) {
         GroupLogKey.Builder key = GroupLogKey.newBuilder().setGroupId(record.groupId());
         return switch (record) {
             case GroupRecord.ClassicGroup group ->
@@ -64,8 +62,8 @@ public final class GroupRecordCodec {
         };
     }
 
-    private static Encoded encoded(GroupLogKey.Builder key, Optional<ByteString> value) {
-        return new Encoded(key.build().toByteString(), value);
+    private static ShardRecord encoded(GroupLogKey.Builder key, Optional<ByteString> value) {
+        return new ShardRecord(key.build().toByteString(), value);
     }
 
     private static ClassicGroupValue value(GroupRecord.ClassicGeneration generation) {

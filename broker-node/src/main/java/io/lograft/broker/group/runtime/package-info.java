@@ -1,8 +1,7 @@
 /**
- * Runs the coordinators of consumer groups: {@link io.lograft.broker.group.runtime.CoordinatorRuntime} has one {@link
- * io.lograft.broker.group.runtime.CoordinatorShard} for each partition of {@code __consumer_offsets} that this broker
- * leads. A shard loads its partition, decides with the pure {@link io.lograft.broker.group.GroupShard}, appends the
- * resulting records to the partition, which is replicated like any other, and answers once it is committed.
+ * Runs consumer groups on the runtime of {@code io.lograft.broker.coordinator}. {@link
+ * io.lograft.broker.group.runtime.GroupCoordinators} is the entry. {@link io.lograft.broker.group.runtime.GroupCore}
+ * joins the pure {@link io.lograft.broker.group.GroupShard} to the codec of {@code __consumer_offsets}.
  *
  * <p>Each shard belongs to one group loop.
  */

@@ -8,6 +8,7 @@ import io.lograft.broker.service.CommandBatch;
 import io.lograft.broker.service.TopicChanges;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.InternalTopic;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +53,7 @@ public final class TopicCreation {
         if (TopicRules.checkName(name).isPresent()) {
             return Errors.INVALID_TOPIC_EXCEPTION;
         }
-        if (!isAutomatic || name.equals(TopicRules.OFFSETS_TOPIC)) {
+        if (!isAutomatic || InternalTopic.named(name).isPresent()) {
             return Errors.UNKNOWN_TOPIC_OR_PARTITION;
         }
         if (caller.refusal(Operation.CREATE, Resource.topic(name)).isPresent()) {

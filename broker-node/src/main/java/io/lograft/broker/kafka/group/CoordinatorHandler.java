@@ -1,5 +1,6 @@
 package io.lograft.broker.kafka.group;
 
+import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.kafka.connection.RequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaCluster;
@@ -7,7 +8,6 @@ import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaFields;
 import io.lograft.broker.kafka.transaction.NoTransactions;
 import io.lograft.broker.service.GroupCoordination;
-import io.lograft.broker.service.GroupCoordination.Coordinator;
 import io.lograft.metadata.command.BrokerAddress;
 import java.util.List;
 import java.util.Optional;
@@ -58,9 +58,9 @@ public final class CoordinatorHandler implements RequestHandler {
         }));
     }
 
-    private FindCoordinatorResponseData.Coordinator answer(String key, Coordinator coordinator, int listener) {
+    private FindCoordinatorResponseData.Coordinator answer(String key, CoordinatorLocation coordinator, int listener) {
         return switch (coordinator) {
-            case Coordinator.Found found -> {
+            case CoordinatorLocation.Found found -> {
                 Optional<BrokerAddress> address = cluster.address(found.broker(), listener);
                 yield address.isEmpty()
                         ? refused(
@@ -73,7 +73,7 @@ public final class CoordinatorHandler implements RequestHandler {
                                 .setHost(address.get().host())
                                 .setPort(address.get().port());
             }
-            case Coordinator.Missing missing ->
+            case CoordinatorLocation.Missing missing ->
                 refused(key, KafkaErrors.of(ApiKeys.FIND_COORDINATOR, missing.code()), missing.message());
         };
     }

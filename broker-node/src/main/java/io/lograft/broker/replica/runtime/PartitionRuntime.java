@@ -16,6 +16,7 @@ import io.lograft.broker.statemachine.Driver;
 import io.lograft.broker.statemachine.Interceptor;
 import io.lograft.broker.validation.ProduceCheck;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
@@ -35,6 +36,7 @@ import org.slf4j.LoggerFactory;
 public final class PartitionRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionRuntime.class);
 
+    private final Optional<InternalTopic> internalTopic;
     private final ReplicaContext context;
     private final String name;
     private final PartitionLog log;
@@ -74,6 +76,7 @@ public final class PartitionRuntime {
         log = core.log();
         replica = core.replica();
         produceCheck = new ProduceCheck(spec.produce());
+        internalTopic = InternalTopic.of(spec.name().topic(), spec.isInternal());
         context = new ReplicaContext(spec.id(), spec.name(), log, turns, ports, this::on);
         driver = new Driver<>(replica::on, this::execute, turns.loop().clock()::nowMs, core.interceptor());
         requests = new OpenRequests(context);
@@ -106,6 +109,11 @@ public final class PartitionRuntime {
     /** Topic name and partition number. */
     public TopicPartition topicPartition() {
         return context.name();
+    }
+
+    /** The internal topic that this replica belongs to; empty for a user's topic. */
+    public Optional<InternalTopic> internalTopic() {
+        return internalTopic;
     }
 
     /** The check for the batches of clients. Any thread. */

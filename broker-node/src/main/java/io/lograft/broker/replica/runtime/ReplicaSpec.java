@@ -13,6 +13,7 @@ import java.util.Set;
  *
  * @param produce what batches from clients must be like
  * @param joining whom a leader here sends what has been written before at a limited rate only
+ * @param isInternal the mark that the metadata give to a topic that a broker created for a coordinator
  */
 public record ReplicaSpec(
         PartitionId id,
@@ -20,7 +21,8 @@ public record ReplicaSpec(
         LogConfig log,
         ProduceRules produce,
         PartitionConfiguration configuration,
-        Joining joining) {
+        Joining joining,
+        boolean isInternal) {
 
     /** Where no replica joins at a limited rate. */
     public ReplicaSpec(
@@ -29,7 +31,7 @@ public record ReplicaSpec(
             LogConfig log,
             ProduceRules produce,
             PartitionConfiguration configuration) {
-        this(id, name, log, produce, configuration, Joining.NONE);
+        this(id, name, log, produce, configuration, Joining.NONE, false);
     }
 
     /**

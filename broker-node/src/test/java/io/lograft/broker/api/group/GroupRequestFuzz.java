@@ -1,5 +1,6 @@
 package io.lograft.broker.api.group;
 
+import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.fuzz.FuzzChecks;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.fuzz.FuzzedMetadata;
@@ -10,10 +11,10 @@ import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.consumer.ConsumerGroup;
-import io.lograft.broker.group.runtime.CoordinatorRuntime;
-import io.lograft.broker.group.runtime.OffsetsTopic;
+import io.lograft.broker.group.runtime.GroupCoordinators;
 import io.lograft.broker.service.GroupCoordination;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.model.InternalTopic;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -40,9 +41,9 @@ public final class GroupRequestFuzz {
 
     private static GroupServiceApi service(FuzzedBroker broker) {
         FuzzedMetadata metadata = new FuzzedMetadata();
-        metadata.topic(FuzzedBroker.OFFSETS.topic(), CoordinatorRuntime.OFFSETS_TOPIC, 1);
+        metadata.topic(FuzzedBroker.OFFSETS.topic(), InternalTopic.OFFSETS.topicName(), 1);
         metadata.topic(FuzzedBroker.TOPIC, "orders", 3);
-        CoordinatorRuntime coordinators = new CoordinatorRuntime(
+        GroupCoordinators coordinators = new GroupCoordinators(
                 broker.loops(),
                 () -> true,
                 metadata::image,
@@ -50,12 +51,15 @@ public final class GroupRequestFuzz {
                 GroupRequestFuzz::create,
                 (reader, name) -> true);
         broker.registry().find(FuzzedBroker.OFFSETS).ifPresent(coordinators::added);
-        OffsetsTopic topic = new OffsetsTopic(
-                metadata::image, metadata::submit, new OffsetsTopic.Settings(1, 1, 1 << 20, TopicDefaults.STANDARD));
+        CoordinatorTopic topic = new CoordinatorTopic(
+                InternalTopic.OFFSETS,
+                metadata::image,
+                metadata::submit,
+                new CoordinatorTopic.Settings(1, 1, 1 << 20, TopicDefaults.STANDARD));
         FuzzedState state = new FuzzedState(metadata);
         return new GroupServiceApi(
                 coordinators,
-                new GroupCoordination(coordinators, topic, state, () -> CompletableFuture.completedFuture(null)),
+                new GroupCoordination(coordinators, topic, () -> CompletableFuture.completedFuture(null)),
                 state,
                 FuzzedBroker.facts());
     }

@@ -1,6 +1,8 @@
 package io.lograft.broker.group.consumer;
 
 import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.coordinator.SimShardHost;
+import io.lograft.broker.coordinator.SimShardPartition;
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
@@ -8,8 +10,8 @@ import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.GroupShard;
-import io.lograft.broker.group.runtime.SimGroupPartition;
-import io.lograft.broker.group.runtime.SimShardHost;
+import io.lograft.broker.group.runtime.GroupRecordCodec;
+import io.lograft.broker.group.runtime.SimGroupHost;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
 import java.util.List;
@@ -21,7 +23,8 @@ import java.util.function.UnaryOperator;
  * The real shard behind a network in which messages overtake each other. When the coordinator changes, all messages
  * under way are lost; the next coordinator has another clock.
  */
-final class SimRemoteCoordinator implements SimShardHost.Scenario, SimGroupPartition.Observer {
+final class SimRemoteCoordinator
+        implements SimShardHost.Scenario<GroupRequest>, SimShardPartition.Observer<GroupRecord> {
     private static final long ANSWER_MS_MAX = SimClient.SESSION_MS_MAX / 3 + 1_500;
     private static final int DELAY_MS_MAX = 2_000;
     /** An abandoned heartbeat may be under way for very long. */
@@ -31,7 +34,7 @@ final class SimRemoteCoordinator implements SimShardHost.Scenario, SimGroupParti
     private final SimChecks checks;
     private final UnaryOperator<Group> mistake;
     private final double lateShare;
-    private final SimShardHost host;
+    private final SimGroupHost host;
     private Topics topics;
     private Clock clock;
     private int changes;
@@ -43,10 +46,12 @@ final class SimRemoteCoordinator implements SimShardHost.Scenario, SimGroupParti
         this.mistake = mistake;
         this.topics = topics;
         this.lateShare = world.chance(0.5) ? 0.05 : 0.3;
-        this.host = new SimShardHost(
+        this.host = new SimGroupHost(
                 world,
-                new SimGroupPartition(world, this::commitDelayMs, this, SimGroupPartition.Defects.NO_DEFECTS),
-                this);
+                new SimShardPartition<>(
+                        world, GroupRecordCodec::decode, this::commitDelayMs, this, SimShardPartition.Defects.none()),
+                this,
+                this::newCore);
         host.start();
     }
 
@@ -104,8 +109,7 @@ final class SimRemoteCoordinator implements SimShardHost.Scenario, SimGroupParti
 
     // ---- the shard's side
 
-    @Override
-    public GroupShard newCore() {
+    private GroupShard newCore() {
         return new GroupShard(
                 GroupSettings.DEFAULT, (id, kind) -> mistake.apply(new ConsumerGroup(id)), topics, name -> name);
     }
@@ -121,7 +125,7 @@ final class SimRemoteCoordinator implements SimShardHost.Scenario, SimGroupParti
     }
 
     @Override
-    public long longestWaitMs(String groupId) {
+    public long longestWaitMs(GroupRequest request) {
         return ANSWER_MS_MAX;
     }
 

@@ -6,6 +6,9 @@ import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.concurrent.Workers;
+import io.lograft.broker.coordinator.CoordinatorShard;
+import io.lograft.broker.coordinator.ShardLoop;
+import io.lograft.broker.coordinator.ShardPartition;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupSettings;
@@ -31,6 +34,7 @@ import io.lograft.broker.validation.ProduceRules;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
+import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -96,21 +100,22 @@ final class CoordinatorShardTest {
         assertThat(failures).isEmpty();
     }
 
-    private CoordinatorShard shard() throws Exception {
+    private CoordinatorShard<GroupCore, GroupRequest, GroupReply> shard() throws Exception {
         CompletableFuture<Void> passed = new CompletableFuture<>();
         storage.execute(() -> storage.execute(() -> passed.complete(null)));
         passed.get(20, TimeUnit.SECONDS);
         PartitionRuntime partition = registry.find(OFFSETS).orElseThrow();
-        CoordinatorShard shard = new CoordinatorShard(
-                GroupPartition.of(partition),
-                GroupLoop.of(groups, () -> true),
-                () -> new GroupShard(
+        CoordinatorShard<GroupCore, GroupRequest, GroupReply> shard = new CoordinatorShard<>(
+                GroupCore.KIND,
+                ShardPartition.of(partition),
+                ShardLoop.of(groups, () -> true),
+                inbox -> new GroupCore(new GroupShard(
                         GroupSettings.DEFAULT,
                         (groupId, kind) -> {
                             throw new IllegalStateException("no member joins here");
                         },
                         new Topics(true),
-                        clientId -> clientId));
+                        clientId -> clientId)));
         partition.watch(shard::viewChanged);
         shard.viewChanged();
         return shard;
@@ -141,13 +146,14 @@ final class CoordinatorShardTest {
                 host,
                 new ReplicaSpec(
                         OFFSETS,
-                        new TopicPartition(CoordinatorRuntime.OFFSETS_TOPIC, 0),
+                        new TopicPartition(InternalTopic.OFFSETS.topicName(), 0),
                         LogConfig.DEFAULTS,
                         ProduceRules.of(1 << 20),
                         configuration));
     }
 
-    private CompletableFuture<GroupReply> ask(CoordinatorShard shard, GroupRequest request) {
+    private CompletableFuture<GroupReply> ask(
+            CoordinatorShard<GroupCore, GroupRequest, GroupReply> shard, GroupRequest request) {
         CompletableFuture<GroupReply> reply = new CompletableFuture<>();
         groups.execute(() -> shard.handle(request, new CompletableFuture<>(), reply::complete));
         return reply;
@@ -164,14 +170,15 @@ final class CoordinatorShardTest {
                 List.of(new GroupRequest.OffsetCommit(ORDERS, offset, 1, "")));
     }
 
-    private long committed(CoordinatorShard shard) throws Exception {
+    private long committed(CoordinatorShard<GroupCore, GroupRequest, GroupReply> shard) throws Exception {
         GroupReply reply = ask(shard, new GroupRequest.FetchOffsets("g")).get(20, TimeUnit.SECONDS);
         assertThat(reply).isInstanceOf(GroupReply.Offsets.class);
         return ((GroupReply.Offsets) reply).offsets().get(ORDERS).offset();
     }
 
     /** Asks again while the shard is not awake in its new epoch yet. */
-    private GroupReply untilServed(CoordinatorShard shard, GroupRequest request) throws Exception {
+    private GroupReply untilServed(CoordinatorShard<GroupCore, GroupRequest, GroupReply> shard, GroupRequest request)
+            throws Exception {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
         while (System.nanoTime() < deadlineNs) {
             GroupReply reply = ask(shard, request).get(20, TimeUnit.SECONDS);
@@ -187,7 +194,7 @@ final class CoordinatorShardTest {
     @Test
     void whatWasAnsweredIsThereForTheNextLeader() throws Exception {
         configure(0, true);
-        CoordinatorShard first = shard();
+        var first = shard();
         for (long offset = 1; offset <= 100; offset++) {
             assertThat(untilServed(first, commit(offset))).isInstanceOf(GroupReply.Committed.class);
         }
@@ -213,7 +220,7 @@ final class CoordinatorShardTest {
     @Test
     void anAnswerWaitsForTheDiskAndEveryDecisionBeforeIt() throws Exception {
         configure(0, true);
-        CoordinatorShard shard = shard();
+        var shard = shard();
         untilServed(shard, commit(1));
         disk.capacityBytes(disk.totalBytes() - disk.usableBytes());
         CompletableFuture<GroupReply> second = ask(shard, commit(2));
@@ -235,7 +242,7 @@ final class CoordinatorShardTest {
     @Test
     void whoWaitsInVainIsToldWhy() throws Exception {
         configure(0, true);
-        CoordinatorShard shard = shard();
+        var shard = shard();
         untilServed(shard, commit(1));
         disk.capacityBytes(disk.totalBytes() - disk.usableBytes());
 
@@ -253,7 +260,7 @@ final class CoordinatorShardTest {
     @Test
     void commitsThatWaitForTheLogHaveABound() throws Exception {
         configure(0, true);
-        CoordinatorShard shard = shard();
+        var shard = shard();
         untilServed(shard, commit(1));
         disk.capacityBytes(disk.totalBytes() - disk.usableBytes());
         String text = "x".repeat(4_000);
@@ -283,7 +290,7 @@ final class CoordinatorShardTest {
     @Test
     void aLostLeadershipAnswersWhatWaits() throws Exception {
         configure(0, true);
-        CoordinatorShard shard = shard();
+        var shard = shard();
         untilServed(shard, commit(1));
         disk.capacityBytes(disk.totalBytes() - disk.usableBytes());
         CompletableFuture<GroupReply> second = ask(shard, commit(2));
@@ -307,7 +314,7 @@ final class CoordinatorShardTest {
     @Test
     void whatWasDecidedByAnEarlierLeadershipNeverGetsIntoTheLog() throws Exception {
         configure(0, true);
-        CoordinatorShard shard = shard();
+        var shard = shard();
         untilServed(shard, commit(1));
         CompletableFuture<Void> begun = new CompletableFuture<>();
         CompletableFuture<Void> goOn = new CompletableFuture<>();
@@ -341,7 +348,7 @@ final class CoordinatorShardTest {
     @Test
     void aQuestionIsNotAnsweredFromAnEarlierLeadershipThanItNames() throws Exception {
         configure(4, true);
-        CoordinatorShard shard = shard();
+        var shard = shard();
         untilServed(shard, commit(1));
         assertThat(askAsOf(4, shard)).isInstanceOf(GroupReply.Offsets.class);
         assertThat(askAsOf(5, shard))
@@ -350,7 +357,8 @@ final class CoordinatorShardTest {
                         refused -> assertThat(refused.code()).isEqualTo(ErrorCode.NOT_COORDINATOR));
     }
 
-    private GroupReply askAsOf(int leaderEpoch, CoordinatorShard shard) throws Exception {
+    private GroupReply askAsOf(int leaderEpoch, CoordinatorShard<GroupCore, GroupRequest, GroupReply> shard)
+            throws Exception {
         CompletableFuture<GroupReply> reply = new CompletableFuture<>();
         GroupRequest question = new GroupRequest.FetchOffsets("g");
         groups.execute(() -> shard.handleAsOf(leaderEpoch, question, new CompletableFuture<>(), reply::complete));
@@ -360,7 +368,7 @@ final class CoordinatorShardTest {
     @Test
     void ofTheTopicsThatChangeWhileItLoadsTheLastCount() throws Exception {
         configure(0, true);
-        CoordinatorShard shard = shard();
+        var shard = shard();
         untilServed(shard, commit(1));
         PartitionConfiguration.Member self = new PartitionConfiguration.Member(SELF, 7, true, false, true);
         PartitionConfiguration.Member other = new PartitionConfiguration.Member(new BrokerId(2), 3, true, false, true);
@@ -373,8 +381,8 @@ final class CoordinatorShardTest {
         configure(2, 2, true, List.of(self, other));
         assertThat(waiting.get(20, TimeUnit.SECONDS)).isInstanceOf(GroupReply.Refused.class);
         CompletableFuture<GroupReply> early = untilKept(shard, commit(3));
-        groups.execute(() -> shard.topicsChanged(new Topics(false)));
-        groups.execute(() -> shard.topicsChanged(new Topics(true)));
+        groups.execute(() -> shard.topicsChanged((core, turn) -> core.topicsChanged(new Topics(false), turn)));
+        groups.execute(() -> shard.topicsChanged((core, turn) -> core.topicsChanged(new Topics(true), turn)));
         configure(2, 3, true, List.of(self));
         assertThat(early.get(20, TimeUnit.SECONDS))
                 .isInstanceOfSatisfying(
@@ -383,7 +391,8 @@ final class CoordinatorShardTest {
     }
 
     /** Asks again until the shard keeps the request, as it does while it loads. */
-    private CompletableFuture<GroupReply> untilKept(CoordinatorShard shard, GroupRequest request) throws Exception {
+    private CompletableFuture<GroupReply> untilKept(
+            CoordinatorShard<GroupCore, GroupRequest, GroupReply> shard, GroupRequest request) throws Exception {
         while (true) {
             CompletableFuture<GroupReply> reply = ask(shard, request);
             CompletableFuture<Void> passed = new CompletableFuture<>();
@@ -397,7 +406,8 @@ final class CoordinatorShardTest {
     }
 
     /** Asks again until the shard decides, whose answer then waits. */
-    private CompletableFuture<GroupReply> untilTaken(CoordinatorShard shard, GroupRequest request) throws Exception {
+    private CompletableFuture<GroupReply> untilTaken(
+            CoordinatorShard<GroupCore, GroupRequest, GroupReply> shard, GroupRequest request) throws Exception {
         PartitionRuntime partition = registry.find(OFFSETS).orElseThrow();
         long endBefore = partition.log().logEndOffset();
         CompletableFuture<GroupReply> reply = ask(shard, request);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.lograft.broker.coordinator.ShardRecord;
 import io.lograft.broker.group.Bytes;
 import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupKind;
@@ -82,7 +83,7 @@ final class GroupRecordCodecTest {
     void everyKindComesBackAsItWas() throws Exception {
         List<Optional<GroupRecord>> decoded = new ArrayList<>();
         for (GroupRecord record : records()) {
-            GroupRecordCodec.Encoded encoded = GroupRecordCodec.encode(record);
+            ShardRecord encoded = GroupRecordCodec.encode(record);
             decoded.add(GroupRecordCodec.decode(encoded.key(), encoded.value()));
         }
         assertThat(decoded).isEqualTo(records().stream().map(Optional::of).toList());
@@ -91,7 +92,7 @@ final class GroupRecordCodecTest {
     /** Logs are kept for ever, so these bytes never change. */
     @Test
     void theBytesOfAnOffsetAreTheGoldenOnes() {
-        GroupRecordCodec.Encoded encoded = GroupRecordCodec.encode(records().get(6));
+        ShardRecord encoded = GroupRecordCodec.encode(records().get(6));
         assertThat(HexFormat.of().formatHex(encoded.key().toByteArray()))
                 .isEqualTo("0a01672a140a100102030405060708ffffffffffffffff1003");
         assertThat(HexFormat.of().formatHex(encoded.value().orElseThrow().toByteArray()))

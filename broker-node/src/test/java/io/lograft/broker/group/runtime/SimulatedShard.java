@@ -1,5 +1,8 @@
 package io.lograft.broker.group.runtime;
 
+import io.lograft.broker.coordinator.CoordinatorShard;
+import io.lograft.broker.coordinator.ShardLoop;
+import io.lograft.broker.coordinator.ShardPartition;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
@@ -14,15 +17,15 @@ import java.util.function.Supplier;
 public final class SimulatedShard {
 
     /** A simulated replica. */
-    public interface Replica extends GroupPartition {}
+    public interface Replica extends ShardPartition {}
 
     /** A loop in simulated time. */
-    public interface Loop extends GroupLoop {}
+    public interface Loop extends ShardLoop {}
 
-    private final CoordinatorShard shard;
+    private final CoordinatorShard<GroupCore, GroupRequest, GroupReply> shard;
 
     public SimulatedShard(Replica replica, Loop loop, Supplier<GroupShard> cores) {
-        shard = new CoordinatorShard(replica, loop, cores);
+        shard = new CoordinatorShard<>(GroupCore.KIND, replica, loop, inbox -> new GroupCore(cores.get()));
     }
 
     /** As the runtime tells it. */
@@ -43,12 +46,12 @@ public final class SimulatedShard {
 
     /** On the loop. */
     public void topicsChanged(TopicCatalog topics) {
-        shard.topicsChanged(topics);
+        shard.topicsChanged((core, turn) -> core.topicsChanged(topics, turn));
     }
 
     /** On the loop. */
     public void list(Consumer<Collection<GroupOverview>> reply) {
-        shard.list(reply);
+        shard.collect(GroupCore::list, reply);
     }
 
     /** On the loop. */

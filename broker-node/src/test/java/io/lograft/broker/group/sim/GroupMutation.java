@@ -1,8 +1,8 @@
 package io.lograft.broker.group.sim;
 
+import io.lograft.broker.coordinator.SimShardPartition;
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupRecord;
-import io.lograft.broker.group.runtime.SimGroupPartition;
 import io.lograft.client.core.group.CommitPoint;
 import java.util.List;
 
@@ -10,7 +10,7 @@ import java.util.List;
  * A deliberate mistake, to prove that the simulation finds such; made in test code at the edge of the real code. Each has
  * to be found within so many seeds, counted from 1.
  */
-enum GroupMutation implements SimGroupPartition.Defects {
+enum GroupMutation implements SimShardPartition.Defects<GroupRecord> {
     NONE(0),
 
     // ---- the shell

@@ -1,14 +1,16 @@
 package io.lograft.broker.group.sim;
 
 import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.coordinator.SimShardHost;
+import io.lograft.broker.coordinator.SimShardPartition;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.GroupShard;
-import io.lograft.broker.group.runtime.SimGroupPartition;
-import io.lograft.broker.group.runtime.SimShardHost;
+import io.lograft.broker.group.runtime.GroupRecordCodec;
+import io.lograft.broker.group.runtime.SimGroupHost;
 import io.lograft.broker.sim.world.SimWorld;
 import java.util.HashMap;
 import java.util.List;
@@ -18,7 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** Connects the members and their checks to the real shard, whose leaders have clocks that may be wrong. */
-final class SimCoordinator implements SimCoordination, SimShardHost.Scenario, SimGroupPartition.Observer {
+final class SimCoordinator
+        implements SimCoordination, SimShardHost.Scenario<GroupRequest>, SimShardPartition.Observer<GroupRecord> {
     private static final GroupSettings SETTINGS =
             new GroupSettings(1_000, 1_800_000, 10_000, 60_000, 50, 100, 4_096, 7L * 24 * 3_600_000);
 
@@ -26,7 +29,7 @@ final class SimCoordinator implements SimCoordination, SimShardHost.Scenario, Si
     private final GroupMutation mutation;
     private final SimWorld world;
     private final SimClocks clocks;
-    private final SimShardHost host;
+    private final SimGroupHost host;
     /** Of the requests without an answer. */
     private final Map<Object, CompletableFuture<Void>> connections = new HashMap<>();
 
@@ -39,7 +42,11 @@ final class SimCoordinator implements SimCoordination, SimShardHost.Scenario, Si
         this.mutation = mutation;
         this.world = groups.world();
         this.clocks = new SimClocks(world, groups::hasClockFaults);
-        this.host = new SimShardHost(world, new SimGroupPartition(world, groups::commitDelayMs, this, mutation), this);
+        this.host = new SimGroupHost(
+                world,
+                new SimShardPartition<>(world, GroupRecordCodec::decode, groups::commitDelayMs, this, mutation),
+                this,
+                this::newCore);
         host.start();
     }
 
@@ -93,8 +100,7 @@ final class SimCoordinator implements SimCoordination, SimShardHost.Scenario, Si
 
     // ---- the shard's side
 
-    @Override
-    public GroupShard newCore() {
+    private GroupShard newCore() {
         return new GroupShard(
                 SETTINGS,
                 (groupId, kind) -> mutation.mistaken(groups.kindOf(groupId).create(groupId, kind)),
@@ -114,8 +120,8 @@ final class SimCoordinator implements SimCoordination, SimShardHost.Scenario, Si
     }
 
     @Override
-    public long longestWaitMs(String groupId) {
-        return groups.kindOf(groupId).longestWaitMs();
+    public long longestWaitMs(GroupRequest request) {
+        return groups.kindOf(request.groupId()).longestWaitMs();
     }
 
     @Override

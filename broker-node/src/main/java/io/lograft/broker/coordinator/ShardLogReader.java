@@ -1,7 +1,6 @@
-package io.lograft.broker.group.runtime;
+package io.lograft.broker.coordinator;
 
 import com.google.protobuf.ByteString;
-import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.log.LogRead;
 import io.lograft.record.BatchFault;
 import io.lograft.record.BatchReader;
@@ -10,15 +9,14 @@ import io.lograft.record.RecordCursor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.function.Consumer;
 
-/** Reads all committed records of a partition of {@code __consumer_offsets} up to an end. Owned by: a group loop. */
-final class GroupLogReader {
+/** Reads all committed records of a partition of an internal topic up to an end. Owned by: the shard's loop. */
+final class ShardLogReader {
     private static final int STEP_BYTES = 1 << 20;
 
-    private final GroupPartition partition;
+    private final ShardPartition partition;
     private final long endOffset;
-    private final Consumer<GroupRecord> sink;
+    private final ShardCore<?, ?> core;
     private long nextOffset = -1;
     private long recordCount;
 
@@ -31,10 +29,10 @@ final class GroupLogReader {
         DONE
     }
 
-    GroupLogReader(GroupPartition partition, long endOffset, Consumer<GroupRecord> sink) {
+    ShardLogReader(ShardPartition partition, long endOffset, ShardCore<?, ?> core) {
         this.partition = partition;
         this.endOffset = endOffset;
-        this.sink = sink;
+        this.core = core;
     }
 
     /** Reads the next piece; may wait for the disk. */
@@ -90,11 +88,10 @@ final class GroupLogReader {
         Optional<ByteString> value =
                 record.hasValue() ? Optional.of(ByteString.copyFrom(record.valueBuffer())) : Optional.empty();
         try {
-            GroupRecordCodec.decode(key, value).ifPresent(sink);
+            core.replay(new ShardRecord(key, value));
         } catch (IOException | IllegalArgumentException malformed) {
             throw new IOException(
-                    partition.name() + ": the record at offset " + record.offset() + " is not a group record",
-                    malformed);
+                    partition.name() + ": the record at offset " + record.offset() + " cannot be decoded", malformed);
         }
         recordCount++;
     }

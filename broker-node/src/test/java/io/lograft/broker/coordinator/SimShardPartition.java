@@ -1,7 +1,6 @@
-package io.lograft.broker.group.runtime;
+package io.lograft.broker.coordinator;
 
 import com.google.protobuf.ByteString;
-import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.runtime.ProduceWork;
@@ -26,32 +25,34 @@ import java.util.TreeMap;
 import java.util.function.IntSupplier;
 
 /**
- * A partition of {@code __consumer_offsets} as its successive leaders see it, without replicas and disks. A batch is
+ * A partition of an internal topic as its successive leaders see it, without replicas and disks. A batch is
  * committed after a delay; a change of leader may lose records that are not committed, and may find the log compacted.
  */
-public final class SimGroupPartition implements GroupPartition {
+public final class SimShardPartition<R> implements ShardPartition {
     /** Small, so that loading takes several reads. */
     private static final int READ_BYTES = 16 << 10;
 
     /** The checks that watch the log. */
-    public interface Observer {
-        default void appended(GroupRecord record) {}
+    public interface Observer<R> {
+        default void appended(R record) {}
 
-        default void committed(GroupRecord record) {}
+        default void committed(R record) {}
 
         /** A new leader begins with this log. */
-        default void elected(List<GroupRecord> log) {}
+        default void elected(List<R> log) {}
     }
 
     /** Planted mistakes between the shard and its log. */
-    public interface Defects {
-        Defects NO_DEFECTS = new Defects() {};
+    public interface Defects<R> {
+        static <R> Defects<R> none() {
+            return new Defects<>() {};
+        }
 
-        default boolean isWritten(GroupRecord record) {
+        default boolean isWritten(R record) {
             return true;
         }
 
-        default boolean isReplayed(GroupRecord record) {
+        default boolean isReplayed(R record) {
             return true;
         }
 
@@ -60,13 +61,19 @@ public final class SimGroupPartition implements GroupPartition {
         }
     }
 
-    private record Stored(DecodedRecord bytes, ByteString key, GroupRecord record) {}
+    /** Turns the bytes of the log into the records that observers see. */
+    public interface Decoder<R> {
+        Optional<R> decode(ByteString key, Optional<ByteString> value) throws IOException;
+    }
+
+    private record Stored<R>(DecodedRecord bytes, ByteString key, R record) {}
 
     private final SimWorld world;
+    private final Decoder<R> decoder;
     private final IntSupplier commitDelayMs;
-    private final Observer observer;
-    private final Defects defects;
-    private final NavigableMap<Long, Stored> log = new TreeMap<>();
+    private final Observer<R> observer;
+    private final Defects<R> defects;
+    private final NavigableMap<Long, Stored<R>> log = new TreeMap<>();
     private Runnable viewChanged = () -> {};
     private boolean hasLeader;
     private int leaderEpoch;
@@ -74,8 +81,10 @@ public final class SimGroupPartition implements GroupPartition {
     private long highWatermark;
     private int pendingCommits;
 
-    public SimGroupPartition(SimWorld world, IntSupplier commitDelayMs, Observer observer, Defects defects) {
+    public SimShardPartition(
+            SimWorld world, Decoder<R> decoder, IntSupplier commitDelayMs, Observer<R> observer, Defects<R> defects) {
         this.world = world;
+        this.decoder = decoder;
         this.commitDelayMs = commitDelayMs;
         this.observer = observer;
         this.defects = defects;
@@ -90,7 +99,7 @@ public final class SimGroupPartition implements GroupPartition {
     }
 
     /**
-     * The leader is gone, and the next one is elected after a while. The log may be cut within a batch: large groups
+     * The leader is gone, and the next one is elected after a while. The log may be cut within a batch: large changes
      * fill batches, so that a batch can end behind any record of a decision.
      */
     void changeLeader() {
@@ -159,17 +168,17 @@ public final class SimGroupPartition implements GroupPartition {
         return true;
     }
 
-    private static Stored decode(DecodedRecord bytes) {
+    private Stored<R> decode(DecodedRecord bytes) {
         ByteString key = ByteString.copyFrom(bytes.keyBuffer());
         Optional<ByteString> value = Optional.ofNullable(bytes.valueBuffer()).map(ByteString::copyFrom);
         try {
-            return new Stored(bytes, key, GroupRecordCodec.decode(key, value).orElseThrow());
+            return new Stored<>(bytes, key, decoder.decode(key, value).orElseThrow());
         } catch (IOException malformed) {
             throw new UncheckedIOException(malformed);
         }
     }
 
-    private void append(Stored stored) {
+    private void append(Stored<R> stored) {
         if (defects.isWritten(stored.record())) {
             world.trace(() -> "   append " + stored.record());
             log.put(logEndOffset++, stored);
@@ -199,7 +208,7 @@ public final class SimGroupPartition implements GroupPartition {
     @Override
     public LogRead read(long offset, int maxBytes, long endOffset) {
         BatchBuilder builder = new BatchBuilder(Math.min(maxBytes, READ_BYTES));
-        for (Map.Entry<Long, Stored> entry : log.subMap(offset, endOffset).entrySet()) {
+        for (Map.Entry<Long, Stored<R>> entry : log.subMap(offset, endOffset).entrySet()) {
             DecodedRecord bytes = entry.getValue().bytes();
             // The shard skips a record without a key.
             byte[] key = defects.isReplayed(entry.getValue().record()) ? bytes.key() : null;
@@ -220,7 +229,7 @@ public final class SimGroupPartition implements GroupPartition {
 
     @Override
     public String name() {
-        return "__consumer_offsets-0";
+        return "internal-0";
     }
 
     @Override

@@ -1,7 +1,6 @@
-package io.lograft.broker.group.runtime;
+package io.lograft.broker.coordinator;
 
 import com.google.protobuf.ByteString;
-import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.ProduceWork;
@@ -17,13 +16,13 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * Appends records to a partition of {@code __consumer_offsets}: one batch is under way at a time, and records decided
+ * Appends records to a partition of an internal topic: one batch is under way at a time, and records decided
  * meanwhile go into the next ones. A batch that was surely not appended is sent again; where the outcome is not known,
  * the owner is told, and has to reload.
  *
- * <p>Owned by: its group loop.
+ * <p>Owned by: the shard's loop.
  */
-final class GroupLogWriter {
+final class ShardLogWriter {
     private static final int BATCH_BYTES = 256 << 10;
 
     /** Well below the largest message between brokers. */
@@ -36,8 +35,8 @@ final class GroupLogWriter {
 
     private static final long NEVER = Long.MIN_VALUE;
 
-    private final GroupPartition partition;
-    private final GroupLoop loop;
+    private final ShardPartition partition;
+    private final ShardLoop loop;
     private final Runnable committed;
     private final BiConsumer<ErrorCode, String> inDoubt;
     private final BiConsumer<ErrorCode, String> stuck;
@@ -57,9 +56,9 @@ final class GroupLogWriter {
     private long era;
 
     /** {@code stuck} is told again and again while nothing can be appended, with the reason. */
-    GroupLogWriter(
-            GroupPartition partition,
-            GroupLoop loop,
+    ShardLogWriter(
+            ShardPartition partition,
+            ShardLoop loop,
             Runnable committed,
             BiConsumer<ErrorCode, String> inDoubt,
             BiConsumer<ErrorCode, String> stuck) {
@@ -75,29 +74,28 @@ final class GroupLogWriter {
         leaderEpoch = epoch;
     }
 
-    /**
-     * Puts records into the next batch; {@link #send} has it sent. Offsets may be spread over several batches. Records
-     * about members stay in one, so that the next coordinator reads all of a change or none of it.
-     */
-    void append(List<GroupRecord> records) {
-        List<GroupRecordCodec.Encoded> encoded =
-                records.stream().map(GroupRecordCodec::encode).toList();
+    /** Puts records into the next batches; {@link #send} has them sent. */
+    void append(List<ShardRecord> records) {
+        records.forEach(record -> append(record, builder));
+    }
+
+    /** As {@link #append(List)}, but keeps the records in one batch. */
+    void appendWhole(List<ShardRecord> records) {
         long bytes = BatchHeader.SIZE_BYTES
-                + encoded.stream().mapToLong(GroupLogWriter::sizeBytesMax).sum();
-        boolean isDivisible = records.stream().anyMatch(GroupRecord.Offset.class::isInstance);
-        if (isDivisible || (builder.isEmpty() ? 0 : builder.sizeBytes()) + bytes <= BATCH_BYTES) {
-            encoded.forEach(record -> append(record, builder));
+                + records.stream().mapToLong(ShardLogWriter::sizeBytesMax).sum();
+        if ((builder.isEmpty() ? 0 : builder.sizeBytes()) + bytes <= BATCH_BYTES) {
+            append(records);
             return;
         }
         if (!builder.isEmpty()) {
             closeBatch(builder);
         }
         BatchBuilder own = new BatchBuilder(WHOLE_BATCH_BYTES_MAX);
-        encoded.forEach(record -> append(record, own));
+        records.forEach(record -> append(record, own));
         closeBatch(own);
     }
 
-    private static long sizeBytesMax(GroupRecordCodec.Encoded record) {
+    private static long sizeBytesMax(ShardRecord record) {
         return BatchBuilder.recordSizeBytesMax(
                 record.key().size()
                         + (long) record.value().map(ByteString::size).orElse(0),
@@ -105,7 +103,7 @@ final class GroupLogWriter {
                 0);
     }
 
-    private void append(GroupRecordCodec.Encoded record, BatchBuilder batch) {
+    private void append(ShardRecord record, BatchBuilder batch) {
         long timeMs = loop.clock().wallMs();
         byte[] key = record.key().toByteArray();
         byte[] value = record.value().map(ByteString::toByteArray).orElse(null);

@@ -1,4 +1,4 @@
-package io.lograft.broker.group.runtime;
+package io.lograft.broker.coordinator;
 
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
@@ -6,8 +6,8 @@ import io.lograft.broker.replica.runtime.ProduceWork;
 import io.lograft.broker.replica.runtime.ReadView;
 import java.io.IOException;
 
-/** A coordinator's port to the replica that holds its groups: a broker's own, or a simulated one. Any thread. */
-interface GroupPartition {
+/** A coordinator's port to the replica that holds its state: a broker's own, or a simulated one. Any thread. */
+public interface ShardPartition {
     /** Topic name and partition number, for people. */
     String name();
 
@@ -27,8 +27,8 @@ interface GroupPartition {
     void readFailed(IOException failed);
 
     /** A replica of this broker. */
-    static GroupPartition of(PartitionRuntime replica) {
-        return new GroupPartition() {
+    static ShardPartition of(PartitionRuntime replica) {
+        return new ShardPartition() {
             @Override
             public String name() {
                 return replica.name();

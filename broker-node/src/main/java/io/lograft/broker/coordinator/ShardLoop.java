@@ -1,4 +1,4 @@
-package io.lograft.broker.group.runtime;
+package io.lograft.broker.coordinator;
 
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
@@ -6,7 +6,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /** The loop that a coordinator runs on: a thread's, or one in simulated time. Any thread. */
-interface GroupLoop extends Executor {
+public interface ShardLoop extends Executor {
     /** Runs a task once, after at least this delay. */
     void schedule(long delayMs, Runnable task);
 
@@ -16,8 +16,8 @@ interface GroupLoop extends Executor {
     boolean isClockSound();
 
     /** The loop of a thread. */
-    static GroupLoop of(EventLoop loop, BooleanSupplier isClockSound) {
-        return new GroupLoop() {
+    static ShardLoop of(EventLoop loop, BooleanSupplier isClockSound) {
+        return new ShardLoop() {
             @Override
             public void execute(Runnable task) {
                 loop.execute(task);

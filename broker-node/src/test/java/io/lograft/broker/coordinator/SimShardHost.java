@@ -1,63 +1,62 @@
-package io.lograft.broker.group.runtime;
+package io.lograft.broker.coordinator;
 
 import io.lograft.broker.concurrent.Clock;
-import io.lograft.broker.group.GroupOverview;
-import io.lograft.broker.group.GroupReply;
-import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.group.GroupShard;
-import io.lograft.broker.group.TopicCatalog;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
- * Runs the real {@link CoordinatorShard} over a {@link SimGroupPartition} in simulated time. Checks that no request
+ * Runs the real {@link CoordinatorShard} over a {@link SimShardPartition} in simulated time. Checks that no request
  * stays undecided for too long, and that a tick leaves nothing due.
  */
-public final class SimShardHost {
+public class SimShardHost<C extends ShardCore<Q, A>, Q, A> {
     private static final int TIMER_LATE_MS_MAX = 20;
 
     /** The parts in which the simulations differ. */
-    public interface Scenario {
-        GroupShard newCore();
-
+    public interface Scenario<Q> {
         /** The clock of the present leader. */
         Clock clock();
 
         boolean isClockSound();
 
-        /** How long a group may hold a request before it decides the answer. */
-        long longestWaitMs(String groupId);
+        /** How long the core may hold this request before it decides the answer. */
+        long longestWaitMs(Q request);
 
         /** The shard has no more tasks for now, so its state can be checked. */
         default void turnEnded() {}
     }
 
-    private record Unanswered(GroupRequest request, long sinceMs) {}
+    private record Unanswered<Q>(Q request, long sinceMs) {}
 
     private final SimWorld world;
-    private final SimGroupPartition partition;
-    private final Scenario scenario;
-    private final GroupLoop loop = new PromptLoop();
-    private final CoordinatorShard shard;
-    private final Map<Long, Unanswered> unanswered = new LinkedHashMap<>();
+    private final SimShardPartition<?> partition;
+    private final Scenario<Q> scenario;
+    private final ShardLoop loop = new PromptLoop();
+    private final CoordinatorShard<C, Q, A> shard;
+    private final Map<Long, Unanswered<Q>> unanswered = new LinkedHashMap<>();
     private long lastRequest;
     private boolean isServing;
     private long servingSinceMs;
 
-    public SimShardHost(SimWorld world, SimGroupPartition partition, Scenario scenario) {
+    public SimShardHost(
+            SimWorld world,
+            SimShardPartition<?> partition,
+            Scenario<Q> scenario,
+            CoordinatorKind<Q, A> kind,
+            Function<ShardInbox<A>, C> cores) {
         this.world = world;
         this.partition = partition;
         this.scenario = scenario;
-        this.shard = new CoordinatorShard(partition, loop, scenario::newCore);
+        this.shard = new CoordinatorShard<>(kind, partition, loop, cores);
     }
 
     /** The first leader begins to serve. */
@@ -68,11 +67,11 @@ public final class SimShardHost {
     private void viewChanged() {
         isServing = false;
         shard.viewChanged();
-        // The shard lists its groups once it has loaded them.
-        loop.execute(() -> shard.list(groups -> {
+        // The shard answers once it is loaded.
+        loop.execute(() -> shard.collect(core -> List.of(), nothing -> {
             isServing = partition.view().isLeader();
             servingSinceMs = world.nowMs();
-            world.trace(() -> isServing ? "loaded " + groups : "no coordinator");
+            world.trace(() -> isServing ? "loaded" : "no coordinator");
         }));
     }
 
@@ -82,9 +81,9 @@ public final class SimShardHost {
     }
 
     /** As {@link CoordinatorShard#handle}. */
-    public void handle(GroupRequest request, CompletableFuture<Void> gone, Consumer<GroupReply> answer) {
+    public void handle(Q request, CompletableFuture<Void> gone, Consumer<A> answer) {
         long number = ++lastRequest;
-        unanswered.put(number, new Unanswered(request, world.nowMs()));
+        unanswered.put(number, new Unanswered<>(request, world.nowMs()));
         loop.execute(() -> shard.handle(request, gone, reply -> {
             unanswered.remove(number);
             answer.accept(reply);
@@ -96,8 +95,8 @@ public final class SimShardHost {
         loop.execute(() -> gone.complete(null));
     }
 
-    public void topicsChanged(TopicCatalog topics) {
-        loop.execute(() -> shard.topicsChanged(topics));
+    public void topicsChanged(BiConsumer<C, ShardTurn<A>> change) {
+        loop.execute(() -> shard.topicsChanged(change));
     }
 
     /** False between two leaders, and while the shard loads. */
@@ -105,19 +104,9 @@ public final class SimShardHost {
         return isServing;
     }
 
-    /** The groups as the shard has decided them, committed or not; none while it does not serve. */
-    public List<GroupOverview> groups() {
-        List<GroupOverview> groups = new ArrayList<>();
-        if (isServing) {
-            shard.list(groups::addAll);
-        }
-        return groups;
-    }
-
-    public Optional<GroupOverview> describe(String groupId) {
-        return groups().stream()
-                .filter(group -> group.groupId().equals(groupId))
-                .findFirst();
+    /** Asks the core for what it has decided, committed or not; gives nothing while the shard does not serve. */
+    public <T> List<T> sample(Function<C, Collection<T>> question) {
+        return isServing ? List.copyOf(shard.sample(question)) : List.of();
     }
 
     /** While no batch waits for its commit, a request without an answer is one without a decision. */
@@ -125,16 +114,16 @@ public final class SimShardHost {
         if (!isServing || !partition.isIdle()) {
             return;
         }
-        for (Unanswered open : unanswered.values()) {
+        for (Unanswered<Q> open : unanswered.values()) {
             long waitedMs = world.nowMs() - Math.max(open.sinceMs(), servingSinceMs);
-            if (waitedMs > scenario.longestWaitMs(open.request().groupId())) {
+            if (waitedMs > scenario.longestWaitMs(open.request())) {
                 throw new SimulationFailure("broken: no answer after " + waitedMs + " ms to " + open.request());
             }
         }
     }
 
     /** Runs tasks in their order and in no time; only timers are late. */
-    private final class PromptLoop implements GroupLoop {
+    private final class PromptLoop implements ShardLoop {
         private final Queue<Runnable> tasks = new ArrayDeque<>();
         private boolean isRunning;
         private boolean isInTimer;

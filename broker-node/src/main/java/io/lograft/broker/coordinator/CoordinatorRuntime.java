@@ -1,0 +1,211 @@
+package io.lograft.broker.coordinator;
+
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.EventLoopGroup;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * All coordinators of one kind on this broker: one shard for each partition of their internal topic of which it has a
+ * replica, active where it leads. Safe for use by several threads.
+ *
+ * @param <C> the core that decides
+ * @param <Q> requests
+ * @param <A> their answers
+ */
+public final class CoordinatorRuntime<C extends ShardCore<Q, A>, Q, A> implements PartitionRegistry.Watcher {
+    private static final long COLLECT_WITHIN_MS = 5_000;
+
+    /** Makes an empty core for the partition of this number. */
+    public interface CoreFactory<T, R> {
+        T create(int partition, ShardInbox<R> inbox);
+    }
+
+    /** A shard with the loop that it runs on and the replica that holds its state. */
+    private record Hosted<S>(S shard, EventLoop loop, PartitionRuntime partition) {}
+
+    private final CoordinatorKind<Q, A> kind;
+    private final CoreFactory<C, A> cores;
+    private final EventLoopGroup loops;
+    private final BooleanSupplier isClockSound;
+    private final Supplier<ClusterImage> image;
+    private final Map<PartitionId, Hosted<CoordinatorShard<C, Q, A>>> shards = new ConcurrentHashMap<>();
+
+    /**
+     * Coordinates on these loops; {@code image} tells the newest metadata here.
+     *
+     * @param isClockSound false while nothing may be forgotten for its age
+     */
+    public CoordinatorRuntime(
+            CoordinatorKind<Q, A> kind,
+            CoreFactory<C, A> cores,
+            EventLoopGroup loops,
+            BooleanSupplier isClockSound,
+            Supplier<ClusterImage> image) {
+        this.kind = kind;
+        this.cores = cores;
+        this.loops = loops;
+        this.isClockSound = isClockSound;
+        this.image = image;
+    }
+
+    @Override
+    public void added(PartitionRuntime partition) {
+        if (partition.internalTopic().equals(Optional.of(kind.topic()))) {
+            int number = partition.id().partition();
+            EventLoop loop = loops.loopFor(number);
+            CoordinatorShard<C, Q, A> shard = new CoordinatorShard<>(
+                    kind,
+                    ShardPartition.of(partition),
+                    ShardLoop.of(loop, isClockSound),
+                    inbox -> cores.create(number, inbox));
+            shards.put(partition.id(), new Hosted<>(shard, loop, partition));
+            partition.watch(shard::viewChanged);
+            shard.viewChanged();
+        }
+    }
+
+    @Override
+    public void removed(PartitionRuntime partition) {
+        var hosted = shards.get(partition.id());
+        if (hosted != null && hosted.partition() == partition) {
+            shards.remove(partition.id(), hosted);
+            hosted.loop().execute(hosted.shard()::close);
+        }
+    }
+
+    /** Tells every core that topics or partitions came or went. See {@link CoordinatorShard#topicsChanged}. */
+    public void topicsChanged(BiConsumer<C, ShardTurn<A>> change) {
+        shards.values()
+                .forEach(hosted -> hosted.loop().execute(() -> hosted.shard().topicsChanged(change)));
+    }
+
+    /** True if these records change the topics, their partition counts, their ACLs or the metadata version. */
+    public static boolean concernsTopics(ClusterImage before, ClusterImage now, List<MetadataRecord> records) {
+        for (MetadataRecord record : records) {
+            boolean concerns = switch (record) {
+                case MetadataRecord.ClusterRecord version -> true;
+                case MetadataRecord.TopicRecord topic -> true;
+                case MetadataRecord.AccessRecord access -> true;
+                case MetadataRecord.RemoveAccessRecord removed -> true;
+                case MetadataRecord.RemoveTopicRecord removed -> true;
+                case MetadataRecord.PartitionRecord partition ->
+                    partitionCount(before, partition) != partitionCount(now, partition);
+                default -> false;
+            };
+            if (concerns) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static int partitionCount(ClusterImage image, MetadataRecord.PartitionRecord partition) {
+        return image.topic(partition.id().topic())
+                .map(topic -> topic.partitions().size())
+                .orElse(0);
+    }
+
+    /**
+     * Decides about a request whose key is coordinated here, or refuses it.
+     *
+     * @param gone completes when the connection by which the request came is gone
+     */
+    public CompletableFuture<A> handle(Q request, CompletableFuture<Void> gone) {
+        return send(request, (shard, reply, ignoredEpoch) -> shard.handle(request, gone, reply::complete));
+    }
+
+    /**
+     * As {@link #handle}, for a question: the answer is not of an earlier leadership than the metadata here name now.
+     */
+    public CompletableFuture<A> handleAsOfNow(Q request, CompletableFuture<Void> gone) {
+        return send(request, (shard, reply, epoch) -> shard.handleAsOf(epoch, request, gone, reply::complete));
+    }
+
+    private interface Delivery<S, R> {
+        void to(S shard, CompletableFuture<R> reply, int leaderEpoch);
+    }
+
+    private CompletableFuture<A> send(Q request, Delivery<CoordinatorShard<C, Q, A>, A> delivery) {
+        CompletableFuture<A> reply = new CompletableFuture<>();
+        Optional<TopicImage> topic = CoordinatorTopic.in(image.get(), kind.topic());
+        if (topic.isEmpty()) {
+            reply.complete(kind.refusal(
+                    ErrorCode.NOT_COORDINATOR,
+                    "there is no " + kind.topic().keyName() + " yet: ask for the coordinator first"));
+            return reply;
+        }
+        int partition = kind.partitionOf(request, topic.get().partitions().size());
+        int epoch = topic.get()
+                .partition(partition)
+                .map(PartitionImage::leaderEpoch)
+                .orElse(-1);
+        var hosted = shards.get(new PartitionId(topic.get().id(), partition));
+        if (hosted == null) {
+            reply.complete(kind.refusal(
+                    ErrorCode.NOT_COORDINATOR,
+                    "the " + kind.topic().keyName() + " belongs to "
+                            + kind.topic().topicName() + "-" + partition + ", of which this broker has no replica"));
+        } else if (!hosted.loop().tryExecute(() -> delivery.to(hosted.shard(), reply, epoch))) {
+            reply.complete(kind.refusal(
+                    ErrorCode.BUSY, "the loop of the " + kind.topic().keyName() + " is overloaded"));
+        }
+        return reply;
+    }
+
+    /**
+     * Asks every core that is active here. Fails with a {@link TimeoutException} if a shard is still loading after a
+     * while, and with a {@link RejectedExecutionException} if a loop has too much to do: a list that silently lacks
+     * some entries would be worse.
+     */
+    public <T> CompletableFuture<List<T>> collect(Function<C, Collection<T>> question) {
+        List<CompletableFuture<Collection<T>>> parts = new ArrayList<>();
+        for (var hosted : shards.values()) {
+            CompletableFuture<Collection<T>> part = new CompletableFuture<>();
+            parts.add(part);
+            if (!hosted.loop().tryExecute(() -> hosted.shard().collect(question, part::complete))) {
+                part.completeExceptionally(new RejectedExecutionException(
+                        "the loop of some " + kind.topic().contents() + " is overloaded"));
+            }
+        }
+        return joined(parts).orTimeout(COLLECT_WITHIN_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** For metrics, which had better lack some entries than wait: a shard that is loading or busy is left out. */
+    public <T> CompletableFuture<List<T>> sample(Function<C, Collection<T>> question, long withinMs) {
+        List<CompletableFuture<Collection<T>>> parts = new ArrayList<>();
+        for (var hosted : shards.values()) {
+            CompletableFuture<Collection<T>> part = new CompletableFuture<>();
+            if (hosted.loop().tryExecute(() -> part.complete(hosted.shard().sample(question)))) {
+                parts.add(part.completeOnTimeout(List.of(), withinMs, TimeUnit.MILLISECONDS));
+            }
+        }
+        return joined(parts);
+    }
+
+    private static <T> CompletableFuture<List<T>> joined(List<CompletableFuture<Collection<T>>> parts) {
+        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
+                .thenApply(done ->
+                        parts.stream().flatMap(part -> part.join().stream()).toList());
+    }
+}

@@ -1,0 +1,402 @@
+package io.lograft.broker.coordinator;
+
+import io.lograft.broker.replica.runtime.ReadView;
+import io.lograft.model.ErrorCode;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The coordinator of one partition of an internal topic, while this broker leads it. Loads the partition as far as
+ * it reached when this leadership was seen, once all of that is committed; then decides. Answers wait until everything
+ * that was decided before them is committed. Where the outcome of an append is not known, the shard drops its state and
+ * reloads.
+ *
+ * <p>Owned by: its loop, but for {@link #viewChanged}.
+ *
+ * @param <C> the core that decides
+ * @param <Q> requests
+ * @param <A> their answers
+ */
+public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
+    private static final Logger LOG = LoggerFactory.getLogger(CoordinatorShard.class);
+    private static final int REQUESTS_MAX = 10_000;
+    /** While more than this waits for the log, bulky requests are refused. */
+    private static final long WAITING_BYTES_MAX = 8 << 20;
+
+    private static final long RELOAD_AFTER_MS = 200;
+    private static final long RELOAD_AFTER_FAILURE_MS = 5_000;
+
+    private enum State {
+        FOLLOWING,
+        LOADING,
+        ACTIVE
+    }
+
+    private final CoordinatorKind<Q, A> kind;
+    private final ShardPartition partition;
+    private final ShardLoop loop;
+    private final Function<ShardInbox<A>, C> cores;
+    private final ShardLogWriter writer;
+    private final Map<Long, Consumer<A>> requests = new HashMap<>();
+    private final Deque<Runnable> whenLoaded = new ArrayDeque<>();
+    private final Deque<Waiting<A>> waiting = new ArrayDeque<>();
+    private final Deque<Deferred> deferred = new ArrayDeque<>();
+    private State state = State.FOLLOWING;
+    private int epoch = -1;
+    private ShardLogReader reader;
+    private C core;
+    private Inbox inbox;
+    /** The newest change of topics that arrived while loading; null: none. */
+    private BiConsumer<C, ShardTurn<A>> newerTopics;
+
+    private long lastRequestId;
+    private long tickDueMs = Long.MAX_VALUE;
+
+    /** An answer that waits for everything up to this many batches to be committed. */
+    private record Waiting<T>(long batches, long requestId, T reply) {}
+
+    /** An action of the core that waits in the same way. Unlike an answer, it is never refused. */
+    private record Deferred(long batches, Runnable action) {}
+
+    /** {@code cores} makes an empty core each time the partition is loaded. */
+    public CoordinatorShard(
+            CoordinatorKind<Q, A> kind, ShardPartition partition, ShardLoop loop, Function<ShardInbox<A>, C> cores) {
+        this.kind = kind;
+        this.partition = partition;
+        this.loop = loop;
+        this.cores = cores;
+        this.writer = new ShardLogWriter(partition, loop, this::carryOut, this::batchInDoubt, this::refuseWaiting);
+    }
+
+    /** The partition may have another leader or high watermark. Any thread. */
+    public void viewChanged() {
+        loop.execute(this::checkPartition);
+    }
+
+    private void checkPartition() {
+        ReadView view = partition.view();
+        if (!view.isLeader()) {
+            if (state != State.FOLLOWING) {
+                LOG.info("{}: no longer coordinates {}", partition.name(), contents());
+                stop(ErrorCode.NOT_COORDINATOR, partition.name() + " is no longer led here");
+            }
+        } else if (state == State.FOLLOWING || epoch != view.leaderEpoch()) {
+            stop(ErrorCode.NOT_COORDINATOR, partition.name() + " has another leader epoch");
+            startLoading(view.leaderEpoch());
+        } else if (state == State.LOADING) {
+            load();
+        }
+    }
+
+    /** Drops the shard's state; no uncommitted decision was answered yet. */
+    private void stop(ErrorCode code, String message) {
+        state = State.FOLLOWING;
+        core = null;
+        if (inbox != null) {
+            inbox.isCurrent = false;
+        }
+        reader = null;
+        newerTopics = null;
+        tickDueMs = Long.MAX_VALUE;
+        writer.abandon();
+        waiting.clear();
+        deferred.clear();
+        A refused = kind.refusal(code, message);
+        List<Consumer<A>> unanswered = List.copyOf(requests.values());
+        requests.clear();
+        unanswered.forEach(reply -> reply.accept(refused));
+        List<Runnable> late = List.copyOf(whenLoaded);
+        whenLoaded.clear();
+        late.forEach(Runnable::run);
+    }
+
+    /** Everything that an earlier leader, or this one, may have acknowledged is below the end of the log as of now. */
+    private void startLoading(int leaderEpoch) {
+        state = State.LOADING;
+        epoch = leaderEpoch;
+        writer.begin(leaderEpoch);
+        inbox = new Inbox();
+        core = cores.apply(inbox);
+        reader = new ShardLogReader(partition, partition.logEndOffset(), core);
+        load();
+    }
+
+    private void load() {
+        try {
+            switch (reader.readNext()) {
+                case MORE -> loop.execute(this::loadMore);
+                case WAITING -> LOG.debug("{}: loading waits for the high watermark", partition.name());
+                case DONE -> loaded();
+            }
+        } catch (IOException failed) {
+            partition.readFailed(failed);
+            LOG.error("{}: the {} cannot be loaded: {}", partition.name(), contents(), failed.toString());
+            stop(ErrorCode.COORDINATOR_NOT_AVAILABLE, partition.name() + ": " + failed.getMessage());
+            loop.schedule(RELOAD_AFTER_FAILURE_MS, this::checkPartition);
+        }
+    }
+
+    private void loadMore() {
+        if (state == State.LOADING) {
+            load();
+        }
+    }
+
+    private void loaded() {
+        state = State.ACTIVE;
+        LOG.info(
+                "{}: coordinates its {} in leader epoch {}, after {} records",
+                partition.name(),
+                contents(),
+                epoch,
+                reader.recordCount());
+        reader = null;
+        core.loaded(new Turn());
+        if (newerTopics != null) {
+            newerTopics.accept(core, new Turn());
+            newerTopics = null;
+        }
+        carryOut();
+        scheduleTick(core.nextDeadlineMs());
+        List<Runnable> late = List.copyOf(whenLoaded);
+        whenLoaded.clear();
+        late.forEach(Runnable::run);
+    }
+
+    /**
+     * Decides about a request; the reply comes once, on the loop.
+     *
+     * @param gone completes when the connection by which the request came is gone
+     */
+    public void handle(Q request, CompletableFuture<Void> gone, Consumer<A> reply) {
+        if (state == State.LOADING) {
+            whenLoaded(() -> handle(request, gone, reply), reply);
+            return;
+        }
+        if (state == State.FOLLOWING) {
+            reply.accept(kind.refusal(
+                    ErrorCode.NOT_COORDINATOR,
+                    partition.name() + " is not led here, so another broker coordinates its " + contents()));
+            return;
+        }
+        if (requests.size() >= REQUESTS_MAX) {
+            reply.accept(kind.refusal(
+                    ErrorCode.BUSY, REQUESTS_MAX + " requests wait for the " + contents() + " of " + partition.name()));
+            return;
+        }
+        if (kind.isBulky(request) && writer.waitingBytes() > WAITING_BYTES_MAX) {
+            reply.accept(kind.refusal(
+                    ErrorCode.BUSY, writer.waitingBytes() + " bytes wait for the log of " + partition.name()));
+            return;
+        }
+        long id = ++lastRequestId;
+        requests.put(id, reply);
+        var unused = gone.thenRun(() -> loop.execute(() -> abandoned(request, id)));
+        core.handle(id, request, new Turn());
+        carryOut();
+        scheduleTick(core.nextDeadlineMs(request));
+    }
+
+    /**
+     * As {@link #handle}, for an answer that must not come from an earlier leadership than this one: refused where the
+     * shard has not seen it yet, and might show outdated state.
+     */
+    public void handleAsOf(int leaderEpoch, Q request, CompletableFuture<Void> gone, Consumer<A> reply) {
+        if (state == State.FOLLOWING || epoch < leaderEpoch) {
+            reply.accept(kind.refusal(
+                    ErrorCode.NOT_COORDINATOR,
+                    partition.name() + " is led in epoch " + leaderEpoch + ", and not here or not yet"));
+        } else {
+            handle(request, gone, reply);
+        }
+    }
+
+    private void abandoned(Q request, long requestId) {
+        if (state == State.ACTIVE && requests.containsKey(requestId)) {
+            core.abandoned(requestId, request, new Turn());
+            carryOut();
+            scheduleTick(core.nextDeadlineMs(request));
+        }
+    }
+
+    /** Asks the core, without changing it, once it is loaded. Gives nothing if another broker leads by then. */
+    public <T> void collect(Function<C, Collection<T>> question, Consumer<Collection<T>> reply) {
+        if (state == State.LOADING && whenLoaded.size() < REQUESTS_MAX) {
+            whenLoaded.add(() -> collect(question, reply));
+        } else {
+            reply.accept(sample(question));
+        }
+    }
+
+    /** As {@link #collect}, but gives nothing while the core is being loaded. */
+    public <T> Collection<T> sample(Function<C, Collection<T>> question) {
+        return state == State.ACTIVE ? question.apply(core) : List.of();
+    }
+
+    private void whenLoaded(Runnable work, Consumer<A> reply) {
+        if (whenLoaded.size() < REQUESTS_MAX) {
+            whenLoaded.add(work);
+        } else {
+            reply.accept(kind.refusal(
+                    ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                    "the " + contents() + " of " + partition.name() + " are being loaded"));
+        }
+    }
+
+    /** Tells the core that topics or partitions came or went. Of the changes during loading it gets the last one. */
+    public void topicsChanged(BiConsumer<C, ShardTurn<A>> change) {
+        if (state == State.ACTIVE) {
+            run(turn -> change.accept(core, turn));
+        } else if (state == State.LOADING) {
+            newerTopics = change;
+        }
+    }
+
+    private void run(Consumer<ShardTurn<A>> event) {
+        event.accept(new Turn());
+        carryOut();
+        scheduleTick(core.nextDeadlineMs());
+    }
+
+    private void scheduleTick(long dueMs) {
+        if (dueMs < tickDueMs) {
+            tickDueMs = dueMs;
+            loop.schedule(dueMs - loop.clock().nowMs(), () -> tick(dueMs));
+        }
+    }
+
+    private void tick(long scheduledMs) {
+        if (state != State.ACTIVE || scheduledMs != tickDueMs) {
+            return;
+        }
+        tickDueMs = Long.MAX_VALUE;
+        run(core::tick);
+    }
+
+    private void carryOut() {
+        writer.send();
+        while (!deferred.isEmpty() && deferred.peekFirst().batches() <= writer.committedBatches()) {
+            deferred.pollFirst().action().run();
+        }
+        answer();
+    }
+
+    private void answer() {
+        while (!waiting.isEmpty() && waiting.peekFirst().batches() <= writer.committedBatches()) {
+            Waiting<A> next = waiting.pollFirst();
+            Consumer<A> reply = requests.remove(next.requestId());
+            if (reply == null) {
+                throw new IllegalStateException(
+                        partition.name() + ": request " + next.requestId() + " was answered twice");
+            }
+            reply.accept(next.reply());
+        }
+    }
+
+    /**
+     * Nothing can be written now. The decisions stand, and are written later; but waiting clients would soon time out
+     * without learning why. All of them ask again.
+     */
+    private void refuseWaiting(ErrorCode code, String message) {
+        A refused = kind.refusal(
+                ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                partition.name() + ", which stores the " + kind.topic().keyName() + ", cannot be written now: " + code
+                        + ": " + message);
+        List<Waiting<A>> late = List.copyOf(waiting);
+        waiting.clear();
+        late.forEach(next -> requests.remove(next.requestId()).accept(refused));
+    }
+
+    private void batchInDoubt(ErrorCode code, String message) {
+        LOG.warn("{}: recent changes of {} may be lost, reloading: {}", partition.name(), contents(), message);
+        boolean hasMoved = code == ErrorCode.NOT_LEADER || !partition.view().isLeader();
+        stop(
+                hasMoved ? ErrorCode.NOT_COORDINATOR : ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                partition.name() + ": " + message);
+        loop.schedule(RELOAD_AFTER_MS, this::checkPartition);
+    }
+
+    private String contents() {
+        return kind.topic().contents();
+    }
+
+    /** The partition is here no more. */
+    public void close() {
+        stop(ErrorCode.NOT_COORDINATOR, partition.name() + " is no longer here");
+    }
+
+    private final class Inbox implements ShardInbox<A> {
+        private volatile boolean isCurrent = true;
+
+        @Override
+        public void post(Consumer<ShardTurn<A>> event) {
+            loop.execute(() -> deliver(event));
+        }
+
+        private void deliver(Consumer<ShardTurn<A>> event) {
+            if (isCurrent && state == State.LOADING) {
+                whenLoaded.add(() -> deliver(event));
+            } else if (isCurrent) {
+                run(event);
+            }
+        }
+
+        @Override
+        public boolean isCurrent() {
+            return isCurrent;
+        }
+    }
+
+    /** Queues the effects of one call; {@link #carryOut} starts them after the core has returned. */
+    private final class Turn implements ShardTurn<A> {
+        private final long nowMs = loop.clock().nowMs();
+        private final long wallMs = loop.clock().wallMs();
+        private final boolean isWallSound = loop.isClockSound();
+
+        @Override
+        public long nowMs() {
+            return nowMs;
+        }
+
+        @Override
+        public long wallMs() {
+            return wallMs;
+        }
+
+        @Override
+        public boolean isWallSound() {
+            return isWallSound;
+        }
+
+        @Override
+        public void append(List<ShardRecord> records) {
+            writer.append(records);
+        }
+
+        @Override
+        public void appendWhole(List<ShardRecord> records) {
+            writer.appendWhole(records);
+        }
+
+        @Override
+        public void reply(long requestId, A reply) {
+            waiting.addLast(new Waiting<>(writer.lastBatch(), requestId, reply));
+        }
+
+        @Override
+        public void whenCommitted(Runnable action) {
+            deferred.addLast(new Deferred(writer.lastBatch(), action));
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.lograft.broker.coordinator;
+
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.InternalTopic;
+import io.lograft.model.TopicId;
+import java.security.SecureRandom;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
+import java.util.function.Supplier;
+
+/**
+ * An internal topic as clients of its coordinators see it. It is created when the first client asks for a coordinator,
+ * with as many replicas as configured if the cluster has that many brokers. While fewer of them are live it is not
+ * created, because it would keep too few replicas for ever. Safe for use by several threads.
+ */
+public final class CoordinatorTopic {
+    private final InternalTopic topic;
+    private final Supplier<ClusterImage> image;
+    private final Function<MetadataCommand, CompletableFuture<CommandReply>> controller;
+    private final Settings settings;
+    private final SecureRandom random = new SecureRandom();
+
+    /**
+     * How it is made.
+     *
+     * @param replicationFactor lowered to the number of brokers that the cluster has
+     */
+    public record Settings(int partitionCount, int replicationFactor, int segmentBytes, TopicDefaults defaults) {}
+
+    /** {@code controller} takes commands, {@code image} tells the newest metadata here. */
+    public CoordinatorTopic(
+            InternalTopic topic,
+            Supplier<ClusterImage> image,
+            Function<MetadataCommand, CompletableFuture<CommandReply>> controller,
+            Settings settings) {
+        this.topic = topic;
+        this.image = image;
+        this.controller = controller;
+        this.settings = settings;
+    }
+
+    /** The partition that a key belongs to, as Kafka computes it. */
+    public static int partitionOf(String key, int partitionCount) {
+        return (key.hashCode() & Integer.MAX_VALUE) % partitionCount;
+    }
+
+    /** The topic in this image; empty also if a user's topic has its name. */
+    static Optional<TopicImage> in(ClusterImage image, InternalTopic topic) {
+        return image.topic(topic.topicName())
+                .filter(found -> found.internalTopic().isPresent());
+    }
+
+    /** Finds the coordinator of a key, and creates the topic first if needed. Never completes exceptionally. */
+    public CompletableFuture<CoordinatorLocation> find(String key) {
+        ClusterImage now = image.get();
+        if (now.topic(topic.topicName()).isPresent() || !topic.isReservedIn(now.metadataVersion())) {
+            return CompletableFuture.completedFuture(locate(key));
+        }
+        String notYet = topic.contents() + " cannot be stored yet: ";
+        return create().thenApply(reply -> reply.isOk()
+                        ? locate(key)
+                        : unavailable(notYet + topic.topicName() + " cannot be created (" + reply.error() + "): "
+                                + reply.message()))
+                .exceptionally(failure -> unavailable(notYet + failure.getMessage()));
+    }
+
+    /** The coordinator of a key by the metadata here; creates nothing. */
+    public CoordinatorLocation locate(String key) {
+        return leader(count -> partitionOf(key, count), topic.keyName() + " '" + key + "'");
+    }
+
+    /** The coordinator of the keys of one partition by the metadata here; creates nothing. */
+    public CoordinatorLocation leaderOf(int partition) {
+        return leader(count -> partition, "number " + partition);
+    }
+
+    private CoordinatorLocation leader(IntUnaryOperator partitionByCount, String subject) {
+        ClusterImage now = image.get();
+        Optional<TopicImage> found = in(now, topic);
+        // Asking again helps in neither case, so clients get an error that they show instead of retrying.
+        if (!topic.isReservedIn(now.metadataVersion())) {
+            return new CoordinatorLocation.Missing(ErrorCode.INVALID_REQUEST, topic.refusalBeforeUpgrade());
+        }
+        if (found.isEmpty() && now.topic(topic.topicName()).isPresent()) {
+            return new CoordinatorLocation.Missing(ErrorCode.INVALID_REQUEST, topic.nameTaken());
+        }
+        return found.flatMap(stored -> stored.partition(
+                        partitionByCount.applyAsInt(stored.partitions().size())))
+                .filter(PartitionImage::hasLeader)
+                .<CoordinatorLocation>map(partition -> new CoordinatorLocation.Found(new BrokerId(partition.leader())))
+                .orElseGet(() ->
+                        unavailable("the partition of " + topic.topicName() + " of " + subject + " has no leader now"));
+    }
+
+    private static CoordinatorLocation unavailable(String message) {
+        return new CoordinatorLocation.Missing(ErrorCode.COORDINATOR_NOT_AVAILABLE, message);
+    }
+
+    private CompletableFuture<CommandReply> create() {
+        int brokerCount = image.get().replicaBrokers().size();
+        MetadataCommand.CreateTopic command = new MetadataCommand.CreateTopic(
+                new TopicId(random.nextLong(), random.nextLong()),
+                topic.topicName(),
+                settings.partitionCount(),
+                Math.max(1, Math.min(settings.replicationFactor(), brokerCount)),
+                new TreeMap<>(Map.of(
+                        SettingTable.CLEANUP_POLICY.topicKey(),
+                        SettingTable.COMPACT,
+                        SettingTable.SEGMENT_BYTES.topicKey(),
+                        Integer.toString(settings.segmentBytes()))),
+                settings.defaults(),
+                random.nextLong(),
+                true,
+                false);
+        // Two brokers may make it at once; for the second one it is there.
+        return controller
+                .apply(command)
+                .thenApply(reply -> reply.error() == ErrorCode.TOPIC_ALREADY_EXISTS ? CommandReply.OK : reply);
+    }
+}

@@ -1,0 +1,106 @@
+package io.lograft.broker.group.runtime;
+
+import io.lograft.broker.concurrent.EventLoopGroup;
+import io.lograft.broker.coordinator.CoordinatorRuntime;
+import io.lograft.broker.group.GroupOverview;
+import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.group.GroupRequest;
+import io.lograft.broker.group.GroupSettings;
+import io.lograft.broker.group.GroupShard;
+import io.lograft.broker.group.GroupStanding;
+import io.lograft.broker.group.TopicCatalog;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.image.ClusterImage;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** All group coordinators of this broker. Safe for use by several threads. */
+public final class GroupCoordinators implements PartitionRegistry.Watcher {
+    private final CoordinatorRuntime<GroupCore, GroupRequest, GroupReply> runtime;
+    private final Supplier<ClusterImage> image;
+    private final GroupSettings settings;
+    private final GroupShard.GroupFactory factory;
+    private final BiPredicate<String, String> mayRead;
+
+    /**
+     * Coordinates on these loops; {@code image} tells the newest metadata here.
+     *
+     * @param isClockSound false while nothing may be forgotten for its age
+     * @param mayRead true for the reader of a pattern and a topic that it may match
+     */
+    public GroupCoordinators(
+            EventLoopGroup loops,
+            BooleanSupplier isClockSound,
+            Supplier<ClusterImage> image,
+            GroupSettings settings,
+            GroupShard.GroupFactory factory,
+            BiPredicate<String, String> mayRead) {
+        this.image = image;
+        this.settings = settings;
+        this.factory = factory;
+        this.mayRead = mayRead;
+        this.runtime = new CoordinatorRuntime<>(
+                GroupCore.KIND, (partition, inbox) -> new GroupCore(newShard()), loops, isClockSound, image);
+    }
+
+    private GroupShard newShard() {
+        return new GroupShard(
+                settings,
+                factory,
+                new ImageCatalog(image.get(), mayRead),
+                clientId -> (clientId.isEmpty() ? "member" : clientId) + "-" + UUID.randomUUID());
+    }
+
+    public GroupSettings settings() {
+        return settings;
+    }
+
+    @Override
+    public void added(PartitionRuntime partition) {
+        runtime.added(partition);
+    }
+
+    @Override
+    public void removed(PartitionRuntime partition) {
+        runtime.removed(partition);
+    }
+
+    /** The metadata changed: groups hear of topics and partitions that came or went. Metadata loop. */
+    public void imageChanged(ClusterImage before, ClusterImage now, Optional<List<MetadataRecord>> records) {
+        if (records.isEmpty() || CoordinatorRuntime.concernsTopics(before, now, records.get())) {
+            TopicCatalog catalog = new ImageCatalog(now, mayRead);
+            runtime.topicsChanged((core, turn) -> core.topicsChanged(catalog, turn));
+        }
+    }
+
+    /** As {@link CoordinatorRuntime#handle}. */
+    public CompletableFuture<GroupReply> handle(GroupRequest request, CompletableFuture<Void> gone) {
+        return runtime.handle(request, gone);
+    }
+
+    /** As {@link CoordinatorRuntime#handleAsOfNow}. */
+    public CompletableFuture<GroupReply> handleAsOfNow(GroupRequest request, CompletableFuture<Void> gone) {
+        return runtime.handleAsOfNow(request, gone);
+    }
+
+    /** All groups that are coordinated here, by id. Fails as {@link CoordinatorRuntime#collect} does. */
+    public CompletableFuture<List<GroupOverview>> list() {
+        return runtime.collect(GroupCore::list)
+                .thenApply(groups -> groups.stream()
+                        .sorted(Comparator.comparing(GroupOverview::groupId))
+                        .toList());
+    }
+
+    /** For metrics: the groups of a shard that is loading or busy are left out. */
+    public CompletableFuture<List<GroupStanding>> standings(long withinMs) {
+        return runtime.sample(GroupCore::standings, withinMs);
+    }
+}

@@ -1,0 +1,127 @@
+package io.lograft.broker.group.runtime;
+
+import io.lograft.broker.coordinator.CoordinatorKind;
+import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.coordinator.ShardCore;
+import io.lograft.broker.coordinator.ShardRecord;
+import io.lograft.broker.coordinator.ShardTurn;
+import io.lograft.broker.group.GroupEffect;
+import io.lograft.broker.group.GroupOverview;
+import io.lograft.broker.group.GroupRecord;
+import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.group.GroupRequest;
+import io.lograft.broker.group.GroupShard;
+import io.lograft.broker.group.GroupStanding;
+import io.lograft.broker.group.TopicCatalog;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.InternalTopic;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/** A {@link GroupShard} with its codec, as the coordinator runtime drives it. Owned by: its group loop. */
+public final class GroupCore implements ShardCore<GroupRequest, GroupReply> {
+    /** How the runtime routes and refuses the requests of groups. */
+    public static final CoordinatorKind<GroupRequest, GroupReply> KIND = new CoordinatorKind<>() {
+        @Override
+        public InternalTopic topic() {
+            return InternalTopic.OFFSETS;
+        }
+
+        @Override
+        public int partitionOf(GroupRequest request, int partitionCount) {
+            return CoordinatorTopic.partitionOf(request.groupId(), partitionCount);
+        }
+
+        @Override
+        public GroupReply refusal(ErrorCode code, String message) {
+            return new GroupReply.Refused(code, message);
+        }
+
+        @Override
+        public boolean isBulky(GroupRequest request) {
+            return request instanceof GroupRequest.CommitOffsets;
+        }
+    };
+
+    private final GroupShard shard;
+
+    public GroupCore(GroupShard shard) {
+        this.shard = shard;
+    }
+
+    @Override
+    public void replay(ShardRecord record) throws IOException {
+        GroupRecordCodec.decode(record.key(), record.value()).ifPresent(shard::replay);
+    }
+
+    @Override
+    public void loaded(ShardTurn<GroupReply> turn) {
+        decide(turn, shard::loaded);
+    }
+
+    @Override
+    public void handle(long requestId, GroupRequest request, ShardTurn<GroupReply> turn) {
+        decide(turn, (now, effects) -> shard.handle(requestId, request, now, effects));
+    }
+
+    @Override
+    public void abandoned(long requestId, GroupRequest request, ShardTurn<GroupReply> turn) {
+        decide(turn, (now, effects) -> shard.abandoned(request.groupId(), requestId, now, effects));
+    }
+
+    /** Topics or partitions came or went. */
+    public void topicsChanged(TopicCatalog topics, ShardTurn<GroupReply> turn) {
+        decide(turn, (now, effects) -> shard.topicsChanged(topics, now, effects));
+    }
+
+    @Override
+    public void tick(ShardTurn<GroupReply> turn) {
+        decide(turn, shard::tick);
+    }
+
+    @Override
+    public long nextDeadlineMs() {
+        return shard.nextDeadlineMs();
+    }
+
+    @Override
+    public long nextDeadlineMs(GroupRequest request) {
+        return shard.nextDeadlineMs(request.groupId());
+    }
+
+    public Collection<GroupOverview> list() {
+        return shard.list();
+    }
+
+    Collection<GroupStanding> standings() {
+        return shard.standings();
+    }
+
+    private void decide(ShardTurn<GroupReply> turn, BiConsumer<GroupShard.Clocks, List<GroupEffect>> call) {
+        List<GroupEffect> effects = new ArrayList<>();
+        call.accept(new GroupShard.Clocks(turn.nowMs(), turn.wallMs(), turn.isWallSound()), effects);
+        for (GroupEffect effect : effects) {
+            switch (effect) {
+                case GroupEffect.Append append -> append(append.records(), turn);
+                case GroupEffect.Reply reply -> turn.reply(reply.requestId(), reply.reply());
+            }
+        }
+    }
+
+    /**
+     * Offsets may be spread over several batches. Records about members stay in one, so that the next coordinator reads
+     * all of a change or none of it.
+     */
+    private static void append(List<GroupRecord> records, ShardTurn<GroupReply> turn) {
+        List<ShardRecord> encoded =
+                records.stream().map(GroupRecordCodec::encode).toList();
+        if (records.stream().anyMatch(GroupRecord.Offset.class::isInstance)) {
+            turn.append(encoded);
+        } else {
+            turn.appendWhole(encoded);
+        }
+    }
+}

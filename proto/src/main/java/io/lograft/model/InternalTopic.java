@@ -1,0 +1,99 @@
+package io.lograft.model;
+
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * The topics in which coordinators store their state, and what users may do with them.
+ *
+ * <table>
+ *   <caption>Who may do what</caption>
+ *   <tr><td>create</td><td>a broker, when a client first asks for a coordinator</td></tr>
+ *   <tr><td>write</td><td>the topic's coordinators</td></tr>
+ *   <tr><td>alter</td><td>users, except for the cleanup policy and the number of partitions</td></tr>
+ *   <tr><td>delete</td><td>not possible</td></tr>
+ * </table>
+ *
+ * <p>A name is reserved from a metadata version on. A topic that a user created under it before that version remains an
+ * ordinary topic, so the name alone does not make a topic internal: see {@link #of}.
+ */
+public enum InternalTopic {
+    OFFSETS("__consumer_offsets", 1, "consumer groups", "group"),
+    TRANSACTIONS("__transaction_state", 5, "transactions", "transactional id");
+
+    private final String topicName;
+    private final int sinceMetadataVersion;
+    private final String contents;
+    private final String keyName;
+
+    InternalTopic(String topicName, int sinceMetadataVersion, String contents, String keyName) {
+        this.topicName = topicName;
+        this.sinceMetadataVersion = sinceMetadataVersion;
+        this.contents = contents;
+        this.keyName = keyName;
+    }
+
+    /** The internal topic that has this name, or will have it after an upgrade. */
+    public static Optional<InternalTopic> named(String name) {
+        return Arrays.stream(values())
+                .filter(topic -> topic.topicName.equals(name))
+                .findFirst();
+    }
+
+    /** The internal topic that an existing topic is, given its name and its mark in the metadata. */
+    public static Optional<InternalTopic> of(String name, boolean isMarkedInternal) {
+        return named(name).filter(topic -> isMarkedInternal || topic.isReservedIn(1));
+    }
+
+    public String topicName() {
+        return topicName;
+    }
+
+    /** What the topic stores, in the plural, for messages. */
+    public String contents() {
+        return contents;
+    }
+
+    /** What is assigned to a partition of the topic, in the singular, for messages. */
+    public String keyName() {
+        return keyName;
+    }
+
+    /** True if brokers may create the topic in this metadata version, and users may not. */
+    public boolean isReservedIn(int metadataVersion) {
+        return metadataVersion >= sinceMetadataVersion;
+    }
+
+    /** Why a user may not create it. */
+    public String refusalToCreate() {
+        return "'" + topicName + "' is the internal topic for " + contents + ", which is created with the first "
+                + keyName;
+    }
+
+    /** Why a broker may not create it yet. */
+    public String refusalBeforeUpgrade() {
+        return contents + " need metadata version " + sinceMetadataVersion + ": run `lograft metadata upgrade`";
+    }
+
+    /** Why a client may not write to a partition of it. */
+    public String refusalToWrite(String partitionName) {
+        return partitionName + " is written by the coordinators of " + contents + " only";
+    }
+
+    /** Why a topic that is marked internal cannot get more partitions. */
+    public static String refusalToAddPartitions(String topicName) {
+        return "'" + topicName + "' is an internal topic; "
+                + named(topicName).map(InternalTopic::keyName).orElse("key") + "s would move to other partitions";
+    }
+
+    /** Why a topic that is marked internal cannot be deleted. */
+    public static String refusalToDelete(String topicName) {
+        return "'" + topicName + "' is an internal topic and cannot be deleted";
+    }
+
+    /** What to tell the users of a cluster in which an ordinary topic has the name. */
+    public String nameTaken() {
+        return contents + " cannot be used while a user's topic is named '" + topicName
+                + "': copy its records to another topic if you need them, then delete it";
+    }
+}
