@@ -40,6 +40,7 @@ final class BrokerArchitectureTest {
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
                     ROOT + "replica",
+                    ROOT + "invariant",
                     ROOT + "log.state",
                     "io.lograft.model",
                     "io.lograft.record",
@@ -80,6 +81,7 @@ final class BrokerArchitectureTest {
     @ArchTest
     static final ArchRule LOGS = mayUseOnly(
             "log",
+            ROOT + "invariant",
             ROOT + "log.compact",
             ROOT + "log.config",
             ROOT + "log.io",
@@ -125,6 +127,9 @@ final class BrokerArchitectureTest {
             MESSAGES,
             PROTOBUF,
             LOGGER);
+
+    @ArchTest
+    static final ArchRule INVARIANTS = mayUseOnly("invariant");
 
     @ArchTest
     static final ArchRule MACHINES = mayUseOnly("statemachine");

@@ -1,5 +1,6 @@
 package io.lograft.broker.log;
 
+import io.lograft.broker.invariant.Check;
 import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.record.BatchHeader;

@@ -1,5 +1,6 @@
 package io.lograft.broker.log;
 
+import io.lograft.broker.invariant.Check;
 import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.config.LogConfig;

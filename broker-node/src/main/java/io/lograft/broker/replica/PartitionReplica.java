@@ -1,5 +1,6 @@
 package io.lograft.broker.replica;
 
+import io.lograft.broker.invariant.BrokenInvariantException;
 import io.lograft.broker.replica.ReplicaEvent.AppendFailed;
 import io.lograft.broker.replica.ReplicaEvent.AppendReceived;
 import io.lograft.broker.replica.ReplicaEvent.DeletionRequested;
@@ -46,6 +47,7 @@ public final class PartitionReplica {
     private final ReplicaLog log;
     private final ReplicaSettings settings;
     private final HighWatermark highWatermark;
+    private final ReplicaInvariants invariants;
 
     private PartitionConfiguration configuration;
     /** Null unless this replica leads. */
@@ -72,6 +74,7 @@ public final class PartitionReplica {
         this.log = log;
         this.settings = settings;
         this.highWatermark = new HighWatermark(Math.clamp(highWatermark, log.logStartOffset(), log.logEndOffset()));
+        this.invariants = new ReplicaInvariants(log, this.highWatermark);
         this.handOver = new HandOver(log, settings);
         this.lastFollowNumber = firstFollowNumber - 1;
     }
@@ -82,6 +85,26 @@ public final class PartitionReplica {
             answerAsFailed(event, effects);
             return;
         }
+        int first = effects.size();
+        long highWatermarkBefore = highWatermark.offset();
+        boolean wasLeader = leader != null;
+        try {
+            decide(event, nowMs, effects);
+            for (int i = first; i < effects.size(); i++) {
+                invariants.decided(effects.get(i), configuration);
+            }
+            if (wasLeader && leader != null) {
+                invariants.led(highWatermarkBefore, configuration);
+            }
+        } catch (BrokenInvariantException broken) {
+            // Nothing that was decided on a wrong state is carried out. The shell answers the open requests.
+            effects.subList(first, effects.size()).clear();
+            highWatermark.lowerTo(highWatermarkBefore);
+            breakDown(broken.getMessage(), effects);
+        }
+    }
+
+    private void decide(ReplicaEvent event, long nowMs, List<ReplicaEffect> effects) {
         switch (event) {
             case Produced produced -> produced(produced, nowMs, effects);
             case DeletionRequested deletion -> deletionRequested(deletion, effects);

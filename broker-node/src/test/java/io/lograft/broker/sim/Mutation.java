@@ -28,6 +28,12 @@ enum Mutation {
     /** A topic made anew under an old name goes on in the old one's files. */
     TOPIC_ID_NOT_CHECKED(100),
 
+    // ---- compaction
+    /** Compaction takes records that are only flushed for committed. */
+    COMPACTED_ABOVE_HIGH_WATERMARK(100),
+    /** A leader lets a follower continue although tombstones that the follower never got have expired. */
+    EXPIRED_TOMBSTONES_FORGOTTEN(100),
+
     // ---- leaders and followers
 
     /** A leader takes a member that it has proposed out for gone before that is confirmed. */
@@ -147,6 +153,12 @@ enum Mutation {
                 || this == FINISHED_WITH_THE_FIRST
                 || this == ADDED_COUNT_AT_ONCE
                 || this == CANCELLED_UNSAFELY;
+    }
+
+    SimWorkload workload() {
+        return this == COMPACTED_ABOVE_HIGH_WATERMARK || this == EXPIRED_TOMBSTONES_FORGOTTEN
+                ? SimWorkload.COMPACTED
+                : SimWorkload.PLAIN;
     }
 
     int seedsMax() {

@@ -103,10 +103,11 @@ final class ProcessWatch implements PartitionRegistry.Watcher {
     private SimLog read(PartitionId id, PartitionLog log) {
         SimLog before = storage.content(id);
         LongUnaryOperator committed = offset -> cluster.checker().committedHash(id, offset);
-        SimLog content = SimReplicaLog.read(log, offset -> {
+        LongUnaryOperator hashes = offset -> {
             long known = before == null ? -1 : before.prefixHash(offset);
             return known == -1 ? committed.applyAsLong(offset) : known;
-        });
+        };
+        SimLog content = SimReplicaLog.read(log, hashes, cluster.compactions());
         content.hashes(committed);
         world.trace(() -> "broker " + process.id() + " has " + cluster.nameOf(id) + " from " + log.logStartOffset()
                 + " to " + log.logEndOffset());
@@ -121,7 +122,7 @@ final class ProcessWatch implements PartitionRegistry.Watcher {
             content = read(id, log);
             storage.recovered(id, directory, content);
         }
-        ReplicaWatch watch = new ReplicaWatch(cluster, process, new SimReplicaLog(log, content), replica);
+        ReplicaWatch watch = new ReplicaWatch(cluster, process, new SimReplicaLog(log, content, cluster.compactions()), replica);
         latest.put(id, watch);
         return new PartitionRuntime.Core(watch.core(), log, watch);
     }

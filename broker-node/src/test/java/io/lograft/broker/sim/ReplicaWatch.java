@@ -1,5 +1,6 @@
 package io.lograft.broker.sim;
 
+import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.PartitionReplica;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEffect;
@@ -28,6 +29,7 @@ final class ReplicaWatch implements Interceptor<ReplicaEvent, ReplicaEffect> {
     private final PartitionReplica core;
     private PartitionRuntime runtime;
     private long verifiedHighWatermark = -1;
+    private int verifiedPartitionEpoch = -1;
 
     ReplicaWatch(
             SimCluster cluster, SimProcess process, SimReplicaLog log, Function<ReplicaLog, PartitionReplica> replica) {
@@ -67,7 +69,7 @@ final class ReplicaWatch implements Interceptor<ReplicaEvent, ReplicaEffect> {
             // Peers learn of it by the next effects, even from a leader whose disk fails at a later one.
             case ReplicaEffect.HighWatermarkChanged changed -> cluster.checker().committed(this);
             case ReplicaEffect.AdvanceLogStart advance -> cluster.checker().logStartMoves(this, advance.offset());
-            case ReplicaEffect.FailReplica fail -> throw new SimulationFailure(this + " stopped: " + fail.reason());
+            case ReplicaEffect.FailReplica fail -> throw new SimulationFailure("SELF_CHECK broken: " + this + " stopped: " + fail.reason());
             default -> {}
         }
         if (!(effect instanceof ReplicaEffect.OnLog change)) {
@@ -87,7 +89,28 @@ final class ReplicaWatch implements Interceptor<ReplicaEvent, ReplicaEffect> {
     public void settled() {
         if (process.isAlive() && core.failure().isEmpty()) {
             cluster.checker().changed(this);
+            int epoch = core.configuration()
+                    .map(PartitionConfiguration::partitionEpoch)
+                    .orElse(-1);
+            if (epoch != verifiedPartitionEpoch) {
+                // The replica may have become the leader, or one of those that may lead.
+                verifiedPartitionEpoch = epoch;
+                verifyRecords();
+            }
         }
+    }
+
+    /** Checks that compaction has removed only what it may. */
+    void verifyRecords() {
+        if (process.isAlive() && core.failure().isEmpty()) {
+            cluster.compactions().verify(this);
+        }
+    }
+
+    /** Checks the files at the end of a run. */
+    void verify() {
+        log.verify();
+        verifyRecords();
     }
 
     /** A client's batch with acks=all arrives. */

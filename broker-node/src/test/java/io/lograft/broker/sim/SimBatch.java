@@ -13,7 +13,7 @@ import java.util.List;
 
 /** A batch as tests look at it: its header, and the texts in its records, which are unique in the whole run. */
 public record SimBatch(BatchHeader header, String payload) {
-    private static final long TIMESTAMP_MS = 1_000;
+    static final long TIMESTAMP_MS = 1_000;
     /** Between the texts of records. */
     static final String SEPARATOR = "+";
 

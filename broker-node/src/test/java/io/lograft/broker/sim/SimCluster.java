@@ -1,6 +1,8 @@
 package io.lograft.broker.sim;
 
 import io.lograft.broker.group.sim.SimGroupClients;
+import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
@@ -45,6 +47,8 @@ final class SimCluster {
     private final SimWorld world;
     private final SimNetwork network;
     private final SimChecker checker;
+    private final CompactionChecker compactions = new CompactionChecker(this);
+    private final SimWorkload workload;
     private final Mutation mutation;
     private FlushMode wantedMode;
     private final int minimum;
@@ -55,6 +59,7 @@ final class SimCluster {
     private final int replicasMin;
 
     private final RetentionConfig retention;
+    private final CleanupConfig cleanup;
     private final List<SimMachine> machines = new ArrayList<>();
     private final SimQuorum quorum;
     private final List<PartitionId> partitions = new ArrayList<>();
@@ -70,13 +75,19 @@ final class SimCluster {
     private boolean isHealed;
 
     SimCluster(long seed, Mutation mutation, boolean traced) {
+        this(seed, mutation.workload(), mutation, traced);
+    }
+
+    SimCluster(long seed, SimWorkload workload, Mutation mutation, boolean traced) {
+        this.workload = workload;
         // Scrambled, as the first draws of neighbouring seeds are nearly the same.
         this.world = new SimWorld(new SplittableRandom(seed).nextLong(), traced);
         this.network = new SimNetwork(world);
         this.checker = new SimChecker(this);
         this.mutation = mutation;
         FlushMode drawn = world.chance(0.75) ? FlushMode.COMMIT : FlushMode.OS;
-        this.losesTails = mutation == Mutation.NONE ? seed % RUNS_PER_TAIL_LOSSES == 5 : mutation.concernsTails();
+        boolean isPlain = mutation == Mutation.NONE && workload == SimWorkload.PLAIN;
+        this.losesTails = isPlain ? seed % RUNS_PER_TAIL_LOSSES == 5 : mutation.concernsTails();
         this.wantedMode = losesTails ? FlushMode.OS : drawn;
         this.minimum = world.chance(0.85) ? 2 : 1;
         this.retention = new RetentionConfig(
@@ -95,8 +106,16 @@ final class SimCluster {
         this.quorum = new SimQuorum(this);
         this.changesSettings = mutation == Mutation.NONE ? seed % RUNS_PER_CHANGES == 1 : mutation.concernsSettings();
         this.hasNames =
-                mutation == Mutation.NONE ? seed % RUNS_PER_NAMES == 2 && !losesTails : mutation.concernsNames();
-        this.hasGroups = mutation == Mutation.NONE ? seed % RUNS_PER_GROUPS == 0 : mutation.concernsGroups();
+                isPlain ? seed % RUNS_PER_NAMES == 2 && !losesTails : mutation.concernsNames();
+        this.hasGroups = isPlain ? seed % RUNS_PER_GROUPS == 0 : mutation.concernsGroups();
+        this.cleanup = compacts()
+                ? new CleanupConfig(world.chance(0.3), true, retention, eagerCompaction())
+                : new CleanupConfig(true, false, retention, CompactionConfig.DEFAULTS);
+    }
+
+    /** Tombstones expire sooner than most faults end, so followers miss them. */
+    private CompactionConfig eagerCompaction() {
+        return new CompactionConfig(world.between(0, 5) / 10.0, 0, Long.MAX_VALUE, world.between(0, 2_000));
     }
 
     /** Runs to the end; throws a {@link SimulationFailure} where something is broken. Returns what was done. */
@@ -124,7 +143,7 @@ final class SimCluster {
         awaitRest();
         groups.ifPresent(this::requireProgress);
         machines.forEach(machine ->
-                machine.process().replicas().forEach(replica -> replica.log().verify()));
+                machine.process().replicas().forEach(ReplicaWatch::verify));
         long commits = groups.map(some -> some.clients().acknowledgedCommits()).orElse(0L);
         return new SimReport(world.nowMs(), world.steps(), checker.acknowledgedBatches(), commits, world.digest());
     }
@@ -412,6 +431,18 @@ final class SimCluster {
     /** The least that is ever in force. */
     int minimum() {
         return Math.min(minimum, replicasMin);
+    }
+
+    CleanupConfig cleanup() {
+        return cleanup;
+    }
+
+    boolean compacts() {
+        return workload == SimWorkload.COMPACTED;
+    }
+
+    CompactionChecker compactions() {
+        return compactions;
     }
 
     int size() {

@@ -207,7 +207,7 @@ final class SimDisk implements Disk {
         boolean isTrusted = isMarkedClean() || files.exists(directory + "/truncation-point");
         // What a recovery deletes without a look, as something else had begun to.
         boolean isToGo = files.list(directory).stream()
-                .anyMatch(name -> name.endsWith(".start-over") || name.endsWith(".deleted"));
+                .anyMatch(name -> name.endsWith(".start-over") || name.endsWith(".deleted") || name.endsWith(".swap"));
 
         if (candidates.isEmpty() || isTrusted || isToGo) {
             return Optional.empty();

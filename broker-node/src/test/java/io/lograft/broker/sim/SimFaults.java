@@ -95,6 +95,7 @@ final class SimFaults {
             case OLD_COPY_NOT_NOTICED -> List.of(Fault.OLD_COPY, Fault.CRASH);
             case DAMAGE_NOT_TOLD, REPLACED_WITHIN_A_REGISTRATION -> List.of(Fault.DAMAGE_IS_READ);
             case LOG_START_NOT_RECORDED -> List.of(Fault.DELETE_RECORDS, Fault.CRASH);
+            case EXPIRED_TOMBSTONES_FORGOTTEN -> List.of(Fault.PAUSE);
             case TOPIC_ID_NOT_CHECKED -> List.of(Fault.TOPIC_ANEW);
             default -> List.of();
         };

@@ -43,6 +43,7 @@ final class SimMutant {
         return mutation == Mutation.ACKNOWLEDGE_BEFORE_FLUSH
                         || mutation == Mutation.SEQUENCES_NOT_CHECKED
                         || mutation.concernsNames()
+                        || mutation == Mutation.EXPIRED_TOMBSTONES_FORGOTTEN
                         || mutation == Mutation.LOG_START_NOT_RECORDED
                         || mutation == Mutation.SEQUENCES_FORGOTTEN_AT_FAILOVER
                 ? new MistakenLog(log)
@@ -89,6 +90,11 @@ final class SimMutant {
         @Override
         public FlushMode flushMode() {
             return log.flushMode();
+        }
+
+        @Override
+        public long tombstonesGoneBelow() {
+            return mutation == Mutation.EXPIRED_TOMBSTONES_FORGOTTEN ? 0 : log.tombstonesGoneBelow();
         }
 
         @Override

@@ -8,8 +8,6 @@ import io.lograft.broker.cluster.ReplicaDefaults;
 import io.lograft.broker.cluster.SessionConfig;
 import io.lograft.broker.controller.SimulatedController;
 import io.lograft.broker.host.LogStorages;
-import io.lograft.broker.log.config.CleanupConfig;
-import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.TailConfig;
 import io.lograft.broker.log.config.TailRoom;
@@ -91,6 +89,9 @@ final class SimProcess implements SimThreads.Processor {
                 List.of(controller.service().bindService(), member.followers().bindService());
         watch.begin();
         member.start();
+        if (cluster.compacts()) {
+            new SimCompactor(cluster, this).begin();
+        }
     }
 
     private ClusterMember.Settings settings() {
@@ -99,7 +100,7 @@ final class SimProcess implements SimThreads.Processor {
                 .withSegmentBytes(2_048)
                 .withIndexIntervalBytes(256)
                 .withTail(new TailConfig(TAIL_BYTES_MAX, TailConfig.DEFAULTS.age(), new TailRoom(2 * TAIL_BYTES_MAX)))
-                .withCleanup(new CleanupConfig(true, false, cluster.retention(), CompactionConfig.DEFAULTS));
+                .withCleanup(cluster.cleanup());
         SessionConfig session = new SessionConfig(
                 brokerId(),
                 () -> new UUID(world.nextLong(), id()),

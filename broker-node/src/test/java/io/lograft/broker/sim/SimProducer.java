@@ -113,7 +113,9 @@ final class SimProducer {
             return;
         }
         SimNetwork.Pipe back = cluster.network().pipe(broker, id);
-        ByteBuffer bytes = SimBatch.encode(batch.producerId(), batch.baseSequence(), batch.count(), batch.payload());
+        ByteBuffer bytes = cluster.compacts()
+ ? KeyedRecord.encode(batch.producerId(), batch.baseSequence(), batch.count(), batch.payload())
+ : SimBatch.encode(batch.producerId(), batch.baseSequence(), batch.count(), batch.payload());
         replica.produce(
                 bytes, leaderEpoch, SentSequences.NONE, outcome -> back.send(() -> answered(batch, sentIn, outcome)));
     }

@@ -4,6 +4,7 @@ import io.lograft.broker.log.LogRead;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.sim.world.SimulationFailure;
+import io.lograft.model.PartitionId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -19,9 +20,11 @@ final class SimReplicaLog {
 
     private final PartitionLog log;
     private final SimLog content;
+    private final CompactionChecker compactions;
     private boolean hasFailed;
 
-    SimReplicaLog(PartitionLog log, SimLog content) {
+    SimReplicaLog(PartitionLog log, SimLog content, CompactionChecker compactions) {
+        this.compactions = compactions;
         this.log = log;
         this.content = content;
     }
@@ -49,7 +52,7 @@ final class SimReplicaLog {
         if (isRefused && content.logStartOffset() != log.logStartOffset()) {
             content.startOver(log.logStartOffset());
         }
-        List<SimBatch> fresh = note(log, content);
+        List<SimBatch> fresh = note(log, content, compactions);
         content.recordFlushMode(log.flushMode());
         noteDurability();
         requireEqualEnds();
@@ -70,36 +73,55 @@ final class SimReplicaLog {
 
     /** Whole batches from an offset on. */
     List<SimBatch> batches(long offset, int maxBytes) {
-        return offset >= log.logEndOffset() ? List.of() : batches(log, offset, maxBytes);
+        return offset >= log.logEndOffset() ? List.of() : batches(log, offset, maxBytes, compactions);
     }
 
-    private static List<SimBatch> batches(PartitionLog log, long offset, int maxBytes) {
+    /** Compacted batches are given as they were appended. */
+    private static List<SimBatch> batches(PartitionLog log, long offset, int maxBytes, CompactionChecker compactions) {
+        PartitionId partition = new PartitionId(log.topicId(), log.name().partition());
+        return compactions.originals(partition, offset, SimBatch.decode(bytes(log, offset, maxBytes)));
+    }
+
+    /** The records that are left in the files, from the log start on. */
+    List<KeyedRecord> keyedRecords() {
+        List<KeyedRecord> records = new ArrayList<>();
+        long offset = log.logStartOffset();
+        while (offset < log.logEndOffset()) {
+            ByteBuffer bytes = bytes(log, offset, READ_BYTES);
+            records.addAll(KeyedRecord.decode(bytes));
+            offset = SimBatch.decode(bytes).getLast().header().nextOffset();
+        }
+        records.removeIf(record -> record.offset() < log.logStartOffset());
+        return records;
+    }
+
+    private static ByteBuffer bytes(PartitionLog log, long offset, int maxBytes) {
         try {
             if (!(log.read(offset, maxBytes, Long.MAX_VALUE) instanceof LogRead.Batches read)) {
                 throw new SimulationFailure("R6 broken: " + log.name() + " has no offset " + offset);
             }
             ByteBuffer all = ByteBuffer.allocate(read.sizeBytes());
             read.slices().forEach(slice -> all.put(slice.duplicate()));
-            return SimBatch.decode(all.flip());
+            return all.flip();
         } catch (IOException failed) {
             throw new SimulationFailure("R6 broken: " + log.name() + " cannot be read: " + failed);
         }
     }
 
     /** Reads a whole log from its files; {@code hashes} tells what belongs before it. */
-    static SimLog read(PartitionLog log, LongUnaryOperator hashes) {
+    static SimLog read(PartitionLog log, LongUnaryOperator hashes, CompactionChecker compactions) {
         SimLog content = new SimLog(log.flushMode(), hashes);
         content.startOver(log.logStartOffset());
         content.logStartRecorded(log.recordedLogStart());
-        note(log, content);
+        note(log, content, compactions);
         content.recover();
         return content;
     }
 
-    private static List<SimBatch> note(PartitionLog log, SimLog content) {
+    private static List<SimBatch> note(PartitionLog log, SimLog content, CompactionChecker compactions) {
         List<SimBatch> fresh = new ArrayList<>();
         while (content.logEndOffset() < log.logEndOffset()) {
-            List<SimBatch> batches = batches(log, content.logEndOffset(), READ_BYTES);
+            List<SimBatch> batches = batches(log, content.logEndOffset(), READ_BYTES, compactions);
             String problem = content.appendReplicated(batches, Integer.MAX_VALUE);
             if (problem != null || batches.isEmpty()) {
                 throw new SimulationFailure("R6 broken: " + log.name() + ": " + problem);
@@ -122,7 +144,7 @@ final class SimReplicaLog {
 
     /** Compares the files with the account. */
     void verify() {
-        SimLog found = read(log, content::prefixHash);
+        SimLog found = read(log, content::prefixHash, compactions);
         long end = content.logEndOffset();
         if (found.logEndOffset() != end || found.prefixHash(end) != content.prefixHash(end)) {
             throw new SimulationFailure("R6 broken: the files of " + log.name() + " do not have what was appended");

@@ -13,6 +13,7 @@ import java.util.function.LongPredicate;
 
 /** Runs many seeds, each in one thread, as many at a time as there are cores; and tells how fast that went. */
 final class SimRunner {
+    private final SimWorkload workload;
     private final AtomicLong next;
     private final AtomicBoolean hasFailed = new AtomicBoolean();
     private final AtomicLong runs = new AtomicLong();
@@ -20,13 +21,14 @@ final class SimRunner {
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicLong commits = new AtomicLong();
 
-    private SimRunner(long firstSeed) {
+    private SimRunner(SimWorkload workload, long firstSeed) {
+        this.workload = workload;
         this.next = new AtomicLong(firstSeed);
     }
 
     /** Runs seeds from the first on, as long as the condition holds for the next one; throws what the first failure was. */
-    static void run(long firstSeed, LongPredicate isWanted) {
-        SimRunner runner = new SimRunner(firstSeed);
+    static void run(SimWorkload workload, long firstSeed, LongPredicate isWanted) {
+        SimRunner runner = new SimRunner(workload, firstSeed);
         long startNs = System.nanoTime();
         runner.runAll(isWanted);
         runner.tell(firstSeed, (System.nanoTime() - startNs) / 1e9);
@@ -63,7 +65,7 @@ final class SimRunner {
                 return;
             }
             try {
-                note(runOne(seed));
+                note(runOne(workload, seed));
             } catch (AssertionError failed) {
                 hasFailed.set(true);
                 throw failed;
@@ -94,18 +96,18 @@ final class SimRunner {
     }
 
     /** One run; a failure tells how to replay it, and what happened last. */
-    static SimReport runOne(long seed) {
+    static SimReport runOne(SimWorkload workload, long seed) {
         Mutation mutation = Mutation.valueOf(System.getProperty("sim.mutation", "NONE"));
         try {
-            return new SimCluster(seed, mutation, false).run();
+            return new SimCluster(seed, workload, mutation, false).run();
         } catch (RuntimeException first) {
-            throw replayed(seed, mutation, first);
+            throw replayed(workload, seed, mutation, first);
         }
     }
 
     /** The same run again with its last events. */
-    private static AssertionError replayed(long seed, Mutation mutation, RuntimeException first) {
-        SimCluster again = new SimCluster(seed, mutation, true);
+    private static AssertionError replayed(SimWorkload workload, long seed, Mutation mutation, RuntimeException first) {
+        SimCluster again = new SimCluster(seed, workload, mutation, true);
         String second = "nothing: the run is not deterministic";
         try {
             again.run();
@@ -113,7 +115,7 @@ final class SimRunner {
             second = failure.toString();
         }
         return new AssertionError(
-                "seed " + seed + ": " + first + "\nreplay with: make sim SEED=" + seed + "\nthe replay ends with "
+                workload + " seed " + seed + ": " + first + "\nreplay with: make sim SEED=" + seed + "\nthe replay ends with "
                         + second + " after\n" + again.world().lastEvents(),
                 first);
     }

@@ -16,15 +16,25 @@ import org.junit.jupiter.api.Test;
 @Tag("simulation")
 class SimulationTest {
     private static final int FIXED_SEEDS = TestSize.of(40, 200);
+    private static final int FIXED_COMPACTED_SEEDS = TestSize.of(8, 60);
 
     @Test
     void noSeedBreaksAPromise() {
+        run(SimWorkload.PLAIN, FIXED_SEEDS);
+    }
+
+    @Test
+    void noSeedBreaksAPromiseOfACompactedTopic() {
+        run(SimWorkload.COMPACTED, FIXED_COMPACTED_SEEDS);
+    }
+
+    private static void run(SimWorkload workload, int fixedSeeds) {
         Long only = Long.getLong("sim.seed");
         if (only != null) {
-            System.out.println("simulation: seed " + only + ": " + SimRunner.runOne(only));
+            System.out.println("simulation: seed " + only + ": " + SimRunner.runOne(workload, only));
         } else {
-            SeedRange seeds = SeedRange.freshOrFirst(FIXED_SEEDS);
-            SimRunner.run(seeds.first(), seeds::contains);
+            SeedRange seeds = SeedRange.freshOrFirst(fixedSeeds);
+            SimRunner.run(workload, seeds.first(), seeds::contains);
         }
     }
 
@@ -35,5 +45,14 @@ class SimulationTest {
             assertThat(new SimCluster(seed, Mutation.NONE, false).run())
                     .isEqualTo(new SimCluster(seed, Mutation.NONE, true).run());
         }
+    }
+
+    @Test
+    void compactionRemovesValuesAndTombstonesTheSameWayEveryTime() {
+        SimCluster cluster = new SimCluster(1, SimWorkload.COMPACTED, Mutation.NONE, false);
+
+        assertThat(cluster.run()).isEqualTo(new SimCluster(1, SimWorkload.COMPACTED, Mutation.NONE, true).run());
+        assertThat(cluster.compactions().removedValues()).isPositive();
+        assertThat(cluster.compactions().removedTombstones()).isPositive();
     }
 }

@@ -1,0 +1,151 @@
+package io.lograft.broker.sim;
+
+import io.lograft.broker.sim.world.SimulationFailure;
+import io.lograft.model.PartitionId;
+import io.lograft.record.BatchHeader;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Checks what compaction may remove.
+ *
+ * <ul>
+ *   <li>C1: the last committed value of each key stays.
+ *   <li>C2: a deleted key does not return.
+ *   <li>C3: a record that stays keeps its offset, key and value.
+ *   <li>C4: no record is removed before it is committed.
+ * </ul>
+ *
+ * <p>Replicas compact at different times, so their files differ. To the {@link SimChecker} they must look equal, which
+ * is why this class also gives back the original batches that a compacted batch stands for.
+ */
+final class CompactionChecker {
+    private record Origin(PartitionId partition, long baseOffset, int leaderEpoch) {}
+
+    private final SimCluster cluster;
+
+    /** Each batch as its leader appended it. */
+    private final Map<Origin, SimBatch> originals = new HashMap<>();
+
+    /** No replica has removed a record because of a newer one at this offset or above. */
+    private final Map<PartitionId, Long> compactedBelow = new HashMap<>();
+
+    private long removedValues;
+    private long removedTombstones;
+
+    CompactionChecker(SimCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** The original batches of those that were read from an offset on. Without compaction they are the same. */
+    List<SimBatch> originals(PartitionId partition, long fromOffset, List<SimBatch> read) {
+        if (!cluster.compacts()) {
+            return read;
+        }
+        List<SimBatch> found = new ArrayList<>();
+        for (SimBatch batch : read) {
+            BatchHeader header = batch.header();
+            long offset = header.baseOffset();
+            if (header.recordCount() == header.nextOffset() - offset) {
+                originals.putIfAbsent(new Origin(partition, offset, header.leaderEpoch()), batch);
+            }
+            while (offset < header.nextOffset()) {
+                SimBatch original = originals.get(new Origin(partition, offset, header.leaderEpoch()));
+                if (original == null || original.header().nextOffset() > header.nextOffset()) {
+                    throw broken("C3", batch + " of " + cluster.nameOf(partition) + " stands for no whole batches");
+                }
+                offset = original.header().nextOffset();
+                if (offset > fromOffset) {
+                    found.add(original);
+                }
+            }
+        }
+        return found;
+    }
+
+    /** A replica is about to compact the records below this offset. */
+    void compacts(PartitionId partition, long end) {
+        long committed = Math.min(end, cluster.checker().committedEnd(partition));
+        compactedBelow.merge(partition, committed, Math::max);
+    }
+
+    /** Compares the records in a replica's files with those that were appended. */
+    void verify(ReplicaWatch replica) {
+        if (!cluster.compacts()) {
+            return;
+        }
+        SimLog account = replica.content();
+        List<KeyedRecord> appended = account.read(account.logStartOffset(), Integer.MAX_VALUE).stream()
+                .flatMap(batch -> KeyedRecord.of(batch).stream())
+                .filter(record -> record.offset() >= account.logStartOffset())
+                .toList();
+        List<KeyedRecord> kept = replica.log().keyedRecords();
+        long committedEnd = cluster.checker().committedEnd(replica.partition());
+        // A follower that is catching up may lack both an old value and the record that supersedes it. Whoever may
+        // lead has all committed records, so it is never that far behind.
+        if (account.logEndOffset() >= compactedBelow.getOrDefault(replica.partition(), 0L)) {
+            requireSameTable(replica, lastOfEachKey(appended, committedEnd), lastOfEachKey(kept, committedEnd));
+        }
+        requireOnlyRemovals(replica, appended, kept, committedEnd);
+    }
+
+    private static Map<String, KeyedRecord> lastOfEachKey(List<KeyedRecord> records, long end) {
+        Map<String, KeyedRecord> last = new HashMap<>();
+        records.stream().filter(record -> record.offset() < end).forEach(record -> last.put(record.key(), record));
+        return last;
+    }
+
+    private static void requireSameTable(
+            ReplicaWatch replica, Map<String, KeyedRecord> appended, Map<String, KeyedRecord> kept) {
+        appended.forEach((key, last) -> {
+            KeyedRecord found = kept.get(key);
+            if (!last.isTombstone() && !last.equals(found)) {
+                throw broken("C1", replica + " has lost " + last + ", and has " + found + " for that key");
+            }
+            if (last.isTombstone() && found != null && !found.isTombstone()) {
+                throw broken("C2", replica + " has " + found + ", which was deleted at offset " + last.offset());
+            }
+        });
+    }
+
+    private void requireOnlyRemovals(
+            ReplicaWatch replica, List<KeyedRecord> appended, List<KeyedRecord> kept, long committedEnd) {
+        Set<KeyedRecord> removed = new HashSet<>(appended);
+        for (KeyedRecord record : kept) {
+            if (!removed.remove(record)) {
+                throw broken("C3", replica + " has " + record + ", which was not appended there");
+            }
+        }
+        for (KeyedRecord record : removed) {
+            if (record.offset() >= committedEnd) {
+                throw broken("C4", replica + " has removed " + record + ", and commits end at " + committedEnd);
+            }
+        }
+        removedValues = Math.max(
+                removedValues,
+                removed.stream().filter(record -> !record.isTombstone()).count());
+        removedTombstones = Math.max(
+                removedTombstones,
+                lastOfEachKey(appended, committedEnd).values().stream()
+                        .filter(removed::contains)
+                        .count());
+    }
+
+    /** The most values that compaction removed from one replica. */
+    long removedValues() {
+        return removedValues;
+    }
+
+    /** The most keys of which one replica has no trace any more, because their tombstones expired. */
+    long removedTombstones() {
+        return removedTombstones;
+    }
+
+    private static SimulationFailure broken(String invariant, String message) {
+        return new SimulationFailure(invariant + " broken: " + message);
+    }
+}

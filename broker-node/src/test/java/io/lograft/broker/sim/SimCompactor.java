@@ -1,0 +1,132 @@
+package io.lograft.broker.sim;
+
+import io.lograft.broker.log.Compaction;
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.compact.CompactionPolicy;
+import io.lograft.broker.log.compact.KeyHasher;
+import io.lograft.broker.log.compact.OffsetMap;
+import io.lograft.broker.log.io.DiskFullException;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.sim.world.SimWorld;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Stands in for the thread of a broker's compactor, which blocks and so cannot run in virtual time. It has the real
+ * {@link Compaction} plan, rewrite and record in three steps. Between the steps the replica appends, truncates, starts
+ * over or stops. Within a step the disk may fill up, fail or lose power.
+ */
+final class SimCompactor {
+    private static final int BUFFER_BYTES = 512;
+
+    private final SimCluster cluster;
+    private final SimWorld world;
+    private final SimProcess process;
+
+    SimCompactor(SimCluster cluster, SimProcess process) {
+        this.cluster = cluster;
+        this.world = cluster.world();
+        this.process = process;
+    }
+
+    /** Looks at one replica after the other, for as long as the process lives. */
+    void begin() {
+        world.after(world.between(20, 400), () -> {
+            List<ReplicaWatch> replicas = List.copyOf(process.replicas());
+            if (!replicas.isEmpty()) {
+                new Run(replicas.get(world.between(0, replicas.size() - 1))).plan();
+            } else if (process.isAlive()) {
+                begin();
+            }
+        });
+    }
+
+    /** One compaction of one replica. */
+    private final class Run implements Compaction.Host {
+        private final ReplicaWatch replica;
+        private final PartitionRuntime partition;
+        private Compaction compaction;
+        private Compaction.Result result;
+        private IOException failedSwap;
+
+        Run(ReplicaWatch replica) {
+            this.replica = replica;
+            this.partition = replica.runtime();
+        }
+
+        void plan() {
+            step(this::plan, () -> step(this::rewrite, () -> step(this::record, SimCompactor.this::begin)));
+        }
+
+        /** Runs a step on the partition's loop. The next step follows a little later if it returns true. */
+        private void step(PartitionRuntime.LogWork<Boolean> work, Runnable next) {
+            partition
+                    .withLog(work)
+                    .whenComplete((continues, failure) -> world.after(
+                            world.between(0, 150), Boolean.TRUE.equals(continues) ? next : SimCompactor.this::begin));
+        }
+
+        private boolean plan(PartitionLog log, long highWatermark) {
+            boolean ignoresCommits = cluster.mutation() == Mutation.COMPACTED_ABOVE_HIGH_WATERMARK;
+            Optional<CompactionPolicy.Plan> due = log.compactionPlan(
+                            ignoresCommits ? log.logEndOffset() : highWatermark, wallMs())
+                    .filter(plan -> plan.isDue() && !partition.areFilesHeld() && !partition.isDiskShort());
+            if (due.isEmpty()) {
+                return false;
+            }
+            world.trace(() -> replica + " begins a compaction: " + due.get());
+            // A small map makes the compaction stop within a segment.
+            long mapBytes = OffsetMap.bytesFor(world.chance(0.3) ? world.between(5, 100) : 10_000);
+            KeyHasher hasher = new KeyHasher(world.nextLong(), world.nextLong());
+            compaction =
+                    log.beginCompaction(due.get(), wallMs(), new Compaction.Means(mapBytes, BUFFER_BYTES, this, hasher));
+            cluster.compactions().compacts(replica.partition(), due.get().end());
+            return true;
+        }
+
+        private boolean rewrite(PartitionLog log, long highWatermark) throws IOException {
+            try {
+                result = compaction.run();
+            } catch (ClosedChannelException | DiskFullException givenUp) {
+                world.trace(() -> replica + " gives its compaction up: " + givenUp);
+                return false;
+            } catch (IOException failed) {
+                if (failedSwap != null) {
+                    // In a broker the swap runs on the loop, which reports its failure.
+                    throw failedSwap;
+                }
+                partition.readFailed(failed);
+                return false;
+            }
+            world.trace(() -> replica + " has compacted: " + result);
+            replica.verifyRecords();
+            return result.isDone();
+        }
+
+        private boolean record(PartitionLog log, long highWatermark) throws IOException {
+            log.compacted(result);
+            return true;
+        }
+
+        @Override
+        public boolean moved(long bytes) {
+            return true;
+        }
+
+        @Override
+        public boolean replace(Compaction.Replacement replacement) throws IOException {
+            try {
+                return !partition.areFilesHeld() && partition.log().replace(replacement, wallMs());
+            } catch (IOException failed) {
+                failedSwap = failed;
+                throw failed;
+            }
+        }
+
+        private long wallMs() {
+            return process.member().clocks().wallMs();
+        }
+    }
+}
