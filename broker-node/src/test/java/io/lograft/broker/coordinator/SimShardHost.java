@@ -1,6 +1,7 @@
 package io.lograft.broker.coordinator;
 
 import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
 import java.util.ArrayDeque;
@@ -117,7 +118,7 @@ public class SimShardHost<C extends ShardCore<Q, A>, Q, A> {
         for (Unanswered<Q> open : unanswered.values()) {
             long waitedMs = world.nowMs() - Math.max(open.sinceMs(), servingSinceMs);
             if (waitedMs > scenario.longestWaitMs(open.request())) {
-                throw new SimulationFailure("broken: no answer after " + waitedMs + " ms to " + open.request());
+                throw Invariant.ANSWERED_IN_TIME.broken("no answer after " + waitedMs + " ms to " + open.request());
             }
         }
     }

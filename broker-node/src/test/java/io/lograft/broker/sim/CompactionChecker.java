@@ -1,6 +1,6 @@
 package io.lograft.broker.sim;
 
-import io.lograft.broker.sim.world.SimulationFailure;
+import io.lograft.broker.sim.world.Invariant;
 import io.lograft.model.PartitionId;
 import io.lograft.record.BatchHeader;
 import java.util.ArrayList;
@@ -11,14 +11,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks what compaction may remove.
- *
- * <ul>
- *   <li>C1: the last committed value of each key stays.
- *   <li>C2: a deleted key does not return.
- *   <li>C3: a record that stays keeps its offset, key and value.
- *   <li>C4: no record is removed before it is committed.
- * </ul>
+ * Checks what compaction may remove: {@link Invariant#C1} to {@link Invariant#C4}.
  *
  * <p>Replicas compact at different times, so their files differ. To the {@link SimChecker} they must look equal, which
  * is why this class also gives back the original batches that a compacted batch stands for.
@@ -56,7 +49,8 @@ final class CompactionChecker {
             while (offset < header.nextOffset()) {
                 SimBatch original = originals.get(new Origin(partition, offset, header.leaderEpoch()));
                 if (original == null || original.header().nextOffset() > header.nextOffset()) {
-                    throw broken("C3", batch + " of " + cluster.nameOf(partition) + " stands for no whole batches");
+                    throw Invariant.C3.broken(
+                            batch + " of " + cluster.nameOf(partition) + " stands for no whole batches");
                 }
                 offset = original.header().nextOffset();
                 if (offset > fromOffset) {
@@ -104,10 +98,10 @@ final class CompactionChecker {
         appended.forEach((key, last) -> {
             KeyedRecord found = kept.get(key);
             if (!last.isTombstone() && !last.equals(found)) {
-                throw broken("C1", replica + " has lost " + last + ", and has " + found + " for that key");
+                throw Invariant.C1.broken(replica + " has lost " + last + ", and has " + found + " for that key");
             }
             if (last.isTombstone() && found != null && !found.isTombstone()) {
-                throw broken("C2", replica + " has " + found + ", which was deleted at offset " + last.offset());
+                throw Invariant.C2.broken(replica + " has " + found + ", which was deleted at offset " + last.offset());
             }
         });
     }
@@ -117,12 +111,12 @@ final class CompactionChecker {
         Set<KeyedRecord> removed = new HashSet<>(appended);
         for (KeyedRecord record : kept) {
             if (!removed.remove(record)) {
-                throw broken("C3", replica + " has " + record + ", which was not appended there");
+                throw Invariant.C3.broken(replica + " has " + record + ", which was not appended there");
             }
         }
         for (KeyedRecord record : removed) {
             if (record.offset() >= committedEnd) {
-                throw broken("C4", replica + " has removed " + record + ", and commits end at " + committedEnd);
+                throw Invariant.C4.broken(replica + " has removed " + record + ", and commits end at " + committedEnd);
             }
         }
         removedValues = Math.max(
@@ -143,9 +137,5 @@ final class CompactionChecker {
     /** The most keys of which one replica has no trace any more, because their tombstones expired. */
     long removedTombstones() {
         return removedTombstones;
-    }
-
-    private static SimulationFailure broken(String invariant, String message) {
-        return new SimulationFailure(invariant + " broken: " + message);
     }
 }

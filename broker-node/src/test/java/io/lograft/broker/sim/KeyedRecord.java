@@ -54,7 +54,9 @@ record KeyedRecord(long offset, String key, String value) {
     /** The records that the batches in a buffer have now. */
     static List<KeyedRecord> decode(ByteBuffer bytes) {
         List<KeyedRecord> found = new ArrayList<>();
-        for (int at = bytes.position(); at < bytes.limit(); at += BatchHeader.read(bytes, at).sizeBytes()) {
+        for (int at = bytes.position();
+                at < bytes.limit();
+                at += BatchHeader.read(bytes, at).sizeBytes()) {
             RecordCursor records = RecordBatch.at(bytes, at).records();
             while (records.advance()) {
                 DecodedRecord record = records.record();

@@ -1,126 +1,130 @@
 package io.lograft.broker.sim;
 
+import io.lograft.broker.sim.world.Invariant;
+
 /**
  * A deliberate mistake, to prove that the simulation finds such; made in test code at the edge of the real code. Each has
- * to be found within so many seeds, counted from 1.
+ * to break the invariant that it names within so many seeds, counted from 1.
  */
 enum Mutation {
-    NONE(0),
+    NONE(null, 0),
 
     // ---- disks and logs
 
     /** Replicas say that they have flushed what they have only appended. */
-    ACKNOWLEDGE_BEFORE_FLUSH(5),
+    ACKNOWLEDGE_BEFORE_FLUSH(Invariant.P1, 5),
     /** What fsync is called for stays in the page cache. */
-    FSYNC_SKIPPED(150),
+    FSYNC_SKIPPED(Invariant.P3, 150),
     /** New names of files are not made durable. */
-    DIRECTORY_SYNC_SKIPPED(10),
+    DIRECTORY_SYNC_SKIPPED(Invariant.P3, 10),
     /** After a power cut a broker takes its logs for cleanly closed. */
-    RECOVERY_SKIPPED(20),
+    RECOVERY_SKIPPED(Invariant.P3, 20),
     /** A follower keeps what it was told to truncate, and takes that for the leader's batches. */
-    TRUNCATION_SKIPPED(60),
+    TRUNCATION_SKIPPED(Invariant.R3, 60),
     /** A new follower truncates to its high watermark instead of asking where the logs agree. */
-    TRUNCATE_TO_HIGH_WATERMARK(10),
+    TRUNCATE_TO_HIGH_WATERMARK(Invariant.R8, 10),
     /** Retention takes what is only appended for committed. */
-    RETENTION_ABOVE_HIGH_WATERMARK(40),
+    RETENTION_ABOVE_HIGH_WATERMARK(Invariant.P3, 40),
     /** Replicas say that a log start is recorded which they only have in memory, until the next checkpoint. */
-    LOG_START_NOT_RECORDED(150),
+    LOG_START_NOT_RECORDED(Invariant.P4, 150),
     /** A topic made anew under an old name goes on in the old one's files. */
-    TOPIC_ID_NOT_CHECKED(100),
+    TOPIC_ID_NOT_CHECKED(Invariant.R3, 100),
 
     // ---- compaction
     /** Compaction takes records that are only flushed for committed. */
-    COMPACTED_ABOVE_HIGH_WATERMARK(100),
+    COMPACTED_ABOVE_HIGH_WATERMARK(Invariant.C1, 100),
     /** A leader lets a follower continue although tombstones that the follower never got have expired. */
-    EXPIRED_TOMBSTONES_FORGOTTEN(100),
+    EXPIRED_TOMBSTONES_FORGOTTEN(Invariant.C2, 100),
 
     // ---- leaders and followers
 
     /** A leader takes a member that it has proposed out for gone before that is confirmed. */
-    LEAVERS_NOT_COUNTED(60),
+    LEAVERS_NOT_COUNTED(Invariant.R8, 60),
     /** A leader does not count a member that it has proposed in before that is confirmed. */
-    JOINERS_NOT_COUNTED(100),
+    JOINERS_NOT_COUNTED(Invariant.R8, 100),
     /** A leader commits with whatever in-sync set there is. */
-    MINIMUM_IGNORED(20),
+    MINIMUM_IGNORED(Invariant.R8, 20),
     /** A log says commit at once when the topic does, whatever is not flushed yet. */
-    COMMIT_SAID_TOO_EARLY(600),
+    COMMIT_SAID_TOO_EARLY(Invariant.P1, 600),
     /** A leader takes every batch for new. */
-    SEQUENCES_NOT_CHECKED(10),
+    SEQUENCES_NOT_CHECKED(Invariant.R7, 10),
     /** A new leader takes the first batch of each producer for new. */
-    SEQUENCES_FORGOTTEN_AT_FAILOVER(40),
+    SEQUENCES_FORGOTTEN_AT_FAILOVER(Invariant.R7, 40),
 
     // ---- producers with names
 
     /** A producer with a name goes on behind a record that failed, and does not say that it sent one before. */
-    NAMED_GOES_ON_BEHIND_A_FAILURE(10),
+    NAMED_GOES_ON_BEHIND_A_FAILURE(Invariant.P2, 10),
     /** A producer with a name goes on behind a record that failed, and the leader takes every lower sequence for written. */
-    NAMED_GAP_NOT_SEEN(40),
+    NAMED_GAP_NOT_SEEN(Invariant.P2, 40),
     /** A leader takes the sequences of a batch for consecutive ones. */
-    NAMED_FIRST_NOT_SEEN(40),
+    NAMED_FIRST_NOT_SEEN(Invariant.P5, 40),
     /** A producer with a name that did not find its topic goes on with the next record once it is there. */
-    NAMED_GOES_ON_BEHIND_A_LATE_TOPIC(10),
+    NAMED_GOES_ON_BEHIND_A_LATE_TOPIC(Invariant.P2, 10),
 
     // ---- metadata
 
     /** A leader that comes back leads on under its old epoch. */
-    LEADER_EPOCH_REUSED(60),
+    LEADER_EPOCH_REUSED(Invariant.R4, 60),
     /** The proposals of deposed and stale leaders are carried out. */
-    FENCING_NOT_CHECKED(500),
+    FENCING_NOT_CHECKED(Invariant.P1, 500),
     /** A topic gets another minimum, and the sets of its partitions stay as they were. */
-    MINIMUM_CHANGED_ALONE(150),
+    MINIMUM_CHANGED_ALONE(Invariant.R8, 150),
     /** Where nobody in sync lives, whoever does live leads. */
-    ELIGIBLE_SET_IGNORED(100),
+    ELIGIBLE_SET_IGNORED(Invariant.P1, 100),
     /** A broker that comes back on an empty disk does not say that its replicas are lost. */
-    LOST_REPLICAS_NOT_TOLD(150),
+    LOST_REPLICAS_NOT_TOLD(Invariant.R8, 150),
     /** A broker on an empty disk records its registration there before it has told what is lost. */
-    REGISTRATION_RECORDED_TOO_EARLY(1_500),
+    REGISTRATION_RECORDED_TOO_EARLY(Invariant.P3, 1_500),
     /** A broker that comes back on an old copy of its disk does not notice. */
-    OLD_COPY_NOT_NOTICED(20),
+    OLD_COPY_NOT_NOTICED(Invariant.P3, 20),
     /** A broker that finds a log damaged does not say so, and makes the replica anew. */
-    DAMAGE_NOT_TOLD(150),
+    DAMAGE_NOT_TOLD(Invariant.R8, 150),
 
     // ---- the life of a replica, the session, a turn
     /** A broker that is let in deletes its recovered logs as if the metadata did not know them. */
-    RECOVERED_LOGS_TAKEN_FOR_UNKNOWN(20),
+    RECOVERED_LOGS_TAKEN_FOR_UNKNOWN(Invariant.R8, 20),
     /** A damaged replica is replaced at once, under the registration that it followed under. */
-    REPLACED_WITHIN_A_REGISTRATION(100),
+    REPLACED_WITHIN_A_REGISTRATION(Invariant.R8, 100),
     /** A replica that has moved starts on an empty log instead of its copy. */
-    MOVED_COPY_DROPPED(20),
+    MOVED_COPY_DROPPED(Invariant.P1, 20),
     /** A repeated request to be let in no longer names the lost replicas. */
-    LOSSES_SENT_ONCE(1_000),
+    LOSSES_SENT_ONCE(Invariant.P1, 1_000),
     /** A turn goes on after an append that failed. */
-    FAILED_APPEND_IGNORED(100),
+    FAILED_APPEND_IGNORED(Invariant.R3, 100),
 
     // ---- tails that a power cut took
 
     /** A broker that lost its tails does not say how much it has left. */
-    TAIL_LENGTHS_NOT_TOLD(100),
+    TAIL_LENGTHS_NOT_TOLD(Invariant.P3, 100),
     /** Whoever is back first leads, though others that were in sync may have more. */
-    LAST_IN_SYNC_NOT_AWAITED(100),
+    LAST_IN_SYNC_NOT_AWAITED(Invariant.P6, 100),
     /** A reader does not say what it has read last. */
-    LAST_READ_EPOCH_NOT_TOLD(1_000),
+    LAST_READ_EPOCH_NOT_TOLD(Invariant.P4, 1_000),
 
     // ---- other replicas
 
     /** A replica is dropped, and whoever leads goes on in its epoch. */
-    DROPPED_WITHIN_AN_EPOCH(300),
+    DROPPED_WITHIN_AN_EPOCH(Invariant.P1, 300),
     /** A reassignment ends with the first of its target in sync, and all of them count as such. */
-    FINISHED_WITH_THE_FIRST(20),
+    FINISHED_WITH_THE_FIRST(Invariant.P1, 20),
     /** Added replicas are in the in-sync set at once. */
-    ADDED_COUNT_AT_ONCE(20),
+    ADDED_COUNT_AT_ONCE(Invariant.P1, 20),
     /** A reassignment is taken back although none of the replicas from before is in sync. */
-    CANCELLED_UNSAFELY(100),
+    CANCELLED_UNSAFELY(Invariant.P1, 100),
 
     // ---- coordinators of groups
 
     /** A coordinator answers before what it has decided is committed. */
-    GROUP_ANSWERS_NOT_HELD(40),
+    GROUP_ANSWERS_NOT_HELD(Invariant.ONE_OWNER, 40),
     /** A new coordinator begins before it has read what the one before it has decided. */
-    GROUPS_NOT_LOADED(10);
+    GROUPS_NOT_LOADED(Invariant.ONE_OWNER, 10);
 
+    private final Invariant breaks;
     private final int seedsMax;
 
-    Mutation(int seedsMax) {
+    Mutation(Invariant breaks, int seedsMax) {
+        this.breaks = breaks;
         this.seedsMax = seedsMax;
     }
 
@@ -159,6 +163,10 @@ enum Mutation {
         return this == COMPACTED_ABOVE_HIGH_WATERMARK || this == EXPIRED_TOMBSTONES_FORGOTTEN
                 ? SimWorkload.COMPACTED
                 : SimWorkload.PLAIN;
+    }
+
+    Invariant breaks() {
+        return breaks;
     }
 
     int seedsMax() {

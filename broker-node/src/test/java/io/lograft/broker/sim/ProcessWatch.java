@@ -122,7 +122,8 @@ final class ProcessWatch implements PartitionRegistry.Watcher {
             content = read(id, log);
             storage.recovered(id, directory, content);
         }
-        ReplicaWatch watch = new ReplicaWatch(cluster, process, new SimReplicaLog(log, content, cluster.compactions()), replica);
+        ReplicaWatch watch =
+                new ReplicaWatch(cluster, process, new SimReplicaLog(log, content, cluster.compactions()), replica);
         latest.put(id, watch);
         return new PartitionRuntime.Core(watch.core(), log, watch);
     }

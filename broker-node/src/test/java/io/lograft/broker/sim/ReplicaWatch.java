@@ -10,7 +10,7 @@ import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.PartitionLogPort;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ProduceWork;
-import io.lograft.broker.sim.world.SimulationFailure;
+import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.statemachine.Driver;
 import io.lograft.broker.statemachine.Interceptor;
 import io.lograft.model.PartitionId;
@@ -69,7 +69,8 @@ final class ReplicaWatch implements Interceptor<ReplicaEvent, ReplicaEffect> {
             // Peers learn of it by the next effects, even from a leader whose disk fails at a later one.
             case ReplicaEffect.HighWatermarkChanged changed -> cluster.checker().committed(this);
             case ReplicaEffect.AdvanceLogStart advance -> cluster.checker().logStartMoves(this, advance.offset());
-            case ReplicaEffect.FailReplica fail -> throw new SimulationFailure("SELF_CHECK broken: " + this + " stopped: " + fail.reason());
+            case ReplicaEffect.FailReplica fail ->
+                throw Invariant.SELF_CHECK.broken(this + " stopped: " + fail.reason());
             default -> {}
         }
         if (!(effect instanceof ReplicaEffect.OnLog change)) {

@@ -105,8 +105,7 @@ final class SimCluster {
         }
         this.quorum = new SimQuorum(this);
         this.changesSettings = mutation == Mutation.NONE ? seed % RUNS_PER_CHANGES == 1 : mutation.concernsSettings();
-        this.hasNames =
-                isPlain ? seed % RUNS_PER_NAMES == 2 && !losesTails : mutation.concernsNames();
+        this.hasNames = isPlain ? seed % RUNS_PER_NAMES == 2 && !losesTails : mutation.concernsNames();
         this.hasGroups = isPlain ? seed % RUNS_PER_GROUPS == 0 : mutation.concernsGroups();
         this.cleanup = compacts()
                 ? new CleanupConfig(world.chance(0.3), true, retention, eagerCompaction())
@@ -142,8 +141,7 @@ final class SimCluster {
         heal();
         awaitRest();
         groups.ifPresent(this::requireProgress);
-        machines.forEach(machine ->
-                machine.process().replicas().forEach(ReplicaWatch::verify));
+        machines.forEach(machine -> machine.process().replicas().forEach(ReplicaWatch::verify));
         long commits = groups.map(some -> some.clients().acknowledgedCommits()).orElse(0L);
         return new SimReport(world.nowMs(), world.steps(), checker.acknowledgedBatches(), commits, world.digest());
     }

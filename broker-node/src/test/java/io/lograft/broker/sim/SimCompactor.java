@@ -80,8 +80,8 @@ final class SimCompactor {
             // A small map makes the compaction stop within a segment.
             long mapBytes = OffsetMap.bytesFor(world.chance(0.3) ? world.between(5, 100) : 10_000);
             KeyHasher hasher = new KeyHasher(world.nextLong(), world.nextLong());
-            compaction =
-                    log.beginCompaction(due.get(), wallMs(), new Compaction.Means(mapBytes, BUFFER_BYTES, this, hasher));
+            compaction = log.beginCompaction(
+                    due.get(), wallMs(), new Compaction.Means(mapBytes, BUFFER_BYTES, this, hasher));
             cluster.compactions().compacts(replica.partition(), due.get().end());
             return true;
         }

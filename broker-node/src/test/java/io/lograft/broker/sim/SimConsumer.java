@@ -152,7 +152,7 @@ final class SimConsumer {
                     && batch.header().baseOffset() < position
                     && batch.header().lastOffset() >= position;
             if (batch.header().baseOffset() != position && !isAround) {
-                throw new SimulationFailure("R6 broken: a consumer at " + position + " reads " + batch);
+                throw new SimulationFailure("P4, R6 broken: a consumer at " + position + " reads " + batch);
             }
             cluster.checker().consumed(partition, batch);
             requireSameBefore(batch);

@@ -114,8 +114,8 @@ final class SimProducer {
         }
         SimNetwork.Pipe back = cluster.network().pipe(broker, id);
         ByteBuffer bytes = cluster.compacts()
- ? KeyedRecord.encode(batch.producerId(), batch.baseSequence(), batch.count(), batch.payload())
- : SimBatch.encode(batch.producerId(), batch.baseSequence(), batch.count(), batch.payload());
+                ? KeyedRecord.encode(batch.producerId(), batch.baseSequence(), batch.count(), batch.payload())
+                : SimBatch.encode(batch.producerId(), batch.baseSequence(), batch.count(), batch.payload());
         replica.produce(
                 bytes, leaderEpoch, SentSequences.NONE, outcome -> back.send(() -> answered(batch, sentIn, outcome)));
     }

@@ -115,8 +115,9 @@ final class SimRunner {
             second = failure.toString();
         }
         return new AssertionError(
-                workload + " seed " + seed + ": " + first + "\nreplay with: make sim SEED=" + seed + "\nthe replay ends with "
-                        + second + " after\n" + again.world().lastEvents(),
+                workload + " seed " + seed + ": " + first + "\nreplay with: make sim SEED=" + seed
+                        + "\nthe replay ends with " + second + " after\n"
+                        + again.world().lastEvents(),
                 first);
     }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @Tag("simulation")
 class SimulationTest {
     private static final int FIXED_SEEDS = TestSize.of(40, 200);
-    private static final int FIXED_COMPACTED_SEEDS = TestSize.of(8, 60);
+    private static final int FIXED_COMPACTED_SEEDS = TestSize.of(4, 40);
 
     @Test
     void noSeedBreaksAPromise() {

@@ -16,6 +16,7 @@ import io.lograft.broker.group.GroupRequest.MemberRef;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.TopicCatalog;
+import io.lograft.broker.sim.world.Invariant;
 import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.Optional;
@@ -23,17 +24,27 @@ import java.util.Optional;
 /** Mistakes made on purpose, around the real group, to see whether the simulation finds them. */
 enum Mistake {
     /** A partition counts as free when its member was told, not when it has given it up. */
-    FREE_WHEN_TOLD,
+    FREE_WHEN_TOLD(Invariant.ONE_READER),
     /** A heartbeat that was under way for long is believed like a new one. */
-    BELIEVES_OLD_HEARTBEATS,
+    BELIEVES_OLD_HEARTBEATS(Invariant.ONE_READER),
     /** Whoever asks may commit. */
-    ANYBODY_COMMITS,
+    ANYBODY_COMMITS(Invariant.OFFSETS_ADVANCE),
     /** A commit from before the member got the partition counts. */
-    BELIEVES_OLD_COMMITS,
+    BELIEVES_OLD_COMMITS(Invariant.OFFSETS_ADVANCE),
     /** Members that are heard of no more stay. */
-    NOBODY_EXPIRES,
+    NOBODY_EXPIRES(Invariant.ANSWERED_IN_TIME),
     /** What waits is not answered when there is news. */
-    FORGETS_WHO_WAITS;
+    FORGETS_WHO_WAITS(Invariant.ANSWERED_IN_TIME);
+
+    private final Invariant breaks;
+
+    Mistake(Invariant breaks) {
+        this.breaks = breaks;
+    }
+
+    Invariant breaks() {
+        return breaks;
+    }
 
     Group around(Group group) {
         return new Mistaken(this, group);

@@ -1,8 +1,6 @@
 package io.lograft.broker.group.consumer;
 
 import io.lograft.broker.sim.world.PlantedMistakes;
-import io.lograft.broker.sim.world.SimulationFailure;
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -15,15 +13,7 @@ class MistakeCheckTest {
     @ParameterizedTest
     @EnumSource(Mistake.class)
     void isFound(Mistake mistake) {
-        PlantedMistakes.assertFound(mistake, SEEDS, seed -> run(seed, mistake));
-    }
-
-    private static Optional<String> run(long seed, Mistake mistake) {
-        try {
-            new SimGroup(seed, mistake::around).run();
-            return Optional.empty();
-        } catch (SimulationFailure failure) {
-            return Optional.of(failure.getMessage());
-        }
+        PlantedMistakes.assertFound(
+                mistake, mistake.breaks(), SEEDS, seed -> new SimGroup(seed, mistake::around).run());
     }
 }

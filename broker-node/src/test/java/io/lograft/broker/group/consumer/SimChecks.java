@@ -2,6 +2,7 @@ package io.lograft.broker.group.consumer;
 
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupRecord.HeldPartition;
+import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.model.PartitionId;
@@ -38,6 +39,12 @@ final class SimChecks {
         }
     }
 
+    private void that(Invariant invariant, boolean holds, Supplier<String> otherwise) {
+        if (!holds) {
+            throw invariant.broken("at " + world.nowMs() + " ms: " + otherwise.get());
+        }
+    }
+
     void fail(String what) {
         throw new SimulationFailure("at " + world.nowMs() + " ms: " + what);
     }
@@ -46,7 +53,10 @@ final class SimChecks {
     void begins(SimClient client, PartitionId partition) {
         for (SimClient other : clients) {
             boolean isReading = other != client && !other.isRemoved && other.reads.containsKey(partition);
-            that(!isReading, () -> client.id + " begins to read " + partition + " while " + other.id + " reads it");
+            that(
+                    Invariant.ONE_READER,
+                    !isReading,
+                    () -> client.id + " begins to read " + partition + " while " + other.id + " reads it");
         }
     }
 
@@ -64,6 +74,7 @@ final class SimChecks {
             commits++;
             Long before = committed.put(record.partition(), now.offset());
             that(
+                    Invariant.OFFSETS_ADVANCE,
                     before == null || before <= now.offset(),
                     () -> record.partition() + " goes back from " + before + " to " + now.offset());
         });

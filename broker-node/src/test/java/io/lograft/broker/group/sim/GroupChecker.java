@@ -2,6 +2,7 @@ package io.lograft.broker.group.sim;
 
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
+import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimulationFailure;
 import java.util.HashMap;
 import java.util.Map;
@@ -30,6 +31,17 @@ final class GroupChecker {
         }
     }
 
+    /** For the checks that a planted mistake can name. */
+    static void that(Invariant invariant, boolean holds, String message) {
+        that(invariant, holds, () -> message);
+    }
+
+    static void that(Invariant invariant, boolean holds, Supplier<String> message) {
+        if (!holds) {
+            throw invariant.broken(message.get());
+        }
+    }
+
     private static String key(String groupId, int partition) {
         return groupId + "/" + partition;
     }
@@ -40,7 +52,10 @@ final class GroupChecker {
     void took(String groupId, int generation, int partition, String owner) {
         String key = key(groupId, partition) + "@" + generation;
         String other = ownerInGeneration.putIfAbsent(key, owner);
-        that(other == null || other.equals(owner), () -> key + " is owned by " + other + " and by " + owner);
+        that(
+                Invariant.ONE_OWNER,
+                other == null || other.equals(owner),
+                () -> key + " is owned by " + other + " and by " + owner);
     }
 
     /** What the coordinator has in mind. */
@@ -55,6 +70,7 @@ final class GroupChecker {
             for (int partition : kind.held(member)) {
                 String other = owners.put(partition, memberId);
                 that(
+                        Invariant.ONE_OWNER,
                         other == null,
                         () -> "the coordinator gives " + key(group.groupId(), partition) + " in generation "
                                 + group.generation() + " to " + other + " and to " + memberId);
@@ -66,13 +82,19 @@ final class GroupChecker {
 
     void appended(GroupRecord record) {
         if (record instanceof GroupRecord.Offset offset) {
-            that(offset.committed().isPresent(), () -> "an offset is forgotten, long before its time: " + offset);
+            that(
+                    Invariant.COMMITS_KEPT,
+                    offset.committed().isPresent(),
+                    () -> "an offset is forgotten, long before its time: " + offset);
         }
         if (record instanceof GroupRecord.Offset offset && offset.committed().isPresent()) {
             String key = key(offset.groupId(), offset.partition().partition());
             long next = offset.committed().get().offset();
             long before = inLog.getOrDefault(key, 0L);
-            that(next >= before, () -> "the committed offset of " + key + " goes back from " + before + " to " + next);
+            that(
+                    Invariant.OFFSETS_ADVANCE,
+                    next >= before,
+                    () -> "the committed offset of " + key + " goes back from " + before + " to " + next);
             inLog.put(key, next);
         }
     }
@@ -82,6 +104,7 @@ final class GroupChecker {
         inLog.clear();
         log.forEach(this::appended);
         acknowledged.forEach((key, offset) -> that(
+                Invariant.COMMITS_KEPT,
                 inLog.getOrDefault(key, 0L) >= offset,
                 "offset " + offset + " of " + key + " was acknowledged, and the log says " + inLog.get(key)));
     }
@@ -104,6 +127,7 @@ final class GroupChecker {
     /** A client was told that this is committed, and asked when at least the other was. */
     void fetched(String groupId, int partition, long offset, long before) {
         that(
+                Invariant.COMMITS_KEPT,
                 offset >= before,
                 "offset " + before + " of " + key(groupId, partition) + " was acknowledged, and a fetch answers "
                         + offset);

@@ -1,5 +1,6 @@
 package io.lograft.broker.group.sim;
 
+import io.lograft.broker.sim.world.Invariant;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
@@ -35,6 +36,7 @@ final class ReadingChecker {
     /** A member begins in a partition that was added since it reads the topic. */
     void beginsInNew(String member, int partition, long offset) {
         GroupChecker.that(
+                Invariant.NOTHING_SKIPPED,
                 offset == 0,
                 member + " begins at " + offset + " of partition " + partition + ", which was added since it reads");
     }
@@ -51,6 +53,7 @@ final class ReadingChecker {
         }
         int missing = progress.read.nextClearBit(progress.checked);
         GroupChecker.that(
+                Invariant.NOTHING_SKIPPED,
                 missing >= offset,
                 groupId + " commits " + offset + " of partition " + partition + ", and nobody read " + missing);
         progress.checked = Math.max(progress.checked, (int) offset);
@@ -59,6 +62,7 @@ final class ReadingChecker {
     /** A member gives a partition up in order, so that the next one goes on where it is. */
     void givenUp(String member, String groupId, int partition) {
         GroupChecker.that(
+                Invariant.NOTHING_SKIPPED,
                 of(groupId, partition).checked != NOWHERE,
                 member + " gives up partition " + partition + ", and nobody will know where " + groupId + " began");
     }

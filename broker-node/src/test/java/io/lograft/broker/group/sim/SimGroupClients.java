@@ -4,6 +4,7 @@ import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.Timeouts;
 import io.lograft.broker.group.TopicCatalog;
+import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -142,6 +143,7 @@ public final class SimGroupClients {
                 .forEach(member -> member.partitions().forEach(partition -> {
                     String other = readers.put(partition, member.memberId());
                     GroupChecker.that(
+                            Invariant.ONE_READER,
                             other == null,
                             () -> other + " and " + member.memberId() + " read partition " + partition + " of "
                                     + group);
@@ -290,7 +292,10 @@ public final class SimGroupClients {
                         + " has not come to rest in " + group);
             }
             for (int partition : member.partitions()) {
-                GroupChecker.that(read.add(partition), "two members read partition " + partition + " of " + group);
+                GroupChecker.that(
+                        Invariant.ONE_READER,
+                        read.add(partition),
+                        "two members read partition " + partition + " of " + group);
             }
         }
         return read.size() == topic.partitionCount()

@@ -1,5 +1,6 @@
 package io.lograft.broker.group.sim;
 
+import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
 import java.util.List;
@@ -49,7 +50,7 @@ final class SimGroups {
     }
 
     private void requireRest() {
-        clients.unrest().ifPresent(unrest -> GroupChecker.that(false, "no rest: " + unrest));
+        clients.unrest().ifPresent(unrest -> GroupChecker.that(Invariant.GROUP_SETTLES, false, "no rest: " + unrest));
     }
 
     String lastEvents() {

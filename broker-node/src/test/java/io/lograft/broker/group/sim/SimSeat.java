@@ -1,5 +1,6 @@
 package io.lograft.broker.group.sim;
 
+import io.lograft.broker.sim.world.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -87,6 +88,7 @@ final class SimSeat {
     void checkRival(SimProcess fenced) {
         if (all.contains(fenced)) {
             GroupChecker.that(
+                    Invariant.FENCED_BY_SUCCESSOR,
                     all.stream()
                             .filter(other -> other != fenced)
                             .anyMatch(other -> other.diedMs() >= fenced.bornMs() - RESTART_MS_MIN),

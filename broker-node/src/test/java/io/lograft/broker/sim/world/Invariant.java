@@ -1,0 +1,60 @@
+package io.lograft.broker.sim.world;
+
+/** The names of what the simulations check. A {@link SimulationFailure} starts with those that are broken. */
+public enum Invariant {
+    // ---- the invariants of replication, see docs/internals/replication.md
+    R1,
+    R2,
+    R3,
+    R4,
+    R5,
+    R6,
+    R7,
+    R8,
+
+    // ---- the guarantees to users, see docs/concepts/guarantees.md
+    P1,
+    P2,
+    P3,
+    P4,
+    P5,
+    P6,
+
+    // ---- compaction
+    /** The last committed value of each key stays. */
+    C1,
+    /** A deleted key does not return. */
+    C2,
+    /** A record that stays keeps its offset, key and value. */
+    C3,
+    /** No record is removed before it is committed. */
+    C4,
+
+    // ---- groups
+    /** No partition has two owners in one generation. */
+    ONE_OWNER,
+    /** No partition is read by two members at a time. */
+    ONE_READER,
+    /** A committed offset never goes back. */
+    OFFSETS_ADVANCE,
+    /** An acknowledged commit is never lost. */
+    COMMITS_KEPT,
+    /** A group skips no record. */
+    NOTHING_SKIPPED,
+    /** Each request is answered in time. */
+    ANSWERED_IN_TIME,
+    /** No request is answered twice. */
+    ANSWERED_ONCE,
+    /** A static member is fenced only by a newer one with its instance id. */
+    FENCED_BY_SUCCESSOR,
+    /** After the faults a group settles on the members that live. */
+    GROUP_SETTLES,
+
+    /** A check in the product's own code holds. */
+    SELF_CHECK;
+
+    /** The failure to throw if this does not hold. */
+    public SimulationFailure broken(String details) {
+        return new SimulationFailure(this + SimulationFailure.BROKEN + details);
+    }
+}
