@@ -208,7 +208,7 @@ public final class ClusterProcesses implements AfterEachCallback {
         return home(directory, id).resolve("metadata");
     }
 
-    /** Ends processes as a power failure does: without a word, all at once. */
+    /** Kills processes all at once, without warning. Their page caches stay, unlike in a power cut. */
     public void kill(Collection<Integer> ids) {
         ids.forEach(id -> processes.get(id).destroyForcibly());
         ids.forEach(id -> awaitEnd(id, Duration.ofSeconds(20)));
