@@ -9,12 +9,21 @@ package io.lograft.record;
  *     written
  * @param idOfName the producer id that the client sent, if the broker has replaced it by {@link NamedProducerId#ofUser};
  *     else 0
+ * @param hasEpochPerTransaction each transaction of the producer has an epoch of its own, and so begins at sequence 0
  */
-public record SentSequences(long first, long previous, boolean isOldestPending, long idOfName) {
+public record SentSequences(
+        long first, long previous, boolean isOldestPending, long idOfName, boolean hasEpochPerTransaction) {
     /** For producers without a name, and clients that send no sequences. */
     public static final SentSequences NONE = new SentSequences(0, 0);
 
     public static final SentSequences OLDEST_PENDING = new SentSequences(0, 0, true);
+
+    /** For the batches of a transaction in Kafka's flow V2. */
+    public static final SentSequences EPOCH_PER_TRANSACTION = new SentSequences(0, 0, false, 0, true);
+
+    public SentSequences(long first, long previous, boolean isOldestPending, long idOfName) {
+        this(first, previous, isOldestPending, idOfName, false);
+    }
 
     /** The sequences from a producer with a name. */
     public SentSequences(long first, long previous) {
@@ -27,6 +36,6 @@ public record SentSequences(long first, long previous, boolean isOldestPending, 
 
     /** The same for a batch that was sent with this producer id, and has its user's now. */
     public SentSequences sentAs(long producerId) {
-        return new SentSequences(first, previous, isOldestPending, producerId);
+        return new SentSequences(first, previous, isOldestPending, producerId, hasEpochPerTransaction);
     }
 }

@@ -51,7 +51,7 @@ final class LogAppender {
         makeRoomFor(size, placed.lastOffset(), nowMs);
         RecordBatch.at(batch, batch.position()).assign(placed.baseOffset(), leaderEpoch);
         contents.active().write(batch.duplicate(), nowMs);
-        contents.note(placed, nowMs);
+        contents.note(placed, batch, batch.position(), nowMs);
         contents.tail().append(new Tail.Entry(placed.baseOffset(), placed.nextOffset(), batch.slice(), nowMs));
         contents.publish();
         return AppendResult.Appended.of(List.of(placed), size);
@@ -75,7 +75,10 @@ final class LogAppender {
                     BatchFrames.firstThatFit(left, room, contents.active().baseOffset());
             int size = BatchFrames.sizeBytes(run);
             contents.active().write(batches.slice(at, size), nowMs);
-            run.forEach(header -> contents.note(header, nowMs));
+            for (BatchHeader header : run) {
+                contents.note(header, batches, at, nowMs);
+                at += header.sizeBytes();
+            }
             // A follower has no readers, and the collector would copy its batches from generation to generation.
             contents.tail().clear();
             // The cleaner reads a compacted log on every replica, and a new coordinator the whole log of its groups.
@@ -83,7 +86,6 @@ final class LogAppender {
                 ledger.followed(contents.active());
             }
             contents.publish();
-            at += size;
             left = left.subList(run.size(), left.size());
         }
         return AppendResult.Appended.of(headers, batches.remaining());
@@ -121,7 +123,7 @@ final class LogAppender {
             return new AppendResult.Refused(ErrorCode.CORRUPT_BATCH, name + ": " + damage);
         }
         BatchHeader first = headers.getFirst();
-        files.writeSnapshot(base, ProducerSnapshot.encode(contents.producers().entriesBelow(Long.MAX_VALUE)));
+        files.writeSnapshot(base, ProducerSnapshot.encode(contents.producers().entries()));
         Segment written = writeAside(first, batches.slice(at, first.sizeBytes()), nowMs);
         EpochHistory epoch =
                 EpochHistory.EMPTY.appended(first.leaderEpoch(), base).startingAt(start.offset(), first.nextOffset());

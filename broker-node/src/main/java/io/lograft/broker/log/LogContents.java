@@ -6,6 +6,7 @@ import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.model.FlushMode;
 import io.lograft.record.BatchHeader;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -92,10 +93,15 @@ final class LogContents {
         return segments.getLast();
     }
 
-    void note(BatchHeader header, long nowMs) {
+    /** Accounts for a batch that was written, whose bytes are at this position of the buffer. */
+    void note(BatchHeader header, ByteBuffer batches, int position, long nowMs) {
         active().note(header, config.indexIntervalBytes());
         epochs = epochs.appended(header.leaderEpoch(), header.baseOffset());
-        producers.appended(header, nowMs);
+        if (header.isControl()) {
+            producers.controlAppended(batches, position, nowMs).ifPresent(active()::aborted);
+        } else {
+            producers.appended(header, nowMs);
+        }
     }
 
     void roll() throws IOException {

@@ -2,7 +2,7 @@ package io.lograft.broker.log;
 
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.DiskFullException;
-import io.lograft.broker.log.io.WholeFile;
+import io.lograft.broker.log.state.AbortIndex;
 import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.ProducerSnapshot;
 import io.lograft.broker.log.state.ProducerStates;
@@ -11,7 +11,9 @@ import io.lograft.record.BatchHeader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -67,6 +69,8 @@ final class LogRecovery {
     private final SnapshotFiles snapshots;
     /** Segments whose indexes were rebuilt. */
     private final Set<Segment> rebuilt = new HashSet<>();
+    /** The closed ones among them, each with the epoch of its last batch. */
+    private final Map<Segment, Integer> unsummarized = new LinkedHashMap<>();
 
     private boolean isChanged;
     /** Epoch of the last batch, where a summary tells it. */
@@ -151,9 +155,9 @@ final class LogRecovery {
      * reused.
      */
     private Opened startOver(long end) throws IOException {
-        ProducerStates producers = LogReplay.rebuildProducers(files, segments, end, nowMs);
+        ProducerStates producers = ProducerReplay.statesAt(files, segments, end, nowMs);
         files.recordLostProducers();
-        files.beginStartOver(known.logStartOffset(), producers.entries());
+        files.beginStartOver(known.logStartOffset(), ProducerStates.withoutOpenTransactions(producers.entries()));
         files.finishStartOver(known.logStartOffset(), segments);
         segments.removeLast().close();
         return open(files, config, known, nowMs);
@@ -173,7 +177,9 @@ final class LogRecovery {
         String damage = scan(segment, nextBase, isTrusted);
         boolean isWhole = damage == null && (nextBase < 0 || segment.nextOffset() == nextBase);
         if (isWhole) {
-            summarizeRebuilt(segment, nextBase);
+            if (nextBase >= 0 && rebuilt.contains(segment) && lastEpoch.isPresent()) {
+                unsummarized.put(segment, lastEpoch.getAsInt());
+            }
             return true;
         }
         boolean wasFlushed = isTrusted
@@ -209,27 +215,23 @@ final class LogRecovery {
         return true;
     }
 
-    /** Saves the next start from scanning a rebuilt segment again. */
-    private void summarizeRebuilt(Segment segment, long nextBase) throws IOException {
-        if (nextBase < 0 || !rebuilt.contains(segment)) {
-            return;
-        }
+    /** Saves the next start from scanning a rebuilt segment again. The segments must have their aborts by now. */
+    private void summarizeRebuilt() throws IOException {
         try {
-            writeSummary(segment, nextBase);
+            for (Map.Entry<Segment, Integer> each : unsummarized.entrySet()) {
+                writeSummary(each.getKey(), each.getValue());
+            }
         } catch (DiskFullException notNeeded) {
-            // The summary only saves work; the next start does this work again.
-            isChanged = true;
+            return; // The summary only saves work; the next start does this work again.
         }
     }
 
-    private void writeSummary(Segment segment, long nextBase) throws IOException {
-        segment.seal();
-        Optional<List<ProducerStates.Entry>> producers = snapshots.producersAt(nextBase);
-        if (producers.isPresent() && lastEpoch.isPresent()) {
-            segment.forceAll();
-            byte[] content =
-                    ProducerSnapshot.encode(producers.get(), Optional.of(segment.summary(lastEpoch.getAsInt())));
-            WholeFile.replace(files.store(), files.path(nextBase, PartitionFiles.SNAPSHOT_SUFFIX), content);
+    private void writeSummary(Segment segment, int epoch) throws IOException {
+        Optional<List<ProducerStates.Entry>> producers = snapshots.producersAt(segment.nextOffset());
+        if (producers.isPresent()) {
+            files.writeSnapshot(
+                    segment.nextOffset(),
+                    ProducerSnapshot.encode(producers.get(), Optional.of(segment.summary(epoch))));
         }
     }
 
@@ -290,6 +292,7 @@ final class LogRecovery {
     private void dropAfter(List<Long> bases, int index) throws IOException {
         for (int i = bases.size() - 1; i > index; i--) {
             Segment.open(files, bases.get(i)).delete();
+            files.writeAborts(bases.get(i), AbortIndex.EMPTY);
         }
     }
 
@@ -332,7 +335,9 @@ final class LogRecovery {
             files.writeEpochs(epochs);
             inFile = epochs;
         }
-        ProducerStates producers = LogReplay.rebuildProducers(files, segments, end, nowMs);
+        ProducerStates producers =
+                new TransactionRecovery(files, segments, snapshots, nowMs).run(known.highWatermark());
+        summarizeRebuilt();
         snapshots.deleteOutdated(start, trustedTo, segments);
         long recorded = Math.min(Math.min(start, known.logStartOffset()), truncationPoint.orElse(Long.MAX_VALUE));
         return new Opened(segments, start, recorded, epochs, inFile, producers, metadata, truncationPoint.isPresent());

@@ -2,12 +2,11 @@ package io.lograft.broker.log;
 
 import io.lograft.broker.invariant.Check;
 import io.lograft.broker.log.state.EpochHistory;
-import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.record.BatchHeader;
 import java.io.IOException;
 import java.util.List;
 
-/** Rebuilds leader epochs and producer states from the batch headers in a log's segments. */
+/** Walks over the batch headers in a log's segments, and rebuilds the leader epochs from them. */
 final class LogReplay {
 
     private LogReplay() {}
@@ -16,15 +15,16 @@ final class LogReplay {
     static EpochHistory replayEpochs(List<Segment> segments, EpochHistory history, long from, long end)
             throws IOException {
         EpochHistory[] result = {history};
-        forEachBatch(segments, from, end, (batch, where) -> {
+        forEachBatch(segments, from, end, (scanner, file) -> {
+            BatchHeader batch = scanner.header();
             if (batch.baseOffset() < from) {
                 return;
             }
             int epoch = batch.leaderEpoch();
             if (epoch < result[0].lastEpoch()) {
                 throw new CorruptLogException(
-                        where.file(),
-                        where.position(),
+                        file,
+                        scanner.position(),
                         batch.baseOffset(),
                         "leader epoch " + epoch + " after " + result[0].lastEpoch());
             }
@@ -35,26 +35,13 @@ final class LogReplay {
         return result[0];
     }
 
-    /** Producer states from the newest snapshot that is whole and the batches that follow it. */
-    static ProducerStates rebuildProducers(PartitionFiles files, List<Segment> segments, long end, long nowMs)
-            throws IOException {
-        ProducerStates producers = new ProducerStates();
-        long from = SnapshotFiles.list(files)
-                .restoreNewest(producers, segments.getFirst().baseOffset(), end);
-        forEachBatch(segments, from, end, (batch, where) -> producers.appended(batch, nowMs));
-        return producers;
-    }
-
-    /** Where a batch lies. */
-    private record Where(String file, long position) {}
-
-    private interface BatchVisitor {
-        void visit(BatchHeader batch, Where where) throws CorruptLogException;
+    interface BatchVisitor {
+        /** The scanner stands on the batch, in the file of this name. */
+        void visit(BatchScanner scanner, String file) throws IOException;
     }
 
     /** Visits also the batch that begins before and reaches over {@code from}, as one does in which a log starts. */
-    private static void forEachBatch(List<Segment> segments, long from, long end, BatchVisitor visitor)
-            throws IOException {
+    static void forEachBatch(List<Segment> segments, long from, long end, BatchVisitor visitor) throws IOException {
         long next = Math.max(from, segments.getFirst().baseOffset());
         while (next < end) {
             Segment.View segment = viewOf(segments, next);
@@ -62,7 +49,7 @@ final class LogReplay {
             boolean hasMore = true;
             while (hasMore && scanner.header().baseOffset() < end) {
                 if (scanner.header().nextOffset() > from) {
-                    visitor.visit(scanner.header(), new Where(segment.log().path(), scanner.position()));
+                    visitor.visit(scanner, segment.log().path());
                 }
                 hasMore = scanner.nextHeader();
             }
@@ -75,11 +62,15 @@ final class LogReplay {
     }
 
     static Segment.View viewOf(List<Segment> segments, long offset) {
+        return segmentOf(segments, offset).view();
+    }
+
+    static Segment segmentOf(List<Segment> segments, long offset) {
         for (int i = segments.size() - 1; i > 0; i--) {
             if (segments.get(i).baseOffset() <= offset) {
-                return segments.get(i).view();
+                return segments.get(i);
             }
         }
-        return segments.getFirst().view();
+        return segments.getFirst();
     }
 }

@@ -91,7 +91,7 @@ final class LogStart {
         try {
             if (!ledger.keepSnapshot(base)) {
                 long nowMs = segments.getFirst().retained().lastAppendMs();
-                ProducerStates known = LogReplay.rebuildProducers(files, segments, base, nowMs);
+                ProducerStates known = ProducerReplay.statesAt(files, segments, base, nowMs);
                 files.writeSnapshot(base, ProducerSnapshot.encode(known.entries()));
             }
             return true;

@@ -51,8 +51,9 @@ final class LogTruncation {
         contents.active().truncateTo(end, contents.config().indexIntervalBytes());
         ledger.forget(contents.active());
         start.moveTo(Math.min(start.offset(), end));
-        contents.replaceHistory(
-                contents.epochs().truncatedTo(end), LogReplay.rebuildProducers(files, contents.segments(), end, nowMs));
+        ProducerStates producers = ProducerReplay.statesAt(files, contents.segments(), end, nowMs);
+        producers.takeEndedTransactions(contents.producers(), end);
+        contents.replaceHistory(contents.epochs().truncatedTo(end), producers);
         contents.segmentsChanged();
         contents.publish();
         isUnfinished = false;

@@ -72,7 +72,7 @@ final class LogUpkeep {
     Optional<CompactionPolicy.Plan> compactionPlan(long highWatermark, long nowMs) {
         return compactions.plan(
                 contents.sealed().views(),
-                Math.min(highWatermark, ledger.recoveryPoint()),
+                Math.min(contents.producers().lastStableOffset(highWatermark), ledger.recoveryPoint()),
                 contents.config().cleanup(),
                 nowMs);
     }

@@ -1,5 +1,6 @@
 package io.lograft.broker.log;
 
+import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.SegmentInfo;
 import io.lograft.model.FlushMode;
@@ -24,8 +25,8 @@ record LogView(
         EpochHistory epochs,
         FlushMode flushMode) {
 
-    /** The segments that are not written to any more, ascending, and the size of all of them. */
-    record Sealed(List<Segment.View> views, long sizeBytes) {
+    /** The segments that are not written to any more, ascending, their size, and if any has aborts. */
+    record Sealed(List<Segment.View> views, long sizeBytes, boolean hasAborts) {
         static Sealed of(List<Segment> segments) {
             return ofViews(segments.subList(0, segments.size() - 1).stream()
                     .map(Segment::view)
@@ -38,7 +39,9 @@ record LogView(
 
         private static Sealed ofViews(List<Segment.View> views) {
             return new Sealed(
-                    views, views.stream().mapToLong(Segment.View::sizeBytes).sum());
+                    views,
+                    views.stream().mapToLong(Segment.View::sizeBytes).sum(),
+                    views.stream().anyMatch(view -> view.aborts().count() > 0));
         }
     }
 
@@ -80,6 +83,19 @@ record LogView(
             }
         }
         return low;
+    }
+
+    /** The aborted transactions that overlap the offsets from {@code from} to below {@code end}. */
+    List<AbortedTransaction> aborted(long from, long end) {
+        if (from >= end || (!sealed.hasAborts() && active.aborts().count() == 0)) {
+            return List.of();
+        }
+        List<AbortedTransaction> found = new ArrayList<>();
+        boolean isComplete = false;
+        for (int i = segmentOf(from); i < segmentCount() && !isComplete; i++) {
+            isComplete = segment(i).aborts().collect(from, end, found);
+        }
+        return found;
     }
 
     /** Bytes in the {@code .log} files. */

@@ -6,9 +6,11 @@ import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.LogFile;
 import io.lograft.broker.log.io.WholeFile;
+import io.lograft.broker.log.state.AbortIndex;
 import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.ProducerSnapshot;
 import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.log.state.SegmentSummary;
 import io.lograft.model.FlushMode;
 import io.lograft.model.TopicId;
 import java.io.IOException;
@@ -28,6 +30,7 @@ record PartitionFiles(FileStore store, String directory) {
     static final String LOG_SUFFIX = ".log";
     static final String INDEX_SUFFIX = ".index";
     static final String TIME_INDEX_SUFFIX = ".timeindex";
+    static final String ABORTS_SUFFIX = ".txnindex";
     static final String SNAPSHOT_SUFFIX = ".snapshot";
     /** Added to the names of a segment that left the log and waits for deletion. */
     static final String DISCARDED_SUFFIX = ".deleted";
@@ -121,6 +124,7 @@ record PartitionFiles(FileStore store, String directory) {
                 store.delete(path(base, LOG_SUFFIX));
                 store.delete(path(base, INDEX_SUFFIX));
                 store.delete(path(base, TIME_INDEX_SUFFIX));
+                store.delete(path(base, ABORTS_SUFFIX));
             }
         }
         store.syncDirectory(directory);
@@ -149,7 +153,7 @@ record PartitionFiles(FileStore store, String directory) {
     }
 
     private void finishSwap(String name, long base, long end) throws IOException {
-        for (String suffix : List.of(INDEX_SUFFIX, TIME_INDEX_SUFFIX, LOG_SUFFIX)) {
+        for (String suffix : List.of(INDEX_SUFFIX, TIME_INDEX_SUFFIX, ABORTS_SUFFIX, LOG_SUFFIX)) {
             for (long offset : offsets(suffix)) {
                 boolean isReplacedByName = offset == base && suffix.equals(LOG_SUFFIX);
                 if (offset >= base && offset < end && !isReplacedByName) {
@@ -254,6 +258,27 @@ record PartitionFiles(FileStore store, String directory) {
      */
     void writeSnapshot(long offset, byte[] content) throws IOException {
         WholeFile.replace(store, path(offset, SNAPSHOT_SUFFIX), content);
+    }
+
+    /** The aborts of a segment that a summary counts; empty if the file does not have them. */
+    Optional<AbortIndex> readAborts(long baseOffset, SegmentSummary.Aborts expected) throws IOException {
+        if (expected.count() == 0) {
+            return Optional.of(AbortIndex.EMPTY);
+        }
+        String path = path(baseOffset, ABORTS_SUFFIX);
+        return store.exists(path) ? AbortIndex.decode(WholeFile.read(store, path), expected) : Optional.empty();
+    }
+
+    /** Needs no fsync: {@link TransactionRecovery} notices a file that is lost or torn, and makes it again. */
+    void writeAborts(long baseOffset, AbortIndex aborts) throws IOException {
+        String path = path(baseOffset, ABORTS_SUFFIX);
+        if (aborts.count() == 0) {
+            store.delete(path);
+            return;
+        }
+        try (LogFile file = store.open(path, FileStore.OpenMode.REPLACE)) {
+            file.write(0, ByteBuffer.wrap(aborts.encode()));
+        }
     }
 
     /** Gives the indexes of a segment that was written aside, under this suffix, their names. */

@@ -8,6 +8,7 @@ import io.lograft.broker.log.io.Deletion;
 import io.lograft.broker.log.retention.RetainedSegment;
 import io.lograft.broker.log.state.OffsetAndTime;
 import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.log.state.ProducerStatus;
 import io.lograft.broker.log.state.SegmentInfo;
 import io.lograft.broker.log.state.SequenceCheck;
 import io.lograft.model.EpochStart;
@@ -121,14 +122,49 @@ public final class PartitionLog {
         return contents.producers().lastOf(producerId);
     }
 
-    /** The last batch of each producer that is known. */
-    public List<ProducerStates.Entry> lastOfEachProducer() {
-        return contents.producers().lastOfEach();
+    /** Where a producer stands, also one that is not known. */
+    public ProducerStatus producer(long producerId) {
+        return contents.producers().status(producerId);
     }
 
-    /** The producer states from batches that end below an offset. */
-    public List<ProducerStates.Entry> producersBelow(long offset) {
-        return contents.producers().entriesBelow(offset);
+    /** All producers that are known. */
+    public List<ProducerStatus> producers() {
+        return contents.producers().statuses();
+    }
+
+    /** The producers with an open transaction, the oldest transaction first. */
+    public List<ProducerStatus> openTransactions() {
+        return contents.producers().openTransactions();
+    }
+
+    /**
+     * Below this offset every transaction has its marker below the high watermark. Neither above the high watermark nor
+     * held below the log start. The high watermark may fall only with a truncation.
+     */
+    public long lastStableOffset(long highWatermark) {
+        long stable = contents.producers().lastStableOffset(highWatermark);
+        return Math.min(highWatermark, Math.max(stable, contents.start().offset()));
+    }
+
+    /**
+     * The producer states from batches that end below an offset, for a replica that starts over there. With
+     * transactions they are read from the snapshot before the offset and the batches between.
+     */
+    public List<ProducerStates.Entry> producersBelow(long offset) throws IOException {
+        if (!contents.producers().hasTransactions()) {
+            return contents.producers().entriesBelow(offset);
+        }
+        List<Segment> segments = contents.segments();
+        Segment.View segment = LogReplay.viewOf(segments, offset);
+        boolean isWithin = offset > segment.baseOffset() && offset < segment.nextOffset();
+        long end = isWithin ? segment.seek(offset).header().baseOffset() : Math.min(offset, logEndOffset());
+        long appendedMs = contents.active().retained().lastAppendMs();
+        if (appendedMs < 0 && segments.size() > 1) {
+            appendedMs = segments.get(segments.size() - 2).retained().lastAppendMs();
+        }
+        return ProducerStates.withoutOpenTransactions(
+                ProducerReplay.statesAt(contents.files(), segments, end, appendedMs)
+                        .entries());
     }
 
     /** See {@link PartitionFiles#recordLostProducers}. */
@@ -157,6 +193,16 @@ public final class PartitionLog {
             throws IOException {
         return LogReader.consistently(
                 contents::view, v -> LogReader.read(v, offset, limit, endOffsetExclusive, memory));
+    }
+
+    /** The same with the aborted transactions among the batches; the end must not be above the last stable offset. */
+    public CommittedRead readCommitted(
+            long offset, ReadLimit limit, long endOffsetExclusive, IntFunction<ByteBuffer> memory) throws IOException {
+        return LogReader.consistently(contents::view, view -> {
+            LogRead read = LogReader.read(view, offset, limit, endOffsetExclusive, memory);
+            long end = read instanceof LogRead.Batches batches ? batches.nextOffset() : offset;
+            return new CommittedRead(read, view.aborted(offset, end));
+        });
     }
 
     /** Any thread. The first record below the end given with this timestamp or a later one. */
@@ -267,7 +313,7 @@ public final class PartitionLog {
         return upkeep.takeDiscarded();
     }
 
-    /** How much there is to compact below the high watermark; nothing where the topic is not compacted. */
+    /** How much there is to compact below the last stable offset; nothing where the topic is not compacted. */
     public Optional<CompactionPolicy.Plan> compactionPlan(long highWatermark, long nowMs) {
         return upkeep.compactionPlan(highWatermark, nowMs);
     }

@@ -5,6 +5,8 @@ import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FileStore.OpenMode;
 import io.lograft.broker.log.io.LogFile;
 import io.lograft.broker.log.retention.RetainedSegment;
+import io.lograft.broker.log.state.AbortIndex;
+import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.log.state.SegmentSummary;
 import io.lograft.record.BatchHeader;
 import java.io.IOException;
@@ -15,7 +17,8 @@ import java.util.List;
 /**
  * One segment: a file of batches with its two indexes. Owned by the partition loop; other threads read through a
  * {@link View}. Entries of the offset index name the last offset of a batch and the batch's position; entries of the
- * time index the greatest timestamp so far and the last offset of the batch that has it.
+ * time index the greatest timestamp so far and the last offset of the batch that has it. The transactions that its markers
+ * abort are in memory, and are saved in a third index if there are any.
  */
 final class Segment {
     private static final List<String> KINDS =
@@ -38,6 +41,8 @@ final class Segment {
     private int unindexedBytes;
     private boolean isIndexSpillPostponed;
     private boolean hasRemains;
+    private AbortIndex aborts = AbortIndex.EMPTY;
+    private boolean areAbortsUnwritten;
 
     private Segment(PartitionFiles files, long baseOffset, LogFile log, IndexFile offsets, IndexFile times) {
         this.files = files;
@@ -213,6 +218,24 @@ final class Segment {
         nextOffset = batch.nextOffset();
     }
 
+    /** Accounts for a marker in this segment that aborts a transaction. */
+    void aborted(AbortedTransaction transaction) {
+        aborts = aborts.with(transaction);
+        areAbortsUnwritten = true;
+    }
+
+    /** Takes the aborts from their file. */
+    void restoreAborts(AbortIndex written) {
+        aborts = written;
+    }
+
+    void writeAborts() throws IOException {
+        if (areAbortsUnwritten) {
+            files.writeAborts(baseOffset, aborts);
+            areAbortsUnwritten = false;
+        }
+    }
+
     private void indexTime() {
         if (maxTimestampMs > indexedTimestampMs) {
             times.append(maxTimestampMs, (int) (maxTimestampOffset - baseOffset));
@@ -225,6 +248,7 @@ final class Segment {
         indexTime();
         offsets.write();
         times.write();
+        writeAborts();
     }
 
     /** The segment's current state, after {@link #seal}. */
@@ -235,7 +259,8 @@ final class Segment {
                 lastEpoch,
                 sizeBytes,
                 new SegmentSummary.Entries(offsets.count(), times.count()),
-                new SegmentSummary.Times(maxTimestampMs, maxTimestampOffset, firstAppendMs));
+                new SegmentSummary.Times(maxTimestampMs, maxTimestampOffset, firstAppendMs),
+                aborts.summary());
     }
 
     /**
@@ -319,6 +344,8 @@ final class Segment {
     /** Cuts the log file to the batches that lie wholly below the offset and makes both indexes fit, durably. */
     void truncateTo(long offset, int indexIntervalBytes) throws IOException {
         int end = sizeBytes;
+        areAbortsUnwritten |= aborts.count() > 0;
+        aborts = aborts.below(offset);
         offsets.truncate(offsets.view().floor(offset - 1 - baseOffset) + 1);
         times.truncate(timeEntriesBelow(offset));
         if (!resume(end, offset, indexIntervalBytes)) {
@@ -427,6 +454,14 @@ final class Segment {
         for (LogFile file : allFiles()) {
             files.store().delete(file.path());
         }
+        deleteAborts();
+    }
+
+    /** A segment that is written aside has no aborts, and must leave the file of the one in the log alone. */
+    private void deleteAborts() throws IOException {
+        if (aborts.count() > 0 || areAbortsUnwritten) {
+            files.writeAborts(baseOffset, AbortIndex.EMPTY);
+        }
     }
 
     /** Renames all files out of the log, by a suffix; they stay open for readers that still use them. */
@@ -434,6 +469,7 @@ final class Segment {
         for (LogFile file : allFiles()) {
             files.store().rename(file.path(), file.path() + suffix);
         }
+        deleteAborts();
     }
 
     /**
@@ -450,7 +486,15 @@ final class Segment {
 
     View view() {
         return new View(
-                baseOffset, nextOffset, log, sizeBytes, offsets.view(), times.view(), maxTimestampMs, firstAppendMs);
+                baseOffset,
+                nextOffset,
+                log,
+                sizeBytes,
+                offsets.view(),
+                times.view(),
+                maxTimestampMs,
+                firstAppendMs,
+                aborts);
     }
 
     /** The readers' view of a segment at one moment. */
@@ -462,7 +506,8 @@ final class Segment {
             IndexFile.View offsets,
             IndexFile.View times,
             long maxTimestampMs,
-            long firstAppendMs) {
+            long firstAppendMs,
+            AbortIndex aborts) {
 
         /** A scanner that stands on the batch that holds the offset, which lies in the segment. */
         BatchScanner seek(long offset) throws IOException {

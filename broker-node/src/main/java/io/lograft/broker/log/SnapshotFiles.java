@@ -8,7 +8,9 @@ import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.log.state.SegmentSummary;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
@@ -18,6 +20,7 @@ import java.util.TreeSet;
 final class SnapshotFiles {
     private final PartitionFiles files;
     private final NavigableSet<Long> offsets;
+    private final Map<Long, Optional<SegmentSummary>> summaries = new HashMap<>();
 
     private SnapshotFiles(PartitionFiles files, NavigableSet<Long> offsets) {
         this.files = files;
@@ -35,18 +38,11 @@ final class SnapshotFiles {
                 : Optional.empty();
     }
 
-    /**
-     * Restores the producers from the newest whole snapshot between two offsets; returns its offset, else the first.
-     */
-    long restoreNewest(ProducerStates producers, long from, long to) throws IOException {
-        for (Long offset = offsets.floor(to); offset != null && offset >= from; offset = offsets.lower(offset)) {
-            Optional<List<ProducerStates.Entry>> entries = producersAt(offset);
-            if (entries.isPresent()) {
-                entries.get().forEach(producers::restore);
-                return offset;
-            }
-        }
-        return from;
+    /** The offsets of the snapshots between two offsets, both included. */
+    List<Long> newestFirst(long from, long to) {
+        return from > to
+                ? List.of()
+                : List.copyOf(offsets.subSet(from, true, to, true).reversed());
     }
 
     /** The summary at this offset of the segment that ends there; reads nothing else of the snapshot. */
@@ -54,9 +50,16 @@ final class SnapshotFiles {
         if (!offsets.contains(offset)) {
             return Optional.empty();
         }
+        if (!summaries.containsKey(offset)) {
+            summaries.put(offset, readSummary(offset));
+        }
+        return summaries.get(offset);
+    }
+
+    private Optional<SegmentSummary> readSummary(long offset) throws IOException {
         try (LogFile file = files.store().open(path(offset), OpenMode.READ)) {
-            ByteBuffer bytes = ByteBuffer.allocate(SegmentSummary.SIZE_BYTES);
-            file.read(bytes, Math.max(0, file.sizeBytes() - SegmentSummary.SIZE_BYTES));
+            ByteBuffer bytes = ByteBuffer.allocate(SegmentSummary.SIZE_BYTES_MAX);
+            file.read(bytes, Math.max(0, file.sizeBytes() - SegmentSummary.SIZE_BYTES_MAX));
             return SegmentSummary.decodeLast(bytes.flip()).filter(summary -> summary.nextOffset() == offset);
         }
     }

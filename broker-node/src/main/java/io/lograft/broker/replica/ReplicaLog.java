@@ -1,5 +1,6 @@
 package io.lograft.broker.replica;
 
+import io.lograft.broker.log.state.ProducerStatus;
 import io.lograft.broker.log.state.SequenceCheck;
 import io.lograft.model.EpochStart;
 import io.lograft.model.FlushMode;
@@ -56,6 +57,16 @@ public interface ReplicaLog {
      */
     default boolean hasLostProducers() {
         return false;
+    }
+
+    /** Where a producer stands at the log end: its epoch, its last marker and its open transaction. */
+    default ProducerStatus producer(long producerId) {
+        return ProducerStatus.unknown(producerId);
+    }
+
+    /** The producers with an open transaction at the log end, the oldest transaction first. */
+    default List<ProducerStatus> openTransactions() {
+        return List.of();
     }
 
     /** Looks up the producer fields of a batch that is to be appended next; changes nothing. */

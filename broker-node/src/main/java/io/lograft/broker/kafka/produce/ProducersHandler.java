@@ -4,7 +4,7 @@ import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.kafka.connection.RequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaCluster;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
-import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.log.state.ProducerStatus;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.service.Leaderships;
@@ -28,9 +28,6 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Describes the idempotent producers that this broker's replicas remember, whether they lead or follow. */
 public final class ProducersHandler implements RequestHandler {
-    /** The coordinator's epoch and the first offset of a producer that has no transaction. */
-    private static final int NO_TRANSACTION = -1;
-
     private final KafkaCluster cluster;
     private final PartitionRegistry partitions;
     private final Leaderships leaderships;
@@ -66,8 +63,8 @@ public final class ProducersHandler implements RequestHandler {
         }
         CompletableFuture<PartitionResponse> described = new CompletableFuture<>();
         boolean isAsked = replica.get()
-                .producers(lastBatches -> described.complete(answer.setActiveProducers(
-                        lastBatches.stream().map(ProducersHandler::stateAfter).toList())));
+                .producers(producers -> described.complete(answer.setActiveProducers(
+                        producers.stream().map(ProducersHandler::stateOf).toList())));
         if (!isAsked) {
             // Kafka's admin client asks again after this error only.
             described.complete(answer.setErrorCode(Errors.NOT_LEADER_OR_FOLLOWER.code()));
@@ -75,13 +72,13 @@ public final class ProducersHandler implements RequestHandler {
         return described;
     }
 
-    private static ProducerState stateAfter(ProducerStates.Entry batch) {
+    private static ProducerState stateOf(ProducerStatus producer) {
         return new ProducerState()
-                .setProducerId(batch.producerId())
-                .setProducerEpoch(batch.epoch())
-                .setLastSequence(batch.lastSequence())
-                .setLastTimestamp(batch.appendedMs())
-                .setCoordinatorEpoch(NO_TRANSACTION)
-                .setCurrentTxnStartOffset(NO_TRANSACTION);
+                .setProducerId(producer.producerId())
+                .setProducerEpoch(producer.epoch())
+                .setLastSequence(producer.lastSequence())
+                .setLastTimestamp(producer.timestampMs())
+                .setCoordinatorEpoch(producer.markerNumber())
+                .setCurrentTxnStartOffset(producer.openOffset());
     }
 }

@@ -11,15 +11,13 @@ import java.util.zip.CRC32C;
  * The layout of a producer snapshot file, which is Kafka's version 1. Where Kafka writes the last batch of a producer,
  * this writes up to five entries, the oldest first; a reader that keeps the last one sees what Kafka would have
  * written. A {@link SegmentSummary} may follow; Kafka's reader takes its bytes into the checksum and does not look at
- * them otherwise.
+ * them otherwise. The field for the coordinator's epoch has the number in the producer's last marker.
  */
 public final class ProducerSnapshot {
     private static final short VERSION = 1;
     private static final int CRC_POSITION = 2;
     private static final int ENTRIES_POSITION = 6;
     private static final int ENTRY_BYTES = 46;
-    private static final int NO_COORDINATOR_EPOCH = -1;
-    private static final long NO_TRANSACTION = -1;
 
     private ProducerSnapshot() {}
 
@@ -32,7 +30,7 @@ public final class ProducerSnapshot {
         List<ProducerStates.Entry> sorted = new ArrayList<>(entries);
         sorted.sort(Comparator.comparingLong(ProducerStates.Entry::producerId)
                 .thenComparingLong(ProducerStates.Entry::lastOffset));
-        int trailerBytes = summary.isPresent() ? SegmentSummary.SIZE_BYTES : 0;
+        int trailerBytes = summary.map(SegmentSummary::encodedBytes).orElse(0);
         ByteBuffer buffer = ByteBuffer.allocate(ENTRIES_POSITION + 4 + sorted.size() * ENTRY_BYTES + trailerBytes);
         buffer.putShort(VERSION).putInt(0).putInt(sorted.size());
         for (ProducerStates.Entry entry : sorted) {
@@ -42,8 +40,8 @@ public final class ProducerSnapshot {
                     .putLong(entry.lastOffset())
                     .putInt(entry.lastOffsetDelta())
                     .putLong(entry.appendedMs())
-                    .putInt(NO_COORDINATOR_EPOCH)
-                    .putLong(NO_TRANSACTION);
+                    .putInt(entry.markerNumber())
+                    .putLong(entry.openOffset());
         }
         summary.ifPresent(known -> known.encode(buffer));
         buffer.putInt(CRC_POSITION, crc(buffer.array()));
@@ -61,7 +59,10 @@ public final class ProducerSnapshot {
         }
         int count = buffer.getInt(ENTRIES_POSITION);
         long trailerBytes = bytes.length - (ENTRIES_POSITION + 4 + (long) count * ENTRY_BYTES);
-        if (count < 0 || (trailerBytes != 0 && trailerBytes != SegmentSummary.SIZE_BYTES)) {
+        if (count < 0
+                || (trailerBytes != 0
+                        && trailerBytes != SegmentSummary.SIZE_BYTES
+                        && trailerBytes != SegmentSummary.SIZE_BYTES_MAX)) {
             return Optional.empty();
         }
         buffer.position(ENTRIES_POSITION + 4);
@@ -79,10 +80,11 @@ public final class ProducerSnapshot {
         long lastOffset = buffer.getLong();
         int delta = buffer.getInt();
         long appendedMs = buffer.getLong();
-        buffer.getInt();
-        buffer.getLong();
-        int firstSequence = (lastSequence - delta) & Integer.MAX_VALUE;
-        return new ProducerStates.Entry(producerId, epoch, firstSequence, lastSequence, lastOffset, appendedMs);
+        int markerNumber = buffer.getInt();
+        long openOffset = buffer.getLong();
+        int firstSequence = lastOffset < 0 ? lastSequence : (lastSequence - delta) & Integer.MAX_VALUE;
+        return new ProducerStates.Entry(producerId, epoch, firstSequence, lastSequence, lastOffset, appendedMs)
+                .with(appendedMs, markerNumber, openOffset);
     }
 
     private static int crc(byte[] bytes) {

@@ -1,18 +1,23 @@
 package io.lograft.broker.log.state;
 
+import static io.lograft.broker.log.state.ProducerStatus.NONE;
+
 import io.lograft.model.ErrorCode;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.NamedProducerId;
 import io.lograft.record.SentSequences;
-import java.util.ArrayDeque;
+import io.lograft.record.TransactionMarker;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 
 /**
  * The state of a partition's idempotent producers: epoch and last five batches of each, so that a retried batch is
@@ -23,18 +28,24 @@ import java.util.Optional;
  * UNKNOWN_PRODUCER: so one that was forgotten (after {@code producer.id.expiration.ms} without an append, or with a
  * deleted topic) goes on. Were any sequence accepted at once, a second batch that overtakes a lost first one would be
  * appended before it. Producers that go by a name have rules of their own, see {@link NamedSequences}.
+ *
+ * <p>Of a transactional producer it also has the number in its last marker and the first offset of its open
+ * transaction. Every marker in the log is applied: the leader decides which ones are appended. A producer with an open
+ * transaction never expires.
  */
 public final class ProducerStates {
     /** How many batches a producer may have under way and retry. */
     public static final int BATCHES_KEPT = 5;
 
     /**
-     * One appended batch of a producer.
+     * One appended batch of a producer, or in a snapshot a producer without one: then offset and sequences are -1.
      *
      * @param firstSequence as many below the last one as the batch has records before its last
      * @param namedFirst the whole sequence of the first record of a producer with a name, whose sequences may leave
      *     some out: then it is below {@code firstSequence}. The log does not tell it, so a replica that did not append
      *     the batch as leader, or was started since, has {@link #FIRST_UNKNOWN}
+     * @param markerNumber in a snapshot, see {@link ProducerStatus}
+     * @param openOffset in a snapshot, see {@link ProducerStatus}
      */
     public record Entry(
             long producerId,
@@ -43,13 +54,40 @@ public final class ProducerStates {
             int lastSequence,
             long lastOffset,
             long appendedMs,
-            long namedFirst) {
+            long namedFirst,
+            int markerNumber,
+            long openOffset) {
         static final long FIRST_UNKNOWN = 0;
 
         /** As the log tells it. */
         public Entry(
                 long producerId, short epoch, int firstSequence, int lastSequence, long lastOffset, long appendedMs) {
-            this(producerId, epoch, firstSequence, lastSequence, lastOffset, appendedMs, FIRST_UNKNOWN);
+            this(producerId, epoch, firstSequence, lastSequence, lastOffset, appendedMs, FIRST_UNKNOWN, NONE, NONE);
+        }
+
+        Entry with(long timeMs, int number, long firstOpenOffset) {
+            return new Entry(
+                    producerId,
+                    epoch,
+                    firstSequence,
+                    lastSequence,
+                    lastOffset,
+                    timeMs,
+                    namedFirst,
+                    number,
+                    firstOpenOffset);
+        }
+
+        public boolean hasBatch() {
+            return lastOffset != NONE;
+        }
+
+        public boolean isOpen() {
+            return openOffset != NONE;
+        }
+
+        public boolean isTransactional() {
+            return isOpen() || markerNumber != NONE;
         }
 
         int lastOffsetDelta() {
@@ -61,7 +99,13 @@ public final class ProducerStates {
         }
     }
 
-    private final Map<Long, Deque<Entry>> producers = new HashMap<>();
+    private final Map<Long, KnownProducer> producers = new HashMap<>();
+    /** Has each producer once, so that expiry looks only at those that may be due. */
+    private final Queue<KnownProducer> expiry =
+            new PriorityQueue<>(1, Comparator.comparingLong(producer -> producer.queuedMs));
+
+    private final UnstableTransactions unstable = new UnstableTransactions();
+    private boolean hasTransactions;
 
     /** The states from a snapshot; entries of one producer come in the order of their offsets. */
     public static ProducerStates of(List<Entry> entries) {
@@ -80,31 +124,48 @@ public final class ProducerStates {
         if (!batch.hasProducer() || batch.isControl()) {
             return SequenceCheck.NEW;
         }
-        Deque<Entry> known = producers.get(batch.producerId());
+        KnownProducer known = producers.get(batch.producerId());
         if (NamedProducerId.isNamed(batch.producerId())) {
             // A user's producer continues the sequences that were written under its name alone: before the cluster kept
             // users apart, or before the client signed in.
-            boolean isInherited = known == null && sent.idOfName() != 0;
-            return NamedSequences.check(isInherited ? producers.get(sent.idOfName()) : known, batch, sent);
+            KnownProducer named = known == null && sent.idOfName() != 0 ? producers.get(sent.idOfName()) : known;
+            return NamedSequences.check(named == null || named.batches.isEmpty() ? null : named.batches, batch, sent);
         }
         if (known == null) {
-            return batch.baseSequence() == 0 || sent.isOldestPending()
-                    ? SequenceCheck.NEW
-                    : refused(
-                            ErrorCode.UNKNOWN_PRODUCER,
-                            batch,
-                            "it is unknown here; send again from the oldest unacknowledged batch");
+            return checkFirst(batch, sent);
         }
-        Entry last = known.getLast();
-        if (batch.producerEpoch() < last.epoch()) {
-            return refused(ErrorCode.PRODUCER_FENCED, batch, "its epoch is " + last.epoch());
+        if (batch.producerEpoch() < known.epoch) {
+            return refused(ErrorCode.PRODUCER_FENCED, batch, "its epoch is " + known.epoch);
         }
-        if (batch.producerEpoch() > last.epoch()) {
+        if (known.isOpen() && !batch.isTransactional()) {
+            return refused(
+                    ErrorCode.INVALID_REQUEST,
+                    batch,
+                    "the batch is not transactional, but a transaction is open since offset " + known.openOffset);
+        }
+        if (batch.producerEpoch() > known.epoch) {
             return batch.baseSequence() == 0
                     ? SequenceCheck.NEW
                     : refused(ErrorCode.OUT_OF_ORDER_SEQUENCE, batch, "a new epoch starts at sequence 0");
         }
-        return checkSameEpoch(known, batch);
+        return known.batches.isEmpty() ? checkFirst(batch, sent) : checkSameEpoch(known.batches, batch);
+    }
+
+    /** No batch of the producer is known, at most a marker. */
+    private static SequenceCheck checkFirst(BatchHeader batch, SentSequences sent) {
+        if (batch.baseSequence() == 0) {
+            return SequenceCheck.NEW;
+        }
+        if (sent.hasEpochPerTransaction()) {
+            // The transaction's first batches are missing, and it would commit without them.
+            return refused(ErrorCode.OUT_OF_ORDER_SEQUENCE, batch, "a transaction starts at sequence 0");
+        }
+        return sent.isOldestPending()
+                ? SequenceCheck.NEW
+                : refused(
+                        ErrorCode.UNKNOWN_PRODUCER,
+                        batch,
+                        "it is unknown here; send again from the oldest unacknowledged batch");
     }
 
     private static SequenceCheck checkSameEpoch(Deque<Entry> known, BatchHeader batch) {
@@ -130,18 +191,70 @@ public final class ProducerStates {
                         + batch.baseSequence() + " to " + batch.lastSequence() + ": " + why);
     }
 
-    /** Records a batch that is in the log at its final offset; the leader has checked it. */
+    /** Records a batch that is in the log at its final offset; the leader has checked it. Not for markers. */
     public void appended(BatchHeader batch, long nowMs) {
         if (!batch.hasProducer() || batch.isControl()) {
             return;
         }
-        restore(new Entry(
+        KnownProducer producer = touch(batch.producerId(), batch.maxTimestampMs(), nowMs);
+        producer.add(new Entry(
                 batch.producerId(),
                 batch.producerEpoch(),
                 batch.baseSequence(),
                 batch.lastSequence(),
                 batch.lastOffset(),
                 nowMs));
+        if (batch.isTransactional() && !producer.isOpen()) {
+            open(producer, batch.baseOffset(), nowMs);
+        }
+    }
+
+    /**
+     * Records the control batch at this position, which is in the log at its final offset. Returns the transaction that
+     * it aborts, if the log has seen a batch of it.
+     */
+    public Optional<AbortedTransaction> controlAppended(ByteBuffer batches, int position, long nowMs) {
+        return TransactionMarker.read(batches, position)
+                .flatMap(marker -> ended(marker, BatchHeader.read(batches, position), nowMs));
+    }
+
+    private Optional<AbortedTransaction> ended(TransactionMarker marker, BatchHeader batch, long nowMs) {
+        KnownProducer producer = touch(marker.producerId(), batch.maxTimestampMs(), nowMs);
+        hasTransactions = true;
+        producer.markerNumber = marker.number();
+        if (marker.producerEpoch() > producer.epoch) {
+            producer.enter(marker.producerEpoch());
+        }
+        if (!producer.isOpen()) {
+            return Optional.empty();
+        }
+        long firstOffset = producer.openOffset;
+        producer.openOffset = NONE;
+        producer.openedMs = NONE;
+        unstable.ended(firstOffset, batch.baseOffset());
+        return marker.outcome() == TransactionMarker.Outcome.COMMIT
+                ? Optional.empty()
+                : Optional.of(new AbortedTransaction(
+                        producer.id, firstOffset, batch.baseOffset(), unstable.firstOpenOffset(batch.nextOffset())));
+    }
+
+    private KnownProducer touch(long producerId, long timestampMs, long nowMs) {
+        KnownProducer producer = producers.get(producerId);
+        if (producer == null) {
+            producer = new KnownProducer(producerId, nowMs);
+            producers.put(producerId, producer);
+            expiry.add(producer);
+        }
+        producer.timestampMs = timestampMs;
+        producer.appendedMs = nowMs;
+        return producer;
+    }
+
+    private void open(KnownProducer producer, long firstOffset, long nowMs) {
+        hasTransactions = true;
+        producer.openOffset = firstOffset;
+        producer.openedMs = nowMs;
+        unstable.opened(producer);
     }
 
     /**
@@ -151,7 +264,7 @@ public final class ProducerStates {
         if (batch.isControl() || !NamedProducerId.isNamed(batch.producerId())) {
             return;
         }
-        Deque<Entry> known = producers.get(batch.producerId());
+        Deque<Entry> known = producers.get(batch.producerId()).batches;
         Entry last = known.removeLast();
         long first = sent.first() == 0
                 ? NamedProducerId.sequence(batch.producerEpoch(), batch.baseSequence())
@@ -163,36 +276,89 @@ public final class ProducerStates {
                 last.lastSequence(),
                 last.lastOffset(),
                 last.appendedMs(),
-                first));
+                first,
+                NONE,
+                NONE));
     }
 
     /** Restores an entry of a snapshot; those of one producer come in the order of their offsets. */
     public void restore(Entry entry) {
-        Deque<Entry> known = producers.computeIfAbsent(entry.producerId(), id -> new ArrayDeque<>(BATCHES_KEPT));
-        if (!known.isEmpty()
-                && known.getLast().epoch() != entry.epoch()
-                && !NamedProducerId.isNamed(entry.producerId())) {
-            known.clear();
+        KnownProducer producer = touch(entry.producerId(), entry.appendedMs(), entry.appendedMs());
+        if (entry.hasBatch()) {
+            producer.add(entry);
+        } else {
+            producer.enter(entry.epoch());
         }
-        if (known.size() == BATCHES_KEPT) {
-            known.removeFirst();
+        producer.markerNumber = entry.markerNumber();
+        hasTransactions |= entry.isTransactional();
+        if (entry.isOpen() && !producer.isOpen() && entry.lastOffset() >= entry.openOffset()) {
+            open(producer, entry.openOffset(), entry.appendedMs());
         }
-        known.addLast(entry);
     }
 
-    /** Forgets the producers that appended nothing since. */
+    /**
+     * Forgets the producers that appended nothing since, unless they have an open transaction. Looks at a producer once
+     * in each period of expiry, not at each call.
+     */
     public void expire(long beforeMs) {
-        producers.values().removeIf(known -> known.getLast().appendedMs() < beforeMs);
+        while (!expiry.isEmpty() && expiry.element().queuedMs < beforeMs) {
+            KnownProducer producer = expiry.remove();
+            if (producer.appendedMs < beforeMs && !producer.isOpen()) {
+                producers.remove(producer.id);
+            } else {
+                producer.queuedMs = Math.max(producer.appendedMs, beforeMs);
+                expiry.add(producer);
+            }
+        }
     }
 
     /** The last batch of a producer; empty where none is known. */
     public Optional<Entry> lastOf(long producerId) {
-        return Optional.ofNullable(producers.get(producerId)).map(Deque::getLast);
+        return Optional.ofNullable(producers.get(producerId)).map(producer -> producer.batches.peekLast());
     }
 
-    /** The last batch of each producer. */
-    public List<Entry> lastOfEach() {
-        return producers.values().stream().map(Deque::getLast).toList();
+    public ProducerStatus status(long producerId) {
+        KnownProducer producer = producers.get(producerId);
+        return producer == null ? ProducerStatus.unknown(producerId) : producer.status();
+    }
+
+    public List<ProducerStatus> statuses() {
+        return producers.values().stream().map(KnownProducer::status).toList();
+    }
+
+    /** The producers with an open transaction, the oldest transaction first. */
+    public List<ProducerStatus> openTransactions() {
+        return hasTransactions
+                ? unstable.open().stream().map(KnownProducer::status).toList()
+                : List.of();
+    }
+
+    /** False if no producer in these states has ever been transactional. */
+    public boolean hasTransactions() {
+        return hasTransactions;
+    }
+
+    /**
+     * The offset below which every transaction has its marker below the high watermark; at most the high watermark.
+     * Forgets those transactions, so a lower high watermark afterwards does not bring them back.
+     */
+    public long lastStableOffset(long highWatermark) {
+        return unstable.stabilize(highWatermark);
+    }
+
+    /** Takes from other states which transactions have ended, below an offset, and are not stable yet. */
+    public void takeEndedTransactions(ProducerStates other, long endOffset) {
+        unstable.takeEnded(other.unstable, endOffset);
+    }
+
+    /**
+     * The entries for a log that has none of the earlier batches. A transaction opens there with its next batch, if it
+     * has one: compaction may have removed the marker of one that has none.
+     */
+    public static List<Entry> withoutOpenTransactions(List<Entry> entries) {
+        return entries.stream()
+                .map(entry -> entry.with(entry.appendedMs(), entry.markerNumber(), NONE))
+                .toList();
     }
 
     public int count() {
@@ -202,7 +368,7 @@ public final class ProducerStates {
     /** All that is known; of each producer the oldest batch first. */
     public List<Entry> entries() {
         List<Entry> entries = new ArrayList<>();
-        producers.values().stream().flatMap(Collection::stream).forEach(entries::add);
+        producers.values().forEach(producer -> producer.addEntries(entries));
         return entries;
     }
 
@@ -233,13 +399,13 @@ public final class ProducerStates {
     /** The batch headers that compaction has to keep below an offset, from which on the log may be truncated. */
     public Needed neededBelow(long offset) {
         long[] lastOffsets = producers.values().stream()
-                .flatMap(Collection::stream)
+                .flatMap(producer -> producer.batches.stream())
                 .mapToLong(Entry::lastOffset)
                 .sorted()
                 .toArray();
         long[] producerIds = producers.values().stream()
-                .map(Deque::getFirst)
-                .filter(oldest -> oldest.lastOffset() >= offset)
+                .map(producer -> producer.batches.peekFirst())
+                .filter(oldest -> oldest != null && oldest.lastOffset() >= offset)
                 .mapToLong(Entry::producerId)
                 .sorted()
                 .toArray();
@@ -248,11 +414,13 @@ public final class ProducerStates {
 
     /**
      * The states from the batches that end below an offset. Where all that are remembered of a producer lie behind, the
-     * sequence before them tells how far it had come by then.
+     * sequence before them tells how far it had come by then. Not for states that {@link #hasTransactions}: the
+     * present does not tell which marker was the last one then.
      */
     public List<Entry> entriesBelow(long offset) {
         List<Entry> below = new ArrayList<>();
-        for (Deque<Entry> known : producers.values()) {
+        for (KnownProducer producer : producers.values()) {
+            Deque<Entry> known = producer.batches;
             Entry oldest = known.getFirst();
             if (oldest.lastOffset() < offset) {
                 known.stream().filter(entry -> entry.lastOffset() < offset).forEach(below::add);

@@ -13,9 +13,15 @@ import java.util.zip.CRC32C;
  * @param lastEpoch leader epoch of the last batch
  * @param sizeBytes of the batches in the log file
  * @param entries how many entries the index files have
+ * @param aborts only a segment that has some stores them, under a tag of its own
  */
 public record SegmentSummary(
-        long baseOffset, long nextOffset, int lastEpoch, int sizeBytes, Entries entries, Times times) {
+        long baseOffset, long nextOffset, int lastEpoch, int sizeBytes, Entries entries, Times times, Aborts aborts) {
+
+    /** The count of entries in the {@code .txnindex} file up to the offset, and their CRC-32C. */
+    public record Aborts(int count, int crc) {
+        public static final Aborts NONE = new Aborts(0, 0);
+    }
 
     /** Counts of index entries up to the offset. */
     public record Entries(int offsets, int times) {}
@@ -29,18 +35,28 @@ public record SegmentSummary(
      */
     public record Times(long maxMs, long maxOffset, long firstAppendMs) {}
 
-    /** Size of the encoded form. */
+    /** Size of the encoded form without aborts. */
     public static final int SIZE_BYTES = 64;
+
+    /** Size of the encoded form with aborts. */
+    public static final int SIZE_BYTES_MAX = 72;
 
     /** {@code SEGS}. */
     private static final int TAG = 0x53454753;
 
-    private static final int CRC_POSITION = SIZE_BYTES - 4;
+    /** {@code SEGT}. */
+    private static final int TAG_WITH_ABORTS = 0x53454754;
+
+    private static final int CRC_BYTES = 4;
+
+    int encodedBytes() {
+        return aborts.count() == 0 ? SIZE_BYTES : SIZE_BYTES_MAX;
+    }
 
     /** Appends the encoded form to a buffer. */
     void encode(ByteBuffer target) {
         int from = target.position();
-        target.putInt(TAG)
+        target.putInt(aborts.count() == 0 ? TAG : TAG_WITH_ABORTS)
                 .putLong(baseOffset)
                 .putLong(nextOffset)
                 .putInt(lastEpoch)
@@ -50,16 +66,24 @@ public record SegmentSummary(
                 .putLong(times.maxMs())
                 .putLong(times.maxOffset())
                 .putLong(times.firstAppendMs());
-        target.putInt(crc(target.slice(from, CRC_POSITION)));
+        if (aborts.count() > 0) {
+            target.putInt(aborts.count()).putInt(aborts.crc());
+        }
+        target.putInt(crc(target.slice(from, encodedBytes() - CRC_BYTES)));
     }
 
     /** Reads the encoded form, which ends where the buffer ends; empty if it is not there, or damaged. */
     public static Optional<SegmentSummary> decodeLast(ByteBuffer buffer) {
-        if (buffer.remaining() < SIZE_BYTES) {
+        return decodeLast(buffer, TAG, SIZE_BYTES).or(() -> decodeLast(buffer, TAG_WITH_ABORTS, SIZE_BYTES_MAX));
+    }
+
+    private static Optional<SegmentSummary> decodeLast(ByteBuffer buffer, int tag, int encodedBytes) {
+        if (buffer.remaining() < encodedBytes) {
             return Optional.empty();
         }
-        ByteBuffer bytes = buffer.slice(buffer.limit() - SIZE_BYTES, SIZE_BYTES);
-        boolean isWhole = bytes.getInt(0) == TAG && bytes.getInt(CRC_POSITION) == crc(bytes.slice(0, CRC_POSITION));
+        ByteBuffer bytes = buffer.slice(buffer.limit() - encodedBytes, encodedBytes);
+        int crcPosition = encodedBytes - CRC_BYTES;
+        boolean isWhole = bytes.getInt(0) == tag && bytes.getInt(crcPosition) == crc(bytes.slice(0, crcPosition));
         if (!isWhole) {
             return Optional.empty();
         }
@@ -70,7 +94,8 @@ public record SegmentSummary(
                 bytes.getInt(),
                 bytes.getInt(),
                 new Entries(bytes.getInt(), bytes.getInt()),
-                new Times(bytes.getLong(), bytes.getLong(), bytes.getLong())));
+                new Times(bytes.getLong(), bytes.getLong(), bytes.getLong()),
+                tag == TAG ? Aborts.NONE : new Aborts(bytes.getInt(), bytes.getInt())));
     }
 
     private static int crc(ByteBuffer bytes) {

@@ -2,6 +2,7 @@ package io.lograft.broker.replica.runtime;
 
 import com.google.protobuf.ByteString;
 import io.lograft.broker.log.AppendResult;
+import io.lograft.broker.log.CorruptLogException;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.DiskFullException;
@@ -12,6 +13,7 @@ import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
+import io.lograft.record.BatchReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -52,7 +54,7 @@ final class LogEffects {
 
     private ReplicaEvent append(ReplicaEffect.Append append) {
         ProduceWork work = requests.work(append.requestId());
-        if (!ports.room().take(work.batch().remaining())) {
+        if (!ports.room().take(work.batch().remaining()) && !work.header().isControl()) {
             return noRoom();
         }
         return onLog(() -> {
@@ -75,7 +77,7 @@ final class LogEffects {
 
     private ReplicaEvent append(ReplicaEffect.AppendReplicated append) {
         ByteBuffer batches = (ByteBuffer) append.payload();
-        if (!ports.room().take(batches.remaining())) {
+        if (!ports.room().take(batches.remaining()) && !areMarkers(batches)) {
             return noRoom();
         }
         try {
@@ -102,10 +104,28 @@ final class LogEffects {
         }
     }
 
+    /** Markers may use the disk's reserve: an open transaction stops readers, and the compaction that frees room. */
+    private static boolean areMarkers(ByteBuffer batches) {
+        BatchReader reader = BatchReader.over(batches.duplicate());
+        while (reader.advance()) {
+            if (!reader.batch().header().isControl()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     private void startOver(ReplicaEffect.StartOverAt start) throws IOException {
-        List<ProducerStates.Entry> producers = start.producers() instanceof ByteString bytes && !bytes.isEmpty()
-                ? ProducerSnapshot.decode(bytes.toByteArray()).orElse(List.of())
-                : List.of();
+        List<ProducerStates.Entry> producers = List.of();
+        if (start.producers() instanceof ByteString bytes && !bytes.isEmpty()) {
+            // Without them this replica could, as leader, append a batch or a marker twice.
+            producers = ProducerSnapshot.decode(bytes.toByteArray())
+                    .orElseThrow(() -> new CorruptLogException(
+                            partition.name().toString(),
+                            0,
+                            start.offset(),
+                            "the leader's producer snapshot is invalid"));
+        }
         log.startOver(start.offset(), start.tombstonesGoneBelow(), producers);
         LOG.info("{}: the log starts over at {}", partition.name(), start.offset());
         partition.turns().logStartMoved(partition.id());

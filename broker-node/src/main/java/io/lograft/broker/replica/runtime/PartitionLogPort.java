@@ -1,6 +1,7 @@
 package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.state.ProducerStatus;
 import io.lograft.broker.log.state.SequenceCheck;
 import io.lograft.broker.replica.ReplicaLog;
 import io.lograft.model.EpochStart;
@@ -60,6 +61,16 @@ public record PartitionLogPort(PartitionLog log) implements ReplicaLog {
     @Override
     public boolean hasLostProducers() {
         return log.hasLostProducers();
+    }
+
+    @Override
+    public ProducerStatus producer(long producerId) {
+        return log.producer(producerId);
+    }
+
+    @Override
+    public List<ProducerStatus> openTransactions() {
+        return log.openTransactions();
     }
 
     @Override

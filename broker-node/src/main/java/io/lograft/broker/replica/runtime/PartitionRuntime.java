@@ -6,6 +6,7 @@ import io.lograft.broker.log.LogRead;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.log.state.ProducerStatus;
 import io.lograft.broker.metrics.Traffic;
 import io.lograft.broker.replica.FetchVerdict;
 import io.lograft.broker.replica.PartitionConfiguration;
@@ -224,9 +225,9 @@ public final class PartitionRuntime {
                 .tryExecute(() -> answer.accept(isStopped ? gone() : replica.judgeLeadership(clientLeaderEpoch)));
     }
 
-    /** Asks for the last batch of each producer that the log knows; as {@link #judgeFetch}. */
-    public boolean producers(Consumer<List<ProducerStates.Entry>> answer) {
-        return context.loop().tryExecute(() -> answer.accept(log.lastOfEachProducer()));
+    /** Asks for the producers that the log knows; as {@link #judgeFetch}. */
+    public boolean producers(Consumer<List<ProducerStatus>> answer) {
+        return context.loop().tryExecute(() -> answer.accept(log.producers()));
     }
 
     /** Tells, on the loop, the last batch of the first of these producers that is known; false if the loop is busy. */
@@ -303,7 +304,9 @@ public final class PartitionRuntime {
         boolean isLeader = replica.isLeader();
         int epoch =
                 replica.configuration().map(PartitionConfiguration::leaderEpoch).orElse(-1);
-        ReadView now = new ReadView(isLeader, epoch, replica.highWatermark(), log.logStartOffset());
+        long highWatermark = replica.highWatermark();
+        ReadView now =
+                new ReadView(isLeader, epoch, highWatermark, log.logStartOffset(), log.lastStableOffset(highWatermark));
         if (hasViewChanged || !now.equals(view)) {
             view = now;
             hasViewChanged = false;

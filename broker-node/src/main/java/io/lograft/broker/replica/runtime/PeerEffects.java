@@ -43,8 +43,7 @@ final class PeerEffects {
             case ReplicaEffect.SendUnfollow unfollow ->
                 onLeaderStream(unfollow.streamId()).ifPresent(stream -> stream.add(messages.encode(unfollow)));
             case ReplicaEffect.SendFollowing following ->
-                onFollowerStream(following.streamId())
-                        .ifPresent(stream -> stream.add(messages.encode(following, producersFor(following))));
+                onFollowerStream(following.streamId()).ifPresent(stream -> accept(stream, following));
             case ReplicaEffect.RefuseFollow refusal ->
                 onFollowerStream(refusal.streamId())
                         .ifPresent(stream ->
@@ -54,8 +53,16 @@ final class PeerEffects {
         }
     }
 
+    private void accept(FollowerStream stream, ReplicaEffect.SendFollowing following) {
+        try {
+            stream.add(messages.encode(following, producersFor(following)));
+        } catch (IOException failed) {
+            partition.storageFailed(failed);
+        }
+    }
+
     /** A follower that starts over cannot learn these producers from the batches that it will get. */
-    private ByteString producersFor(ReplicaEffect.SendFollowing following) {
+    private ByteString producersFor(ReplicaEffect.SendFollowing following) throws IOException {
         return following.startOver() && following.truncateTo() > 0
                 ? ByteString.copyFrom(ProducerSnapshot.encode(log.producersBelow(following.truncateTo())))
                 : ByteString.EMPTY;

@@ -1,0 +1,109 @@
+package io.lograft.broker.log;
+
+import io.lograft.broker.log.io.DiskFullException;
+import io.lograft.broker.log.state.AbortIndex;
+import io.lograft.broker.log.state.AbortedTransaction;
+import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.log.state.SegmentSummary;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds the producer states and each segment's aborted transactions when a log is opened. For one use.
+ *
+ * <p>A {@code .txnindex} file only saves work. It counts as far as the summary in a snapshot has its count and
+ * checksum, and a summary also tells when there is no abort. What no summary vouches for is read from the log again.
+ */
+final class TransactionRecovery {
+    private final PartitionFiles files;
+    private final List<Segment> segments;
+    private final SnapshotFiles snapshots;
+    private final long nowMs;
+    /** The replay of the last gap, which the next segment's may continue; null before the first. */
+    private ProducerReplay gaps;
+
+    TransactionRecovery(PartitionFiles files, List<Segment> segments, SnapshotFiles snapshots, long nowMs) {
+        this.files = files;
+        this.segments = segments;
+        this.snapshots = snapshots;
+        this.nowMs = nowMs;
+    }
+
+    /** Gives each segment its aborts, and returns the producer states at the log end. */
+    ProducerStates run(long highWatermark) throws IOException {
+        long end = segments.getLast().nextOffset();
+        ProducerReplay newest = ProducerReplay.before(files, segments, end, nowMs);
+        long replayedFrom = newest.offset();
+        for (Segment segment : segments) {
+            long needed = Math.min(segment.nextOffset(), replayedFrom);
+            if (needed > segment.baseOffset()) {
+                replay(segment, restore(segment, needed), needed);
+            }
+        }
+        newest.advanceTo(end).forEach(this::add);
+        ProducerStates producers = newest.producers();
+        if (highWatermark < replayedFrom && producers.hasTransactions()) {
+            // A snapshot does not tell which transactions have ended above the high watermark.
+            ProducerReplay uncommitted = ProducerReplay.before(files, segments, highWatermark, nowMs);
+            uncommitted.advanceTo(end);
+            producers.takeEndedTransactions(uncommitted.producers(), end);
+        }
+        saveRebuilt();
+        return producers;
+    }
+
+    /** Takes a segment's aborts below an offset from its files; returns the offset below which it has them all. */
+    private long restore(Segment segment, long needed) throws IOException {
+        Optional<SegmentSummary> summary = snapshots.summaryAt(needed);
+        if (summary.isEmpty()) {
+            // Every marker leaves its producer in the next snapshot, if that was made without a summary.
+            boolean isPlain = snapshots
+                    .producersAt(needed)
+                    .filter(known -> known.stream().noneMatch(ProducerStates.Entry::isTransactional))
+                    .isPresent();
+            return isPlain ? needed : segment.baseOffset();
+        }
+        if (isCompactedSince(segment, summary.get())) {
+            return needed;
+        }
+        boolean isOfSegment = summary.get().baseOffset() == segment.baseOffset();
+        Optional<AbortIndex> index = isOfSegment
+                ? files.readAborts(segment.baseOffset(), summary.get().aborts())
+                : Optional.empty();
+        index.ifPresent(segment::restoreAborts);
+        return index.isPresent() ? needed : segment.baseOffset();
+    }
+
+    /** Compaction leaves no aborted record in a segment that it writes, nor in those before. */
+    private boolean isCompactedSince(Segment segment, SegmentSummary summary) {
+        return segment != segments.getLast()
+                && summary.nextOffset() == segment.nextOffset()
+                && (summary.baseOffset() != segment.baseOffset() || summary.sizeBytes() != segment.sizeBytes());
+    }
+
+    private void replay(Segment segment, long from, long end) throws IOException {
+        if (from == end) {
+            return;
+        }
+        if (gaps == null || gaps.offset() != from) {
+            gaps = ProducerReplay.before(files, segments, from, nowMs);
+            gaps.advanceTo(from);
+        }
+        gaps.advanceTo(end).forEach(segment::aborted);
+    }
+
+    private void add(AbortedTransaction aborted) {
+        LogReplay.segmentOf(segments, aborted.markerOffset()).aborted(aborted);
+    }
+
+    private void saveRebuilt() throws IOException {
+        try {
+            for (Segment segment : segments) {
+                segment.writeAborts();
+            }
+        } catch (DiskFullException notNeeded) {
+            return; // The next start reads the markers again.
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package io.lograft.broker.log.state;
+
+import static io.lograft.broker.log.state.ProducerStatus.NONE;
+
+import io.lograft.broker.log.state.ProducerStates.Entry;
+import io.lograft.record.NamedProducerId;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+
+/** What {@link ProducerStates} remembers of one producer; the fields are those of {@link ProducerStatus}. */
+final class KnownProducer {
+    final long id;
+    /** The last batches of the epoch, the oldest first; none if a marker began the epoch. */
+    final Deque<Entry> batches = new ArrayDeque<>(ProducerStates.BATCHES_KEPT);
+
+    short epoch = NONE;
+    int markerNumber = NONE;
+    long openOffset = NONE;
+    long openedMs = NONE;
+    long timestampMs;
+    /** When its last batch or marker was appended here. */
+    long appendedMs;
+    /** Its place in the queue for expiry, which appends do not change. */
+    long queuedMs;
+
+    KnownProducer(long id, long nowMs) {
+        this.id = id;
+        this.queuedMs = nowMs;
+    }
+
+    boolean isOpen() {
+        return openOffset != NONE;
+    }
+
+    boolean isTransactional() {
+        return isOpen() || markerNumber != NONE;
+    }
+
+    void add(Entry batch) {
+        enter(batch.epoch());
+        if (batches.size() == ProducerStates.BATCHES_KEPT) {
+            batches.removeFirst();
+        }
+        batches.addLast(batch);
+    }
+
+    /** Sequences begin again with each epoch, except under a name, where the epoch is part of the sequence. */
+    void enter(short newEpoch) {
+        if (newEpoch != epoch && !NamedProducerId.isNamed(id)) {
+            batches.clear();
+        }
+        epoch = newEpoch;
+    }
+
+    /** Adds its entries for a snapshot. The last one has the time that expiry goes by, which may be a marker's. */
+    void addEntries(List<Entry> entries) {
+        if (batches.isEmpty()) {
+            entries.add(new Entry(id, epoch, NONE, NONE, NONE, appendedMs).with(appendedMs, markerNumber, openOffset));
+        }
+        for (Entry batch : batches) {
+            long timeMs = batch.lastOffset() == batches.getLast().lastOffset() ? appendedMs : batch.appendedMs();
+            entries.add(isTransactional() ? batch.with(timeMs, markerNumber, openOffset) : batch);
+        }
+    }
+
+    ProducerStatus status() {
+        int lastSequence = batches.isEmpty() ? NONE : batches.getLast().lastSequence();
+        return new ProducerStatus(id, epoch, lastSequence, timestampMs, markerNumber, openOffset, openedMs);
+    }
+}

@@ -1,0 +1,63 @@
+package io.lograft.broker.log.state;
+
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The transactions that hold the last stable offset back: the open ones, and those whose marker is not known to be
+ * below the high watermark, as a truncation may still open them again.
+ */
+final class UnstableTransactions {
+    private record Ended(long firstOffset, long markerOffset) {}
+
+    /** By first offset. */
+    private final NavigableMap<Long, KnownProducer> open = new TreeMap<>();
+    /** In the order of the markers. */
+    private final Deque<Ended> ended = new ArrayDeque<>();
+
+    private final NavigableSet<Long> firstOffsetsOfEnded = new TreeSet<>();
+
+    void opened(KnownProducer producer) {
+        open.put(producer.openOffset, producer);
+    }
+
+    void ended(long firstOffset, long markerOffset) {
+        open.remove(firstOffset);
+        add(new Ended(firstOffset, markerOffset));
+    }
+
+    private void add(Ended transaction) {
+        ended.addLast(transaction);
+        firstOffsetsOfEnded.add(transaction.firstOffset());
+    }
+
+    /** The producers with an open transaction, the oldest transaction first. */
+    Collection<KnownProducer> open() {
+        return open.values();
+    }
+
+    /** The first offset of the oldest open transaction, but at most the limit. */
+    long firstOpenOffset(long limit) {
+        return open.isEmpty() ? limit : Math.min(limit, open.firstKey());
+    }
+
+    /** Forgets the transactions whose markers are below the high watermark, and returns the last stable offset. */
+    long stabilize(long highWatermark) {
+        while (!ended.isEmpty() && ended.getFirst().markerOffset() < highWatermark) {
+            firstOffsetsOfEnded.remove(ended.removeFirst().firstOffset());
+        }
+        return firstOpenOffset(ended.isEmpty() ? highWatermark : Math.min(highWatermark, firstOffsetsOfEnded.first()));
+    }
+
+    /** Replaces the ended transactions by those of another whose markers lie below an offset. */
+    void takeEnded(UnstableTransactions other, long endOffset) {
+        ended.clear();
+        firstOffsetsOfEnded.clear();
+        other.ended.stream().filter(each -> each.markerOffset() < endOffset).forEach(this::add);
+    }
+}

@@ -1,0 +1,70 @@
+package io.lograft.record;
+
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+/**
+ * The end of a producer's transaction in one partition. In the log it is Kafka's control batch of one record, whose key
+ * has the outcome and whose value has the number.
+ *
+ * @param producerEpoch an epoch above the producer's fences the batches of the lower ones
+ * @param number counts the transactions of a transactional id; stored where Kafka has the coordinator's epoch
+ */
+public record TransactionMarker(long producerId, short producerEpoch, Outcome outcome, int number) {
+    private static final short VERSION = 0;
+    private static final short ABORT_TYPE = 0;
+    private static final short COMMIT_TYPE = 1;
+    private static final int KEY_BYTES = 4;
+    private static final int VALUE_BYTES = 6;
+    private static final int FIELD_POSITION = 2;
+    private static final int BATCH_BYTES_MAX = 128;
+    private static final int FLAGS = BatchHeader.TRANSACTIONAL_ATTRIBUTE | BatchHeader.CONTROL_ATTRIBUTE;
+
+    /** How a transaction ends. */
+    public enum Outcome {
+        ABORT,
+        COMMIT
+    }
+
+    /** The control batch, in a buffer of its own; the leader gives it its place. */
+    public ByteBuffer toBatch(long timestampMs) {
+        short type = outcome == Outcome.COMMIT ? COMMIT_TYPE : ABORT_TYPE;
+        byte[] key =
+                ByteBuffer.allocate(KEY_BYTES).putShort(VERSION).putShort(type).array();
+        byte[] value = ByteBuffer.allocate(VALUE_BYTES)
+                .putShort(VERSION)
+                .putInt(number)
+                .array();
+        BatchBuilder builder = new BatchBuilder(BATCH_BYTES_MAX);
+        builder.append(timestampMs, key, value);
+        return ByteBuffer.wrap(builder.build(BatchOptions.idempotent(Compression.NONE, producerId, producerEpoch, -1)
+                .withFlags(FLAGS)));
+    }
+
+    /** The marker in the whole batch at this position; empty for any other batch, also for other control batches. */
+    public static Optional<TransactionMarker> read(ByteBuffer buffer, int position) {
+        RecordBatch batch = RecordBatch.at(buffer, position);
+        BatchHeader header = batch.header();
+        if (!header.isControl() || !header.hasProducer()) {
+            return Optional.empty();
+        }
+        RecordCursor records = batch.records();
+        if (!records.advance()) {
+            return Optional.empty();
+        }
+        byte[] key = records.record().key();
+        byte[] value = records.record().value();
+        if (key == null || key.length < KEY_BYTES || value == null || value.length < VALUE_BYTES) {
+            return Optional.empty();
+        }
+        short type = ByteBuffer.wrap(key).getShort(FIELD_POSITION);
+        if (type != ABORT_TYPE && type != COMMIT_TYPE) {
+            return Optional.empty();
+        }
+        return Optional.of(new TransactionMarker(
+                header.producerId(),
+                header.producerEpoch(),
+                type == COMMIT_TYPE ? Outcome.COMMIT : Outcome.ABORT,
+                ByteBuffer.wrap(value).getInt(FIELD_POSITION)));
+    }
+}
