@@ -5,7 +5,7 @@
 set -eu
 
 modules=java.base,java.logging,java.management,java.naming,java.sql,java.xml
-modules=$modules,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.management,jdk.net,jdk.unsupported,jdk.zipfs
+modules=$modules,jdk.crypto.ec,jdk.jcmd,jdk.jfr,jdk.management,jdk.net,jdk.unsupported,jdk.zipfs
 # Not --strip-debug, which needs binutils.
 "$1/bin/jlink" --add-modules "$modules" --strip-java-debug-attributes --no-header-files --no-man-pages \
   --generate-cds-archive --output "$2"

@@ -227,7 +227,10 @@ final class BrokerArchitectureTest {
             ROOT + "concurrent",
             ROOT + "transport",
             "io.lograft.access",
-            "com.sun.net.httpserver");
+            ROOT + "budget",
+            "io.netty..",
+            "javax.net.ssl",
+            LOGGER);
 
     @ArchTest
     static final ArchRule CLUSTER = mayUseOnly(

@@ -380,7 +380,6 @@ final class FrontArchitectureTest {
             ROOT + "access",
             ROOT + "gateway",
             ROOT + "http",
-            ROOT + "transport",
             "io.lograft.access",
             ROOT + "concurrent",
             "io.lograft.cli",
@@ -389,7 +388,6 @@ final class FrontArchitectureTest {
             "io.lograft.client",
             "io.lograft.client.group",
             "io.lograft.client.storage",
-            "com.sun.net.httpserver",
             METADATA,
             RECORD,
             LOGGER);

@@ -94,7 +94,7 @@ public final class BrokerNode implements AutoCloseable {
             throws IOException, ConfigException {
         BrokerNode node = new BrokerNode(reading, fatal);
         try {
-            node.endpoints.start(node.insight::scrape, node.console);
+            node.endpoints.start(node.insight::scrape, node.console::addTo);
             node.security.start(node.metrics);
             SettingsAnnouncer announcer = new SettingsAnnouncer(node.config, node.serviceParts.session());
             node.insight.start(node.metadataLoop, announcer);
@@ -169,7 +169,8 @@ public final class BrokerNode implements AutoCloseable {
                         config.network().http().host()),
                 security.visitors(),
                 ownClients,
-                readBudget);
+                readBudget,
+                security.unreadResponses());
         endpoints = new Endpoints(
                 config.network(),
                 security,

@@ -1,6 +1,5 @@
 package io.lograft.broker.app;
 
-import com.sun.net.httpserver.HttpHandler;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -13,9 +12,10 @@ import io.lograft.broker.app.config.HostPort;
 import io.lograft.broker.app.config.NetworkConfig;
 import io.lograft.broker.concurrent.ThreadPerTask;
 import io.lograft.broker.http.HttpEndpoints;
+import io.lograft.broker.http.HttpPort;
+import io.lograft.broker.http.Routes;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.transport.CallBudgets;
-import io.lograft.broker.transport.HttpFront;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.broker.transport.RelayRegistry;
 import io.lograft.broker.transport.RequestGuard;
@@ -45,8 +45,7 @@ final class Endpoints implements AutoCloseable {
     private final HealthStatusManager health = new HealthStatusManager();
     private final AtomicReference<ServingStatus> told = new AtomicReference<>();
     private Server server;
-    private HttpEndpoints http;
-    private HttpFront front;
+    private HttpPort http;
 
     /**
      * Listens nowhere yet.
@@ -71,7 +70,7 @@ final class Endpoints implements AutoCloseable {
     }
 
     /** Opens both ports; fails with a {@link PortTakenException} that names the listener. */
-    void start(Function<HttpEndpoints.Detail, String> scrape, HttpHandler console) throws IOException {
+    void start(Function<HttpEndpoints.Detail, String> scrape, Consumer<Routes> console) throws IOException {
         GrpcGate gate = security.newGate();
         CallBudgets budgets = new CallBudgets(security.transport().doors());
         BudgetMeters.register(metrics, security.transport().doors());
@@ -119,21 +118,13 @@ final class Endpoints implements AutoCloseable {
                         health.setStatus(service.getServiceDescriptor().getName(), status));
     }
 
-    private void startHttp(Function<HttpEndpoints.Detail, String> scrape, HttpHandler console) throws IOException {
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        http = new HttpEndpoints(
-                new InetSocketAddress(loopback, 0),
-                httpThreads,
-                readiness::health,
-                readiness::readiness,
-                scrape,
-                security.visitors()::admitToMetrics,
-                console);
-        front = new HttpFront(
-                security.transport(),
-                security.tls(),
-                address(network.http()),
-                new InetSocketAddress(loopback, http.port()));
+    private void startHttp(Function<HttpEndpoints.Detail, String> scrape, Consumer<Routes> console) throws IOException {
+        Routes routes = new Routes()
+                .get("/healthz", HttpEndpoints.probe(readiness::health))
+                .get("/readyz", HttpEndpoints.probe(readiness::readiness))
+                .get("/metrics", HttpEndpoints.metrics(scrape, security.visitors(), security.unreadResponses()));
+        console.accept(routes);
+        http = new HttpPort(security.transport(), security.tls(), address(network.http()), routes, httpThreads);
     }
 
     /** Version v1alpha of reflection, the only one that many tools know, Python's client among them. */
@@ -161,7 +152,7 @@ final class Endpoints implements AutoCloseable {
     }
 
     int httpPort() {
-        return front.port();
+        return http.number();
     }
 
     /** Health checks fail from now on, so that balancers send no client here; calls are still served. */
@@ -172,9 +163,6 @@ final class Endpoints implements AutoCloseable {
 
     @Override
     public void close() {
-        if (front != null) {
-            front.close();
-        }
         if (http != null) {
             http.close();
         }

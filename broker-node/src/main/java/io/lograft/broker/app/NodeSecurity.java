@@ -22,6 +22,7 @@ import io.lograft.broker.budget.ConnectionConfig;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.Workers;
+import io.lograft.broker.http.UnreadResponses;
 import io.lograft.broker.http.Visitors;
 import io.lograft.broker.kafka.KafkaService;
 import io.lograft.broker.metrics.BrokerMetrics;
@@ -118,7 +119,7 @@ final class NodeSecurity implements AutoCloseable {
                 Budgets.ofThisProcess(),
                 gatekeeper.isEnforcing() ? Optional.of(Doors.SIGN_IN_TIME) : Optional.empty());
         transport = GrpcTransport.of(networkThreads, config.brokerId(), mode, tls, doors);
-        visitors = new Visitors(config.brokerId(), logins, certificates, transport.origins());
+        visitors = new Visitors(config.brokerId(), logins, certificates);
         survey = new ProtectionSurvey(config, image, transport);
     }
 
@@ -183,6 +184,10 @@ final class NodeSecurity implements AutoCloseable {
                 transport.origins(),
                 broker -> mode != SecurityMode.REQUIRED || plaintextPeers.admits(broker),
                 loop);
+    }
+
+    UnreadResponses unreadResponses() {
+        return new UnreadResponses(transport.doors().budgets());
     }
 
     Visitors visitors() {

@@ -11,6 +11,7 @@ package io.lograft.broker.budget;
  * @param metadataWatches open {@code WatchMetadata} streams
  * @param queuedRequests bytes of decoded requests that wait for their answer, but for those of produce streams
  * @param reading bytes of the batches that the simple API and the console have fetched or decompressed
+ * @param httpResponses bytes of metrics and of the console's pages that their clients have not read yet
  */
 public record Budgets(
         Pool openCalls,
@@ -20,6 +21,7 @@ public record Budgets(
         Pool metadataWatches,
         Pool queuedRequests,
         Pool reading,
+        Pool httpResponses,
         LimitCounts refusals) {
     /** A tenant's share of this has room for a request of the greatest size, however small the heap is. */
     private static final long ONE_REQUEST_BYTES = 24 << 20;
@@ -39,6 +41,7 @@ public record Budgets(
                 new Pool(WATCHES_MAX),
                 new Pool(Math.max(ONE_REQUEST_BYTES, heapBytes / 6)),
                 new Pool(heapBytes / 8 * 3),
+                new Pool(heapBytes / 64),
                 new LimitCounts());
     }
 }

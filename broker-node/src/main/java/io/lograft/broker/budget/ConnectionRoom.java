@@ -28,7 +28,7 @@ public record ConnectionRoom(int descriptors, int reserve, int clientsMax, int n
      */
     public static ConnectionRoom of(long socketsMax, long heapBytes, int configuredMax) {
         int http = Math.clamp(socketsMax / 32, HTTP_MIN, HTTP_MAX);
-        int descriptors = Math.clamp(socketsMax - (long) http * CARRIED_DESCRIPTORS, 0, Integer.MAX_VALUE);
+        int descriptors = Math.clamp(socketsMax - http, 0, Integer.MAX_VALUE);
         int reserve = Math.clamp(descriptors / 8, RESERVE_MIN, NEW_MAX);
         long wanted = configuredMax == ConnectionConfig.UNLIMITED ? heapBytes / HEAP_BYTES_PER_CLIENT : configuredMax;
         return new ConnectionRoom(

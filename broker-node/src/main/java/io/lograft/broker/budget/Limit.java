@@ -8,6 +8,7 @@ public enum Limit {
     CONNECTIONS_OF_ADDRESS(SettingTable.CONNECTIONS_PER_IP.key()),
     NEW_CONNECTIONS("new-connections"),
     HTTP_CONNECTIONS("http-connections"),
+    HTTP_RESPONSES("http-responses"),
     SIGN_IN_TIME("sign-in-time"),
     OPEN_CALLS("open-calls"),
     REQUEST_TIME("request-time"),

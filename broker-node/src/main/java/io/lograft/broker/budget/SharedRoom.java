@@ -145,6 +145,21 @@ public final class SharedRoom {
             return isTaken;
         }
 
+        /** Ends the wait of this claim's request. False if it has its bytes already, and has to release them. */
+        public boolean cancel() {
+            List<Waiter> granted;
+            boolean wasWaiting;
+            synchronized (SharedRoom.this) {
+                wasWaiting = holder.waiters.removeIf(waiter -> waiter.claim() == this);
+                if (holder.waiters.isEmpty()) {
+                    turns.remove(holder);
+                }
+                granted = grant();
+            }
+            tell(granted);
+            return wasWaiting;
+        }
+
         /** Gives back what one request took. */
         public void release(long bytes) {
             List<Waiter> granted;

@@ -1,8 +1,7 @@
 package io.lograft.broker.console;
 
-import com.sun.net.httpserver.Headers;
+import io.lograft.broker.http.WebRequest;
 import java.net.InetAddress;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -13,42 +12,41 @@ import java.util.stream.Stream;
  */
 public record ConsoleAccess(boolean isEnabled, String listenerHost) {
 
-    /** Both ends of a connection, and the headers of a request on it. */
-    record Visit(InetAddress client, InetAddress server, Headers headers, boolean isEncrypted) {
-        String host() {
-            return Objects.toString(headers.getFirst("Host"), "");
-        }
-
-        boolean isLocal() {
-            return client.isLoopbackAddress() || client.equals(server);
-        }
-    }
-
     /** Another site can point its own name at 127.0.0.1, and would read pages that only this machine is to reach. */
-    boolean mayRead(Visit visit) {
+    boolean mayRead(WebRequest request) {
         boolean isForAll = listenerHost.isEmpty() || listenerHost.matches("[0.:\\[\\]]+");
-        return isForAll || visit.isEncrypted() || !visit.server().isLoopbackAddress() || isOwnName(visit);
+        return isForAll
+                || request.link().isEncrypted()
+                || !request.link().server().isLoopbackAddress()
+                || isOwnName(request);
     }
 
     /** A proxy on this machine speaks for browsers anywhere. */
-    boolean mayChange(Visit visit) {
-        boolean isProxied =
-                Stream.of("Forwarded", "X-Forwarded-For", "X-Real-IP", "Via").anyMatch(visit.headers()::containsKey);
-        return visit.isLocal() && isOwnName(visit) && !isProxied;
+    boolean mayChange(WebRequest request) {
+        boolean isProxied = Stream.of("Forwarded", "X-Forwarded-For", "X-Real-IP", "Via")
+                .anyMatch(name -> request.header(name).isPresent());
+        InetAddress client = request.link().client();
+        boolean isLocal =
+                client.isLoopbackAddress() || client.equals(request.link().server());
+        return isLocal && isOwnName(request) && !isProxied;
     }
 
     /** Browsers name the page that sends a POST. */
-    boolean isFromConsole(Visit visit) {
-        return ((visit.isEncrypted() ? "https://" : "http://") + visit.host())
-                .equals(visit.headers().getFirst("Origin"));
+    boolean isFromConsole(WebRequest request) {
+        return ((request.link().isEncrypted() ? "https://" : "http://") + host(request))
+                .equals(request.header("Origin").orElse(""));
     }
 
-    private boolean isOwnName(Visit visit) {
-        String name = visit.host().replaceFirst(":[0-9]+$", "");
+    static String host(WebRequest request) {
+        return request.header("Host").orElse("");
+    }
+
+    private boolean isOwnName(WebRequest request) {
+        String name = host(request).replaceFirst(":[0-9]+$", "");
         try {
             // Any other address is that of a forwarder, which serves browsers elsewhere.
             InetAddress named = InetAddress.ofLiteral(name);
-            return named.isLoopbackAddress() || named.equals(visit.server());
+            return named.isLoopbackAddress() || named.equals(request.link().server());
         } catch (IllegalArgumentException noAddress) {
             return name.equalsIgnoreCase("localhost") || (!name.isEmpty() && name.equalsIgnoreCase(listenerHost));
         }

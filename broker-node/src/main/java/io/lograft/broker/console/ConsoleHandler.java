@@ -1,44 +1,36 @@
 package io.lograft.broker.console;
 
-import com.sun.net.httpserver.Headers;
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpHandler;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.Identity;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.gateway.OwnClients;
 import io.lograft.broker.gateway.ReadBudget;
+import io.lograft.broker.http.Routes;
+import io.lograft.broker.http.UnreadResponses;
 import io.lograft.broker.http.Visitors;
-import io.lograft.broker.transport.Origins;
+import io.lograft.broker.http.WebRequest;
+import io.lograft.broker.http.WebResponse;
 import io.lograft.cli.Json;
-import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Serves the console's files and its JSON below {@code /api/}. Blocks; safe for use by several threads. */
-public final class ConsoleHandler implements HttpHandler, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ConsoleHandler.class);
-    private static final Set<String> CHANGES = Set.of("/api/reset", "/api/sign-in", "/api/sign-out");
+public final class ConsoleHandler implements AutoCloseable {
     private static final String WHO_CHANGES =
             "changes are allowed only from a browser on the broker's machine, or after signing in";
-    private static final long TURN_SECONDS_MAX = 10;
-    /** An answer takes memory until it is sent, which the broker needs for its clients. */
-    private static final int REQUESTS_MAX = 4;
+    private static final Duration TURN_WAIT_MAX = Duration.ofSeconds(10);
 
     private static final Pattern FILE = Pattern.compile("/[a-z]+\\.(html|js|css|svg)");
     private static final Map<String, String> TYPES =
@@ -47,13 +39,18 @@ public final class ConsoleHandler implements HttpHandler, AutoCloseable {
     private static final String POLICY =
             "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
 
-    private record Answer(int status, String type, String body) {
-        static Answer json(Object document) {
-            return new Answer(200, "application/json", Json.write(document));
+    /** A request below {@code /api/} with its sender, on whose behalf the pages call the cluster. */
+    private record Visit(WebRequest request, Query query, Caller caller, Lograft cluster) {
+        ClusterPages brokers() {
+            return new ClusterPages(cluster.admin(), query);
         }
 
-        static Answer refusal(int status, String why) {
-            return new Answer(status, "text/plain", why + "\n");
+        TopicPages topics() {
+            return new TopicPages(cluster.admin(), caller.gatekeeper().image(), caller, query);
+        }
+
+        GroupPages groups() {
+            return new GroupPages(cluster.admin().groups(), caller, query);
         }
     }
 
@@ -61,169 +58,141 @@ public final class ConsoleHandler implements HttpHandler, AutoCloseable {
     private final Visitors visitors;
     private final UserClients clients;
     private final ReadBudget reading;
-    private final Semaphore requests = new Semaphore(REQUESTS_MAX, true);
-    private final Semaphore scans = new Semaphore(1, true);
+    private final UnreadResponses unread;
+    private final ConsoleTurns requests = ConsoleTurns.fourAtATime(TURN_WAIT_MAX);
+    private final ConsoleTurns searches = ConsoleTurns.oneAtATime(TURN_WAIT_MAX);
 
     /** Connects to its broker's gRPC address at the first request. */
-    public ConsoleHandler(ConsoleAccess access, Visitors visitors, OwnClients own, ReadBudget reading) {
-        this.reading = reading;
+    public ConsoleHandler(
+            ConsoleAccess access, Visitors visitors, OwnClients own, ReadBudget reading, UnreadResponses unread) {
         this.access = access;
         this.visitors = visitors;
         this.clients = new UserClients(own);
+        this.reading = reading;
+        this.unread = unread;
     }
 
-    @Override
-    public void handle(HttpExchange exchange) throws IOException {
-        try (exchange) {
-            Origins.Origin origin = visitors.origin(exchange);
-            ConsoleAccess.Visit visit = new ConsoleAccess.Visit(
-                    origin.client().getAddress(),
-                    origin.server().getAddress(),
-                    exchange.getRequestHeaders(),
-                    origin.session().isPresent());
-            String path = exchange.getRequestURI().getPath();
-            Optional<Answer> refusal = refusal(exchange.getRequestMethod(), path, visit);
-            if (refusal.isPresent()) {
-                send(exchange, refusal.get());
-            } else if (path.startsWith("/api/")) {
-                serve(exchange, path, visit);
-            } else {
-                send(exchange, file(path.equals("/") ? "/index.html" : path));
-            }
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void serve(HttpExchange exchange, String path, ConsoleAccess.Visit visit)
-            throws IOException, InterruptedException {
-        try {
-            if (path.equals("/api/sign-out")) {
-                visitors.endSession(exchange);
-                send(exchange, Answer.json(Json.object()));
-                return;
-            }
-            Caller caller = visitors.caller(exchange);
-            Identity who = caller.identity();
-            boolean mayChange = !who.isAnonymous() || access.mayChange(visit);
-            if (path.equals("/api/sign-in")) {
-                visitors.beginSession(exchange, who);
-                send(exchange, Answer.json(Json.object()));
-            } else if (path.equals("/api/access")) {
-                send(
-                        exchange,
-                        Answer.json(Json.object("mayChange", mayChange, "user", who.isAnonymous() ? "" : who.name())));
-            } else if (CHANGES.contains(path) && !mayChange) {
-                send(exchange, Answer.refusal(403, WHO_CHANGES));
-            } else {
-                sendInTurn(exchange, path, caller);
-            }
-        } catch (RefusedException refused) {
-            send(exchange, Answer.refusal(Visitors.status(refused.refusal().code()), refused.getMessage()));
-        }
-    }
-
-    private void sendInTurn(HttpExchange exchange, String path, Caller caller)
-            throws IOException, InterruptedException {
-        Semaphore turns = path.equals("/api/records") ? scans : requests;
-        if (!turns.tryAcquire(TURN_SECONDS_MAX, TimeUnit.SECONDS)) {
-            send(
-                    exchange,
-                    Answer.refusal(
-                            503, "BUSY: the console works on " + REQUESTS_MAX + " requests and one search at a time"));
+    /** Adds the console's routes, and takes all paths that have no route. */
+    public void addTo(Routes routes) {
+        if (!access.isEnabled()) {
+            routes.otherwise(request -> WebResponse.line(404, "the console is off: console.enable=false"));
             return;
         }
-        try {
-            send(
-                    exchange,
-                    orRefusal(() ->
-                            page(path, Query.parse(exchange.getRequestURI().getRawQuery()), caller)));
-        } finally {
-            turns.release();
-        }
+        routes.get("/api/cluster", page(requests, visit -> visit.brokers().cluster()))
+                .get("/api/broker", page(requests, visit -> visit.brokers().broker()))
+                .get("/api/events", page(requests, visit -> visit.brokers().events()))
+                .get("/api/topics", page(requests, visit -> visit.topics().topics()))
+                .get("/api/topic", page(requests, visit -> visit.topics().topic()))
+                .get("/api/moves", page(requests, visit -> visit.topics().moves()))
+                .get("/api/records", page(searches, this::search))
+                .get("/api/groups", page(requests, visit -> visit.groups().list()))
+                .get("/api/group", page(requests, visit -> visit.groups().group()))
+                .get("/api/reset-plan", page(requests, visit -> visit.groups().resetPlan()))
+                .add(
+                        "POST",
+                        "/api/reset",
+                        page(requests, visit -> visit.groups().reset()))
+                .get("/api/access", guarded(this::describeAccess))
+                .add("POST", "/api/sign-in", guarded(this::signIn))
+                .add("POST", "/api/sign-out", guarded(this::signOut))
+                .otherwise(request -> request.isRead()
+                        ? guarded(ConsoleHandler::file).serve(request)
+                        : Routes.wrongMethod(Routes.READS));
     }
 
-    private static void send(HttpExchange exchange, Answer answer) throws IOException {
-        Headers headers = exchange.getResponseHeaders();
-        headers.set("Content-Type", answer.type() + "; charset=utf-8");
-        headers.set("Content-Security-Policy", POLICY);
-        headers.set("X-Content-Type-Options", "nosniff");
-        headers.set("Cache-Control", "no-store");
-        byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
-        boolean isHead = exchange.getRequestMethod().equals("HEAD");
-        exchange.sendResponseHeaders(answer.status(), isHead ? -1 : body.length);
-        if (!isHead) {
-            exchange.getResponseBody().write(body);
-        }
+    /** Checks where a request comes from, turns refusals into statuses, and adds the headers that protect the browser. */
+    private Routes.Handler guarded(Routes.Handler handler) {
+        return request -> refusal(request)
+                .orElseGet(() -> orRefusal(handler, request))
+                .with("Content-Security-Policy", POLICY)
+                .with("X-Content-Type-Options", "nosniff")
+                .with("Cache-Control", "no-store");
     }
 
-    private Optional<Answer> refusal(String method, String path, ConsoleAccess.Visit visit) {
-        List<String> methods = CHANGES.contains(path) ? List.of("POST") : List.of("GET", "HEAD");
-        if (!access.isEnabled()) {
-            return Optional.of(Answer.refusal(404, "the console is off: console.enable=false"));
-        }
-        if (!methods.contains(method)) {
-            return Optional.of(Answer.refusal(405, "served here: " + String.join(", ", methods)));
-        }
-        if (visitors.isEnforcing() && !visit.isEncrypted()) {
-            return Optional.of(Answer.refusal(403, "the console needs TLS: https://" + visit.host() + "/"));
-        }
-        if (!access.mayRead(visit)) {
+    private Optional<WebResponse> refusal(WebRequest request) {
+        if (visitors.isEnforcing() && !request.link().isEncrypted()) {
             return Optional.of(
-                    Answer.refusal(403, "this listener serves only this machine; use localhost or its IP address"));
+                    WebResponse.line(403, "the console needs TLS: https://" + ConsoleAccess.host(request) + "/"));
         }
-        return CHANGES.contains(path) && !access.isFromConsole(visit)
-                ? Optional.of(Answer.refusal(403, WHO_CHANGES))
-                : Optional.empty();
+        if (!access.mayRead(request)) {
+            return Optional.of(
+                    WebResponse.line(403, "this listener serves only this machine; use localhost or its IP address"));
+        }
+        return request.isRead() || access.isFromConsole(request)
+                ? Optional.empty()
+                : Optional.of(WebResponse.line(403, WHO_CHANGES));
     }
 
-    private static Answer file(String path) throws IOException {
+    private static WebResponse orRefusal(Routes.Handler handler, WebRequest request) {
+        try {
+            return handler.serve(request);
+        } catch (RefusedException refused) {
+            return WebResponse.refusal(refused);
+        } catch (LograftException failed) {
+            return WebResponse.refusal(failed.code(), failed.getMessage());
+        } catch (IllegalArgumentException wrong) {
+            return WebResponse.line(400, "INVALID_REQUEST: " + wrong.getMessage());
+        }
+    }
+
+    /** A route that calls the cluster and answers with JSON. Any method but GET and HEAD counts as a change. */
+    private Routes.Handler page(ConsoleTurns turns, Function<Visit, Object> document) {
+        return guarded(request -> {
+            Caller caller = visitors.caller(request);
+            if (!request.isRead() && !mayChange(caller.identity(), request)) {
+                return WebResponse.line(403, WHO_CHANGES);
+            }
+            Tenant user = Tenant.of(caller.identity());
+            Supplier<WebResponse> work = () -> json(document.apply(
+                    new Visit(request, Query.parse(request.query()), caller, clients.of(caller.identity()))));
+            // The turn ends before the response is sent, so a user who does not read holds up no other one.
+            return turns.run(user, () -> unread.counted(user, work))
+                    .orElseGet(() ->
+                            WebResponse.line(503, "BUSY: the console works on 4 requests and one search at a time"));
+        });
+    }
+
+    private boolean mayChange(Identity who, WebRequest request) {
+        return !who.isAnonymous() || access.mayChange(request);
+    }
+
+    private Object search(Visit visit) {
+        try (ReadBudget.Reading memory = reading.open(Tenant.of(visit.caller().identity()))) {
+            return new RecordScan(visit.cluster(), visit.query(), memory).run();
+        }
+    }
+
+    private WebResponse describeAccess(WebRequest request) {
+        Identity who = visitors.caller(request).identity();
+        return json(Json.object("mayChange", mayChange(who, request), "user", who.isAnonymous() ? "" : who.name()));
+    }
+
+    private WebResponse signIn(WebRequest request) {
+        String cookie = visitors.beginSession(request, visitors.caller(request).identity());
+        return json(Json.object()).with("Set-Cookie", cookie);
+    }
+
+    private WebResponse signOut(WebRequest request) {
+        return json(Json.object()).with("Set-Cookie", visitors.endSession(request));
+    }
+
+    private static WebResponse json(Object document) {
+        return WebResponse.of(200, "application/json; charset=utf-8", Json.write(document));
+    }
+
+    private static WebResponse file(WebRequest request) {
+        String path = request.path().equals("/") ? "/index.html" : request.path();
         Matcher name = FILE.matcher(path);
         try (InputStream in = name.matches() ? ConsoleHandler.class.getResourceAsStream("/console" + path) : null) {
             return in == null
-                    ? Answer.refusal(404, "not found")
-                    : new Answer(200, TYPES.get(name.group(1)), new String(in.readAllBytes(), StandardCharsets.UTF_8));
+                    ? WebResponse.line(404, "not found")
+                    : WebResponse.of(
+                            200,
+                            TYPES.get(name.group(1)) + "; charset=utf-8",
+                            new String(in.readAllBytes(), StandardCharsets.UTF_8));
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
         }
-    }
-
-    private static Answer orRefusal(Supplier<Answer> work) {
-        try {
-            return work.get();
-        } catch (LograftException failed) {
-            return Answer.refusal(Visitors.status(failed.code()), failed.getMessage());
-        } catch (IllegalArgumentException wrong) {
-            return Answer.refusal(400, "INVALID_REQUEST: " + wrong.getMessage());
-        } catch (RuntimeException broken) {
-            // The top frame: the JDK's server would close the connection without a word.
-            LOG.warn("a request of the console failed", broken);
-            return Answer.refusal(500, "INTERNAL: " + broken);
-        }
-    }
-
-    private Answer page(String path, Query query, Caller caller) {
-        Lograft cluster = clients.of(caller.identity());
-        Admin admin = cluster.admin();
-        ClusterPages brokers = new ClusterPages(admin, query);
-        TopicPages topics = new TopicPages(admin, caller.gatekeeper().image(), caller, query);
-        GroupPages groups = new GroupPages(admin.groups(), caller, query);
-        return switch (path) {
-            case "/api/cluster" -> Answer.json(brokers.cluster());
-            case "/api/broker" -> Answer.json(brokers.broker());
-            case "/api/events" -> Answer.json(brokers.events());
-            case "/api/topics" -> Answer.json(topics.topics());
-            case "/api/topic" -> Answer.json(topics.topic());
-            case "/api/moves" -> Answer.json(topics.moves());
-            case "/api/records" -> {
-                try (ReadBudget.Reading memory = reading.open(Tenant.of(caller.identity()))) {
-                    yield Answer.json(new RecordScan(cluster, query, memory).run());
-                }
-            }
-            case "/api/groups" -> Answer.json(groups.list());
-            case "/api/group" -> Answer.json(groups.group());
-            case "/api/reset-plan" -> Answer.json(groups.resetPlan());
-            case "/api/reset" -> Answer.json(groups.reset());
-            default -> Answer.refusal(404, "not found");
-        };
     }
 
     @Override

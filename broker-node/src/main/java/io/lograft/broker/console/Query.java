@@ -7,17 +7,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Function;
 
 /** The parameters of a request. A malformed one causes an IllegalArgumentException that names it. */
 record Query(Map<String, String> values) {
     private static final int PAGE_ROWS = 50;
 
-    /** Parses the part of a URL behind the question mark, null for none. */
+    /** Parses the part of a URL behind the question mark. */
     static Query parse(String raw) {
         Map<String, String> values = new HashMap<>();
-        for (String pair : Objects.toString(raw, "").split("&", -1)) {
+        for (String pair : raw.split("&", -1)) {
             int equals = pair.indexOf('=');
             if (equals > 0) {
                 values.put(

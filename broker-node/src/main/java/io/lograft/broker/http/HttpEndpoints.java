@@ -1,25 +1,16 @@
 package io.lograft.broker.http;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpHandler;
-import com.sun.net.httpserver.HttpServer;
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.Refusal;
 import io.lograft.broker.access.RefusedException;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
+import io.lograft.broker.budget.Tenant;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/**
- * {@code /healthz} (200 while the process works), {@code /readyz} (200 once it serves, else 503 with the reason),
- * {@code /metrics}, and the console at all other paths.
- *
- * <p>Reads requests and answers on the threads of the executor given; the suppliers are asked on these. A
- * thread waits for its client, so there must be enough of them.
- */
-public final class HttpEndpoints implements AutoCloseable {
+/** The handlers for probes and monitoring. */
+public final class HttpEndpoints {
 
     /** A state that is fine, or not, and one line for people. */
     public record State(boolean isFine, String text) {}
@@ -30,99 +21,34 @@ public final class HttpEndpoints implements AutoCloseable {
         TOPICS
     }
 
-    /**
-     * How long a client may take to send its request; the server waits for ever by default. A client that sends half a
-     * request and falls silent, such as a prober that speaks TLS, would keep its connection and its thread.
-     */
-    private static final String REQUEST_SECONDS_MAX = "5";
+    private HttpEndpoints() {}
 
-    /** As many connections as the front lets in may be carried here at once. */
-    private static final int BACKLOG = 128;
-
-    static {
-        // Read once by the JDK's server, when its first one is made.
-        System.setProperty(
-                "sun.net.httpserver.maxReqTime",
-                System.getProperty("sun.net.httpserver.maxReqTime", REQUEST_SECONDS_MAX));
-        // A client that does not read its answer would keep it in memory for ever.
-        System.getProperties().putIfAbsent("sun.net.httpserver.maxRspTime", "60");
-        // As much as gRPC takes; the default is six times that for each connection.
-        System.getProperties().putIfAbsent("sun.net.httpserver.maxReqHeaderSize", Integer.toString(64 << 10));
-        // Head and body of an answer are written one by one; the body would wait 40 ms for an acknowledgement.
-        System.setProperty("sun.net.httpserver.nodelay", "true");
+    /** Answers anybody with 200 if the state is fine, and else with 503. */
+    public static Routes.Handler probe(Supplier<State> state) {
+        return request -> {
+            State now = state.get();
+            return WebResponse.line(now.isFine() ? 200 : 503, now.text());
+        };
     }
 
-    private final HttpServer server;
-
-    /** Listens at the address (port 0: any free one) and serves. */
-    public HttpEndpoints(
-            InetSocketAddress address,
-            Executor threads,
-            Supplier<State> health,
-            Supplier<State> readiness,
-            Function<Detail, String> metrics,
-            Consumer<HttpExchange> admitToMetrics,
-            HttpHandler console)
-            throws IOException {
-        server = HttpServer.create(address, BACKLOG);
-        server.setExecutor(threads);
-        server.createContext("/healthz", exchange -> answer(exchange, "/healthz", health.get()));
-        server.createContext("/readyz", exchange -> answer(exchange, "/readyz", readiness.get()));
-        server.createContext("/metrics", exchange -> {
+    /** Metrics name topics and groups, so they need the right to describe the cluster. */
+    public static Routes.Handler metrics(Function<Detail, String> scrape, Visitors visitors, UnreadResponses unread) {
+        return request -> {
             try {
-                admitToMetrics.accept(exchange);
-                answer(exchange, "/metrics", 200, "text/plain; version=0.0.4", metrics.apply(detail(exchange)));
+                Caller caller = visitors.caller(request);
+                caller.refusal(Operation.DESCRIBE, Resource.CLUSTER).ifPresent(Refusal::raise);
+                return unread.counted(
+                        Tenant.of(caller.identity()),
+                        () -> WebResponse.of(200, "text/plain; version=0.0.4", scrape.apply(detail(request))));
             } catch (RefusedException refused) {
-                exchange.getResponseHeaders().set("WWW-Authenticate", "Basic realm=\"Lograft\", charset=\"UTF-8\"");
-                exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
-                answer(
-                        exchange,
-                        "/metrics",
-                        Visitors.status(refused.refusal().code()),
-                        "text/plain; charset=utf-8",
-                        refused.getMessage() + "\n");
+                return WebResponse.refusal(refused)
+                        .with("WWW-Authenticate", "Basic realm=\"Lograft\", charset=\"UTF-8\"")
+                        .with("X-Content-Type-Options", "nosniff");
             }
-        });
-        server.createContext("/", console);
-        server.start();
+        };
     }
 
-    /** The port that it listens at. */
-    public int port() {
-        return server.getAddress().getPort();
-    }
-
-    private static Detail detail(HttpExchange exchange) {
-        String query = "&" + exchange.getRequestURI().getRawQuery() + "&";
-        return query.contains("&detail=topic&") ? Detail.TOPICS : Detail.BROKER;
-    }
-
-    private static void answer(HttpExchange exchange, String path, State state) throws IOException {
-        answer(exchange, path, state.isFine() ? 200 : 503, "text/plain; charset=utf-8", state.text() + "\n");
-    }
-
-    private static void answer(HttpExchange exchange, String path, int status, String type, String text)
-            throws IOException {
-        try (exchange) {
-            String method = exchange.getRequestMethod();
-            boolean isFound = exchange.getRequestURI().getPath().equals(path);
-            boolean isRead = method.equals("GET") || method.equals("HEAD");
-            byte[] body = (isFound ? isRead ? text : "only GET and HEAD are served here\n" : "not found\n")
-                    .getBytes(StandardCharsets.UTF_8);
-            exchange.getResponseHeaders().set("Content-Type", isFound && isRead ? type : "text/plain");
-            int code = isFound ? isRead ? status : 405 : 404;
-            if (method.equals("HEAD")) {
-                exchange.getResponseHeaders().set("Content-Length", Integer.toString(body.length));
-                exchange.sendResponseHeaders(code, -1);
-                return;
-            }
-            exchange.sendResponseHeaders(code, body.length);
-            exchange.getResponseBody().write(body);
-        }
-    }
-
-    @Override
-    public void close() {
-        server.stop(0);
+    private static Detail detail(WebRequest request) {
+        return ("&" + request.query() + "&").contains("&detail=topic&") ? Detail.TOPICS : Detail.BROKER;
     }
 }

@@ -1,20 +1,13 @@
 package io.lograft.broker.http;
 
-import com.sun.net.httpserver.HttpExchange;
-import io.lograft.access.Operation;
-import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.Gatekeeper;
 import io.lograft.broker.access.Identity;
-import io.lograft.broker.access.Refusal;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.access.login.BrokerCertificates;
 import io.lograft.broker.access.login.Logins;
-import io.lograft.broker.transport.Origins;
 import io.lograft.model.BrokerId;
-import io.lograft.model.ErrorCode;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,69 +29,49 @@ public final class Visitors {
     private final Logins logins;
     private final Gatekeeper gatekeeper;
     private final Optional<BrokerCertificates> certificates;
-    private final Origins origins;
     private final String cookieStart;
     private final Map<String, Session> sessions = new ConcurrentHashMap<>();
 
     /** The cookie is named after the broker, as browsers send it to all ports of a host. */
-    public Visitors(BrokerId self, Logins logins, Optional<BrokerCertificates> certificates, Origins origins) {
+    public Visitors(BrokerId self, Logins logins, Optional<BrokerCertificates> certificates) {
         this.logins = logins;
         this.gatekeeper = logins.gatekeeper();
         this.certificates = certificates;
-        this.origins = origins;
         this.cookieStart = "__Host-lograft-" + self + "=";
-    }
-
-    /** The status that says the same as a refusal. */
-    public static int status(ErrorCode code) {
-        return switch (code) {
-            case UNAUTHENTICATED -> 401;
-            case TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED -> 403;
-            default -> code.isRetriable() ? 503 : 400;
-        };
     }
 
     public boolean isEnforcing() {
         return gatekeeper.isEnforcing();
     }
 
-    public Origins.Origin origin(HttpExchange exchange) {
-        return origins.of(exchange.getRemoteAddress(), exchange.getLocalAddress());
-    }
-
-    public Caller caller(HttpExchange exchange) {
-        Origins.Origin origin = origin(exchange);
+    public Caller caller(WebRequest request) {
         try {
-            Identity who = logins.admit("http", origin.host(), () -> identify(exchange, origin))
+            Identity who = logins.admit("http", request.link().host(), () -> identify(request))
                     .join();
-            return new Caller(gatekeeper, who, "", exchange.getRequestURI().getPath(), false);
+            return new Caller(gatekeeper, who, "", request.path(), false);
         } catch (CompletionException failed) {
             throw new RefusedException(RefusedException.in(failed));
         }
     }
 
-    /** Metrics name topics and groups. */
-    public void admitToMetrics(HttpExchange exchange) {
-        caller(exchange).refusal(Operation.DESCRIBE, Resource.CLUSTER).ifPresent(Refusal::raise);
-    }
-
-    private CompletableFuture<Identity> identify(HttpExchange exchange, Origins.Origin origin) {
-        String header = exchange.getRequestHeaders().getFirst("Authorization");
-        if (logins.isMeant(header, origin.session().isPresent())) {
-            return logins.byHeader(header, origin.session().isPresent(), origin.host());
+    private CompletableFuture<Identity> identify(WebRequest request) {
+        WebRequest.Link link = request.link();
+        String header = request.header("Authorization").orElse(null);
+        if (logins.isMeant(header, link.isEncrypted())) {
+            return logins.byHeader(header, link.isEncrypted(), link.host());
         }
-        return CompletableFuture.completedFuture(origin.session()
-                .map(tls -> cookie(exchange)
+        return CompletableFuture.completedFuture(link.session()
+                .map(tls -> cookie(request)
                         .map(sessions::get)
                         .filter(this::lasts)
-                        .map(session -> session.who().at(origin.host()))
-                        .orElseGet(() -> certificates.orElseThrow().identify(tls, origin.host())))
-                .orElse(Identity.anonymous(origin.host())));
+                        .map(session -> session.who().at(link.host()))
+                        .orElseGet(() -> certificates.orElseThrow().identify(tls, link.host())))
+                .orElse(Identity.anonymous(link.host())));
     }
 
-    /** Gives a cookie for the password or token that the request has shown. A certificate is shown each time. */
-    public void beginSession(HttpExchange exchange, Identity who) {
-        if (who.isAnonymous() || !exchange.getRequestHeaders().containsKey("Authorization")) {
+    /** Returns the Set-Cookie header for the password or token that the request has shown. A certificate is shown each time. */
+    public String beginSession(WebRequest request, Identity who) {
+        if (who.isAnonymous() || request.header("Authorization").isEmpty()) {
             throw RefusedException.unauthenticated("signing in needs a password or a token, over https");
         }
         sessions.values().removeIf(session -> !lasts(session));
@@ -109,20 +82,21 @@ public final class Visitors {
                 .forEach(oldest -> sessions.remove(oldest.getKey()));
         String key = Logins.randomText();
         sessions.put(key, new Session(who, gatekeeper.clock().nowMs() + SESSION_MS));
-        exchange.getResponseHeaders().add("Set-Cookie", cookieStart + key + COOKIE_TRAITS);
+        return cookieStart + key + COOKIE_TRAITS;
     }
 
-    public void endSession(HttpExchange exchange) {
-        cookie(exchange).ifPresent(sessions::remove);
-        exchange.getResponseHeaders().add("Set-Cookie", cookieStart + "; Max-Age=0" + COOKIE_TRAITS);
+    /** Returns the Set-Cookie header that removes the cookie. */
+    public String endSession(WebRequest request) {
+        cookie(request).ifPresent(sessions::remove);
+        return cookieStart + "; Max-Age=0" + COOKIE_TRAITS;
     }
 
     private boolean lasts(Session session) {
         return gatekeeper.clock().nowMs() < session.untilMs();
     }
 
-    private Optional<String> cookie(HttpExchange exchange) {
-        return exchange.getRequestHeaders().getOrDefault("Cookie", List.of()).stream()
+    private Optional<String> cookie(WebRequest request) {
+        return request.values("Cookie").stream()
                 .flatMap(line -> Stream.of(line.split("; *", -1)))
                 .filter(pair -> pair.startsWith(cookieStart))
                 .map(pair -> pair.substring(cookieStart.length()))

@@ -7,10 +7,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.channel.group.ChannelGroup;
-import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.timeout.IdleStateHandler;
-import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +17,6 @@ import java.util.function.Supplier;
 public final class KafkaListener implements AutoCloseable {
     private static final WriteBufferWaterMark UNSENT_BYTES = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
-    private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final ServerPort port;
 
     /**
@@ -44,7 +40,6 @@ public final class KafkaListener implements AutoCloseable {
                 .handler(doors.pacing())
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT_BYTES);
         port = new ServerPort(bootstrap, address, connection -> {
-            connections.add(connection);
             connection.pipeline().addLast(new IdleStateHandler(0, 0, idleMs, TimeUnit.MILLISECONDS), detours.get());
             service.serve(connection, number);
             doors.enterKafka(connection);
@@ -59,6 +54,5 @@ public final class KafkaListener implements AutoCloseable {
     @Override
     public void close() {
         port.close();
-        connections.close().awaitUninterruptibly();
     }
 }

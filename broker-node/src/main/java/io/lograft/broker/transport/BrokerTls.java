@@ -123,7 +123,8 @@ public final class BrokerTls {
         return decrypting(kafka, "kafka");
     }
 
-    ChannelHandler forHttp() {
+    /** The same for the HTTP port. */
+    public ChannelHandler forHttp() {
         return decrypting(http, "http");
     }
 

@@ -8,15 +8,13 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.channel.socket.DuplexChannel;
 import io.netty.util.ReferenceCountUtil;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Carries a connection byte by byte to another port of this broker, from its first bytes on. Each side is read while
+ * Carries a connection byte by byte from a Kafka listener to the gRPC port, from its first bytes on. Each side is read while
  * the other takes more, so the slower one sets the pace. Last in the pipeline of one connection. Owned by: its network
  * loop.
  */
@@ -24,7 +22,6 @@ final class Carrier extends ChannelInboundHandlerAdapter {
     private final Origins origins;
     private final InetSocketAddress target;
     private final List<Object> early = new ArrayList<>();
-    private boolean hasInputEnded;
 
     Carrier(Origins origins, InetSocketAddress target) {
         this.origins = origins;
@@ -58,26 +55,8 @@ final class Carrier extends ChannelInboundHandlerAdapter {
         }
         origins.add(client, carrying);
         client.pipeline().replace(this, null, new Pipe(carrying));
-        client.config().setAutoRead(!hasInputEnded);
+        client.config().setAutoRead(true);
         early.forEach(carrying::writeAndFlush);
-        if (hasInputEnded) {
-            // The connection is not read before this listener has returned.
-            carrying.eventLoop().execute(() -> endOutput(carrying));
-        }
-    }
-
-    @Override
-    public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        hasInputEnded |= event instanceof ChannelInputShutdownEvent;
-        if (hasInputEnded && early.isEmpty()) {
-            context.close();
-        }
-    }
-
-    private static void endOutput(Channel connection) {
-        connection
-                .writeAndFlush(Unpooled.EMPTY_BUFFER)
-                .addListener(written -> ((DuplexChannel) connection).shutdownOutput());
     }
 
     @Override
@@ -100,13 +79,6 @@ final class Carrier extends ChannelInboundHandlerAdapter {
         @Override
         public void channelWritabilityChanged(ChannelHandlerContext own) {
             other.config().setAutoRead(own.channel().isWritable());
-        }
-
-        @Override
-        public void userEventTriggered(ChannelHandlerContext context, Object event) {
-            if (event instanceof ChannelInputShutdownEvent) {
-                endOutput(other);
-            }
         }
 
         @Override

@@ -109,7 +109,7 @@ public final class Doors {
         awaitSignIn(seat, connection);
     }
 
-    void enterHttp(Channel connection) {
+    public void enterHttp(Channel connection) {
         Seat seat = seat(connection);
         decide(all -> all.arriveForHttp(seat, seat.address())).forEach(this::close);
     }

@@ -5,45 +5,32 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLSession;
 
 /**
- * Where connections come from that this broker carries to another of its ports. Without it their clients would all seem
- * to be at loopback, and pass rules for that host. Safe for use by several threads.
+ * The addresses of the gRPC clients that a {@link Carrier} brings from a Kafka listener. Without it they would all seem to
+ * be at loopback, and pass rules for that host. Safe for use by several threads.
  */
 public final class Origins {
-    /** Requests are still read, and asked about, after their connection has ended. */
+    /** gRPC may still read a connection, and ask about it, after its carrier has closed it. */
     private static final long KEPT_SECONDS = 60;
 
-    /** Both ends of the client's own connection, and its TLS if the carrier has decrypted it. */
-    public record Origin(InetSocketAddress client, InetSocketAddress server, Optional<SSLSession> session) {
-        public String host() {
-            return client.getAddress().getHostAddress();
-        }
-    }
+    private final Map<List<SocketAddress>, InetSocketAddress> carried = new ConcurrentHashMap<>();
 
-    private final Map<List<SocketAddress>, Origin> carried = new ConcurrentHashMap<>();
-
-    /** Of the connection that a server has accepted with these two ends. */
-    public Origin of(InetSocketAddress remote, InetSocketAddress local) {
-        return carried.getOrDefault(List.<SocketAddress>of(remote, local), new Origin(remote, local, Optional.empty()));
+    /** The client's address for the connection that the gRPC port has accepted with these two ends. */
+    public String hostOf(InetSocketAddress remote, InetSocketAddress local) {
+        return carried.getOrDefault(List.<SocketAddress>of(remote, local), remote)
+                .getAddress()
+                .getHostAddress();
     }
 
     void add(Channel client, Channel carrying) {
         List<SocketAddress> ends = List.of(carrying.localAddress(), carrying.remoteAddress());
-        Origin origin = new Origin(
-                (InetSocketAddress) client.remoteAddress(),
-                (InetSocketAddress) client.localAddress(),
-                BrokerTls.sessionOf(client));
-        // Another program may get the port next, and must not get the certificate with it.
-        Origin ended = new Origin(origin.client(), origin.server(), Optional.empty());
+        InetSocketAddress origin = (InetSocketAddress) client.remoteAddress();
         carried.put(ends, origin);
-        carrying.closeFuture().addListener(closed -> {
-            carried.replace(ends, origin, ended);
-            carrying.eventLoop().schedule(() -> carried.remove(ends, ended), KEPT_SECONDS, TimeUnit.SECONDS);
-        });
+        carrying.closeFuture()
+                .addListener(closed -> carrying.eventLoop()
+                        .schedule(() -> carried.remove(ends, origin), KEPT_SECONDS, TimeUnit.SECONDS));
     }
 }

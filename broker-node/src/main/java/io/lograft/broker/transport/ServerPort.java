@@ -5,12 +5,16 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.function.Consumer;
 
 /** A listening TCP port on the broker's network loops. */
 public final class ServerPort implements AutoCloseable {
+    private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final Channel listening;
 
     /** Listens from now on; {@code accepted} sets up each connection. */
@@ -22,6 +26,7 @@ public final class ServerPort implements AutoCloseable {
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel connection) {
+                        connections.add(connection);
                         accepted.accept(connection);
                     }
                 })
@@ -37,9 +42,10 @@ public final class ServerPort implements AutoCloseable {
         return ((InetSocketAddress) listening.localAddress()).getPort();
     }
 
-    /** Open connections stay. */
+    /** Closes its connections, too. */
     @Override
     public void close() {
         listening.close().awaitUninterruptibly();
+        connections.close().awaitUninterruptibly();
     }
 }

@@ -3,8 +3,6 @@ package io.lograft.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import com.sun.net.httpserver.Headers;
-import com.sun.net.httpserver.HttpHandlers;
 import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -14,6 +12,7 @@ import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.ConfigLoader;
 import io.lograft.broker.app.config.HostPort;
 import io.lograft.broker.app.config.NetworkConfig;
+import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.broker.transport.PeerChannels;
@@ -120,6 +119,38 @@ class EndpointsTest {
     }
 
     @Test
+    void probesAndMetricsHaveTheirRoutes() throws Exception {
+        assertThat(ask("GET /readyz")).startsWith("HTTP/1.1 503");
+        readiness.ready();
+        assertThat(ask("GET /readyz")).startsWith("HTTP/1.1 200").endsWith("broker 1 is ready\n");
+        assertThat(ask("GET /metrics")).contains("text/plain; version=0.0.4").endsWith("detail BROKER");
+        assertThat(ask("GET /metrics?detail=topic")).endsWith("detail TOPICS");
+        assertThat(ask("POST /metrics")).startsWith("HTTP/1.1 405");
+        assertThat(ask("GET /healthz/x")).startsWith("HTTP/1.1 404");
+    }
+
+    @Test
+    void metricsHaveTheirValues() throws Exception {
+        metrics.produced(3, 700);
+        metrics.register(Metric.OFFLINE, () -> 2);
+        metrics.flushTook(1_500_000);
+        assertThat(ask("GET /metrics"))
+                .contains("lograft_produced_records_total 3.0")
+                .contains("lograft_produced_bytes_total 700.0")
+                .contains("lograft_offline_partitions 2.0")
+                .contains("lograft_flush_seconds_count 1")
+                .contains("jvm_memory_used_bytes");
+    }
+
+    private String ask(String methodAndPath) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), endpoints.httpPort())) {
+            socket.setSoTimeout(20_000);
+            socket.getOutputStream().write((methodAndPath + " HTTP/1.0\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Test
     void aTakenPortIsNamedWithItsListener() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             HostPort port = new HostPort("127.0.0.1", taken.getLocalPort());
@@ -193,8 +224,8 @@ class EndpointsTest {
         }
     }
 
-    private static void open(Endpoints ports) throws IOException {
-        ports.start(detail -> "", HttpHandlers.of(404, new Headers(), ""));
+    private void open(Endpoints ports) throws IOException {
+        ports.start(detail -> metrics.scrape() + "detail " + detail, routes -> {});
     }
 
     private static NodeSecurity open() {

@@ -30,7 +30,8 @@ final class OpenFileLimitTest {
         for (long limit : new long[] {640, 1_024, 2_048, 20_000, 1 << 20}) {
             ConnectionRoom room = ConnectionRoom.of(
                     OpenFileLimit.socketsMax(Optional.empty(), OptionalLong.of(limit)), 8L << 30, 1_000_000);
-            assertThat(usual(limit) + room.descriptors() + 3L * room.httpMax()).isLessThan(limit - 256);
+            assertThat(usual(limit) + room.descriptors() + (long) room.httpMax())
+                    .isLessThan(limit - 256);
             assertThat(room.clientsMax()).isBetween(128, room.descriptors() - 32);
         }
     }

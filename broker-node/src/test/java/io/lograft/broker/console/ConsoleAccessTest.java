@@ -2,8 +2,11 @@ package io.lograft.broker.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.Headers;
+import io.lograft.broker.http.WebRequest;
 import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -23,8 +26,9 @@ class ConsoleAccessTest {
     void onlyABrowserOnThisMachineChangesSomething(
             String listener, String client, String server, String host, boolean reads, boolean changes) {
         ConsoleAccess access = new ConsoleAccess(true, listener);
-        ConsoleAccess.Visit visit = new ConsoleAccess.Visit(
-                InetAddress.ofLiteral(client), InetAddress.ofLiteral(server), Headers.of("Host", host), false);
+        WebRequest.Link link =
+                new WebRequest.Link(InetAddress.ofLiteral(client), InetAddress.ofLiteral(server), Optional.empty());
+        WebRequest visit = new WebRequest("GET", "/", "", Map.of("host", List.of(host)), "", link);
 
         assertThat(access.mayRead(visit)).isEqualTo(reads);
         assertThat(access.mayChange(visit)).isEqualTo(changes);

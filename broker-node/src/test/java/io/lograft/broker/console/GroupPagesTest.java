@@ -7,7 +7,7 @@ import io.lograft.access.AccessRule;
 import io.lograft.access.Operation;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
-import io.lograft.broker.http.Visitors;
+import io.lograft.broker.http.WebResponse;
 import io.lograft.client.LograftException;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +22,8 @@ class GroupPagesTest {
         assertThatThrownBy(pages::reset)
                 .isInstanceOfSatisfying(
                         LograftException.class,
-                        refused -> assertThat(Visitors.status(refused.code())).isEqualTo(403));
+                        refused -> assertThat(
+                                        WebResponse.refusal(refused.code(), "").status())
+                                .isEqualTo(403));
     }
 }

@@ -60,6 +60,7 @@ final class DoorsTest {
             new Pool(1),
             new Pool(1),
             new Pool(1),
+            new Pool(1),
             new LimitCounts());
     private final BlockingQueue<ServerCallStreamObserver<?>> begun = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();

@@ -80,10 +80,9 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
 
     @Override
     public Attributes transportReady(Attributes connection) {
-        String host = origins.of(
-                        (InetSocketAddress) connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
-                        (InetSocketAddress) connection.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR))
-                .host();
+        String host =
+                origins.hostOf((InetSocketAddress) connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), (InetSocketAddress)
+                        connection.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR));
         SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
         Lazy<Identity> certified = new Lazy<>(() -> session == null
                 ? Identity.anonymous(host)

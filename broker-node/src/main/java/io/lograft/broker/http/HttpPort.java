@@ -1,0 +1,45 @@
+package io.lograft.broker.http;
+
+import io.lograft.broker.transport.BrokerTls;
+import io.lograft.broker.transport.GrpcTransport;
+import io.lograft.broker.transport.ServerPort;
+import io.netty.channel.ChannelOption;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+
+/** The HTTP port of a broker. It takes TLS and plaintext alike, so that probes need no certificate. */
+public final class HttpPort implements AutoCloseable {
+    private final ServerPort port;
+
+    /**
+     * Listens from now on.
+     *
+     * @param threads start each handler at once, so that a slow one holds up no probe
+     */
+    public HttpPort(
+            GrpcTransport transport,
+            Optional<BrokerTls> tls,
+            InetSocketAddress address,
+            Routes routes,
+            Executor threads)
+            throws IOException {
+        port = new ServerPort(transport.plainServer(), address, connection -> {
+            // A client such as netcat ends its half of the connection, and then waits for the response.
+            connection.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+            tls.ifPresent(present -> connection.pipeline().addLast(present.forHttp()));
+            HttpConnection.serve(connection, routes, threads);
+            transport.doors().enterHttp(connection);
+        });
+    }
+
+    public int number() {
+        return port.number();
+    }
+
+    @Override
+    public void close() {
+        port.close();
+    }
+}

@@ -1,0 +1,56 @@
+package io.lograft.broker.http;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The table of an HTTP port: a handler for each path and method. It is filled before the port opens. */
+public final class Routes {
+    /** HEAD is served wherever GET is. */
+    public static final List<String> READS = List.of("GET", "HEAD");
+
+    /** Serves a request on a thread of its own, and may block. */
+    @FunctionalInterface
+    public interface Handler {
+        WebResponse serve(WebRequest request);
+    }
+
+    private final Map<String, Map<String, Handler>> byPathAndMethod = new HashMap<>();
+    private Handler otherwise = request -> WebResponse.line(404, "not found");
+
+    /** Adds a route for GET and HEAD. */
+    public Routes get(String path, Handler handler) {
+        READS.forEach(method -> add(method, path, handler));
+        return this;
+    }
+
+    public Routes add(String method, String path, Handler handler) {
+        Map<String, Handler> byMethod = byPathAndMethod.computeIfAbsent(path, first -> new LinkedHashMap<>());
+        if (byMethod.putIfAbsent(method, handler) != null) {
+            throw new IllegalArgumentException("there are two routes for " + method + " " + path);
+        }
+        return this;
+    }
+
+    /** Sets the handler of all paths that have no route, for every method. */
+    public Routes otherwise(Handler handler) {
+        otherwise = handler;
+        return this;
+    }
+
+    public WebResponse serve(WebRequest request) {
+        Map<String, Handler> byMethod = byPathAndMethod.get(request.path());
+        if (byMethod == null) {
+            return otherwise.serve(request);
+        }
+        Handler handler = byMethod.get(request.method());
+        return handler == null ? wrongMethod(byMethod.keySet()) : handler.serve(request);
+    }
+
+    public static WebResponse wrongMethod(Collection<String> served) {
+        String methods = String.join(", ", served);
+        return WebResponse.line(405, "served here: " + methods).with("Allow", methods);
+    }
+}

@@ -1,0 +1,35 @@
+package io.lograft.broker.http;
+
+import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.budget.Limit;
+import io.lograft.broker.budget.Pool;
+import io.lograft.broker.budget.Tenant;
+import io.lograft.model.ErrorCode;
+import java.util.function.Supplier;
+
+/** Bounds the memory of HTTP responses that their clients have not read yet. Safe for use by several threads. */
+public final class UnreadResponses {
+    private final Budgets budgets;
+
+    public UnreadResponses(Budgets budgets) {
+        this.budgets = budgets;
+    }
+
+    /**
+     * Does the work, and counts its response until it is sent. A tenant beyond its share is refused before the work, so
+     * that no change is made without a response.
+     */
+    public WebResponse counted(Tenant tenant, Supplier<WebResponse> work) {
+        try (Pool.Lease probe = budgets.httpResponses().lease(tenant)) {
+            if (!probe.hasRoom(0)) {
+                String why = tenant + " leaves too many responses unread";
+                return WebResponse.refusal(
+                        ErrorCode.BUSY, "BUSY: " + budgets.refusals().refuse(Limit.HTTP_RESPONSES, why));
+            }
+        }
+        WebResponse response = work.get();
+        Pool.Lease lease = budgets.httpResponses().lease(tenant);
+        lease.take(response.body().length());
+        return new WebResponse(response.status(), response.headers(), response.body(), lease::close);
+    }
+}

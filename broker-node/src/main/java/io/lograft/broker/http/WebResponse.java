@@ -1,0 +1,43 @@
+package io.lograft.broker.http;
+
+import io.lograft.broker.access.RefusedException;
+import io.lograft.model.ErrorCode;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * An HTTP response. The port adds the length and the date, and leaves the body out for HEAD.
+ *
+ * @param onEnd runs once on a network loop, when the response is sent or its connection is closed
+ */
+public record WebResponse(int status, Map<String, String> headers, String body, Runnable onEnd) {
+
+    public static WebResponse of(int status, String contentType, String body) {
+        return new WebResponse(status, Map.of("Content-Type", contentType), body, () -> {});
+    }
+
+    /** One line for people. */
+    public static WebResponse line(int status, String text) {
+        return of(status, "text/plain; charset=utf-8", text + "\n");
+    }
+
+    public static WebResponse refusal(RefusedException refused) {
+        return refusal(refused.refusal().code(), refused.getMessage());
+    }
+
+    /** With the status that says the same as the code. */
+    public static WebResponse refusal(ErrorCode code, String message) {
+        int status = switch (code) {
+            case UNAUTHENTICATED -> 401;
+            case TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED -> 403;
+            default -> code.isRetriable() ? 503 : 400;
+        };
+        return line(status, message);
+    }
+
+    public WebResponse with(String header, String value) {
+        Map<String, String> more = new LinkedHashMap<>(headers);
+        more.put(header, value);
+        return new WebResponse(status, more, body, onEnd);
+    }
+}
