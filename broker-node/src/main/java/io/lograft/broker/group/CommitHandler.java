@@ -1,53 +1,124 @@
 package io.lograft.broker.group;
 
 import io.lograft.broker.group.GroupRecord.Offset;
+import io.lograft.broker.group.GroupRequest.CommitInTransaction;
 import io.lograft.broker.group.GroupRequest.CommitOffsets;
 import io.lograft.broker.group.GroupRequest.CommitRules;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** Decides about a commit of offsets, for groups of both protocols. */
 final class CommitHandler {
 
     private CommitHandler() {}
 
-    /** {@code group} is null for a group that has offsets only, or does not exist yet. */
-    static GroupReply commit(CommitOffsets request, Group group, GroupContext context) {
+    /** A plain commit. {@code group} is null for a group that has offsets only, or does not exist yet. */
+    static GroupReply commit(CommitOffsets request, Group group, PendingOffsets pending, GroupContext context) {
         boolean isOutsider = isOutsider(request, group);
-        if (isOutsider) {
-            if (group != null && !group.isEmpty()) {
-                return new GroupReply.Refused(
-                        ErrorCode.GROUP_NOT_EMPTY,
-                        "group '" + request.groupId() + "' has members, and only they may commit: stop them first");
-            }
-        } else if (group == null) {
+        if (isOutsider && group != null && !group.isEmpty()) {
             return new GroupReply.Refused(
-                    ErrorCode.UNKNOWN_MEMBER,
-                    "group '" + request.groupId() + "' has no member '"
-                            + request.member().memberId() + "'");
-        } else {
-            Optional<GroupReply.Refused> refusal = group.refusalToCommit(request, context);
-            if (refusal.isPresent()) {
-                return refusal.get();
-            }
+                    ErrorCode.GROUP_NOT_EMPTY,
+                    "group '" + request.groupId() + "' has members, and only they may commit: stop them first");
+        }
+        Optional<GroupReply.Refused> refusal = isOutsider ? Optional.empty() : refusalOfMember(request, group, context);
+        if (refusal.isPresent()) {
+            return refusal.get();
         }
         List<GroupRecord> records = new ArrayList<>();
+        Set<PartitionId> partitions = new HashSet<>();
+        GroupReply reply = eachOffset(request, isOutsider ? null : group, context, UnaryOperator.identity(), offset -> {
+            records.add(new Offset(request.groupId(), offset.partition(), stored(offset, request.rules(), context)));
+            partitions.add(offset.partition());
+        });
+        // The later commit wins, so a transaction that ends afterwards must not replace it.
+        records.addAll(pending.removal(request.groupId(), partitions));
+        context.append(records);
+        return reply;
+    }
+
+    /**
+     * A commit in a transaction. A member's generation fences a zombie as in a plain commit. But a producer need not
+     * name a member, as KafkaJS and Java before 2.5 cannot, and it cannot wait for a rebalance or for a newer epoch.
+     */
+    static GroupReply commit(CommitInTransaction asked, Group group, TransactionMarkers markers, GroupContext context) {
+        CommitOffsets request = asked.commit();
+        GroupTransaction transaction = asked.transaction();
+        if (markers.isOver(request.groupId(), transaction)) {
+            return new GroupReply.Refused(
+                            ErrorCode.INVALID_REQUEST,
+                            "transaction " + transaction.number() + " of producer " + transaction.producerId()
+                                    + " ended before its offsets reached group '" + request.groupId() + "'")
+                    .because(RefusalReason.TRANSACTION_ENDED);
+        }
+        boolean isOutsider = isOutsider(request, group);
+        Optional<GroupReply.Refused> refusal = isOutsider
+                ? Optional.empty()
+                : refusalOfMember(request, group, context).filter(why -> why.code() != ErrorCode.REBALANCE_IN_PROGRESS);
+        if (refusal.isPresent()) {
+            return forProducer(refusal.get());
+        }
+        List<GroupRecord> records = new ArrayList<>();
+        GroupReply reply = eachOffset(
+                request,
+                isOutsider ? null : group,
+                context,
+                CommitHandler::forProducer,
+                offset -> records.add(new GroupRecord.PendingOffset(
+                        request.groupId(),
+                        transaction.producerId(),
+                        offset.partition(),
+                        stored(offset, request.rules(), context)
+                                .map(committed -> new GroupRecord.PendingCommit(transaction, committed)))));
+        context.append(records);
+        return reply;
+    }
+
+    /** Kafka's code for a stale member epoch is fatal to a producer; after an illegal generation it aborts. */
+    private static GroupReply.Refused forProducer(GroupReply.Refused refusal) {
+        return new GroupReply.Refused(
+                refusal.code(),
+                refusal.message(),
+                refusal.reason().filter(reason -> reason != RefusalReason.STALE_MEMBER_EPOCH));
+    }
+
+    private static Optional<GroupReply.Refused> refusalOfMember(
+            CommitOffsets request, Group group, GroupContext context) {
+        if (group == null) {
+            return Optional.of(new GroupReply.Refused(
+                    ErrorCode.UNKNOWN_MEMBER,
+                    "group '" + request.groupId() + "' has no member '"
+                            + request.member().memberId() + "'"));
+        }
+        return group.refusalToCommit(request, context);
+    }
+
+    /** Checks each offset, and passes on those that are accepted. {@code membersGroup} is null for an outsider. */
+    private static GroupReply eachOffset(
+            CommitOffsets request,
+            Group membersGroup,
+            GroupContext context,
+            UnaryOperator<GroupReply.Refused> wording,
+            Consumer<GroupRequest.OffsetCommit> accepted) {
         List<GroupReply.CommitResult> results = new ArrayList<>();
         for (GroupRequest.OffsetCommit offset : request.offsets()) {
             Optional<GroupReply.Refused> refusal = checked(offset, request.rules(), context)
-                    .or(() -> isOutsider ? Optional.empty() : group.refusalToCommit(request, offset));
+                    .or(() -> membersGroup == null ? Optional.empty() : membersGroup.refusalToCommit(request, offset))
+                    .map(wording);
             results.add(refusal.map(why ->
                             new GroupReply.CommitResult(offset.partition(), why.code(), why.message(), why.reason()))
                     .orElseGet(() -> new GroupReply.CommitResult(offset.partition(), ErrorCode.NONE, "")));
             if (refusal.isEmpty()) {
-                records.add(
-                        new Offset(request.groupId(), offset.partition(), stored(offset, request.rules(), context)));
+                accepted.accept(offset);
             }
         }
-        context.append(records);
         return new GroupReply.Committed(results);
     }
 

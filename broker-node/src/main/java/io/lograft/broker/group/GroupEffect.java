@@ -14,4 +14,7 @@ public sealed interface GroupEffect {
 
     /** Answer the request once everything that was appended before is committed. Each request is answered once. */
     record Reply(long requestId, GroupReply reply) implements GroupEffect {}
+
+    /** Ask the transaction's coordinator whether it has ended, and if so bring its marker. Repeated while needed. */
+    record Resolve(String groupId, GroupTransaction transaction) implements GroupEffect {}
 }

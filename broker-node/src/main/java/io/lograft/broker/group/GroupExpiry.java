@@ -1,14 +1,15 @@
 package io.lograft.broker.group;
 
 import io.lograft.broker.group.GroupRecord.GroupRemoved;
-import io.lograft.broker.group.GroupRecord.Offset;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 
 /** Removes the groups and offsets of a shard that were unused for their retention time. Owned by: the shard's loop. */
@@ -22,6 +23,7 @@ final class GroupExpiry {
     private final GroupSettings settings;
     private final SortedMap<String, Group> groups;
     private final CommittedOffsets offsets;
+    private final PendingOffsets pending;
 
     private final ExpiredGroups expired = new ExpiredGroups();
 
@@ -30,10 +32,12 @@ final class GroupExpiry {
 
     private long dueMs = Long.MAX_VALUE;
 
-    GroupExpiry(GroupSettings settings, SortedMap<String, Group> groups, CommittedOffsets offsets) {
+    GroupExpiry(
+            GroupSettings settings, SortedMap<String, Group> groups, CommittedOffsets offsets, PendingOffsets pending) {
         this.settings = settings;
         this.groups = groups;
         this.offsets = offsets;
+        this.pending = pending;
     }
 
     /** {@code decidedMs} is monotonic, or {@link #BEFORE_LOADING}. */
@@ -41,9 +45,15 @@ final class GroupExpiry {
         expired.remove(record.groupId());
         if (record instanceof GroupRemoved) {
             changedMs.remove(record.groupId());
-        } else if (!(record instanceof Offset) && decidedMs != BEFORE_LOADING) {
+        } else if (isAboutMembers(record) && decidedMs != BEFORE_LOADING) {
             changedMs.put(record.groupId(), decidedMs);
         }
+    }
+
+    private static boolean isAboutMembers(GroupRecord record) {
+        return record instanceof GroupRecord.ClassicGroup
+                || record instanceof GroupRecord.ConsumerGroup
+                || record instanceof GroupRecord.ConsumerMember;
     }
 
     void start(GroupShard.Clocks now) {
@@ -75,7 +85,7 @@ final class GroupExpiry {
             context.append(expiredOffsets(groupId, context));
         }
         for (String groupId : List.copyOf(groups.keySet())) {
-            if (isForgotten(groupId, wallBoundMs, boundMs) && !offsets.hasAny(groupId)) {
+            if (isForgotten(groupId, wallBoundMs, boundMs) && !offsets.hasAny(groupId) && !pending.hasAny(groupId)) {
                 context.append(removal(groupId));
             }
         }
@@ -92,12 +102,14 @@ final class GroupExpiry {
     private List<GroupRecord> expiredOffsets(String groupId, GroupContext context) {
         Group group = groups.get(groupId);
         Map<TopicId, Boolean> isUnread = new HashMap<>();
+        // If a transaction aborts, its reader continues from the offset before.
+        Set<PartitionId> inTransaction = pending.partitions(groupId);
         return offsets.removal(groupId, (partition, kept) -> {
             long ownMs = kept.committed().retentionMs();
             long retentionMs = ownMs > 0 ? ownMs : settings.offsetsRetentionMs();
             long wallBoundMs = context.wallMs() - retentionMs;
             long boundMs = context.nowMs() - retentionMs;
-            if (!kept.isOlderThan(wallBoundMs, boundMs)) {
+            if (!kept.isOlderThan(wallBoundMs, boundMs) || inTransaction.contains(partition)) {
                 return false;
             }
             if (group == null || group.isEmpty()) {

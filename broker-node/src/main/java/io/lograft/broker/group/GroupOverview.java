@@ -11,9 +11,38 @@ public record GroupOverview(
         String protocolType,
         int generation,
         String protocolName,
-        List<Member> members) {
+        List<Member> members,
+        List<Pending> pending) {
     public GroupOverview {
         members = List.copyOf(members);
+        pending = List.copyOf(pending);
+    }
+
+    /** Without pending offsets. */
+    public GroupOverview(
+            String groupId,
+            GroupKind kind,
+            String state,
+            String protocolType,
+            int generation,
+            String protocolName,
+            List<Member> members) {
+        this(groupId, kind, state, protocolType, generation, protocolName, members, List.of());
+    }
+
+    GroupOverview with(List<Pending> transactions) {
+        return new GroupOverview(groupId, kind, state, protocolType, generation, protocolName, members, transactions);
+    }
+
+    /**
+     * A transaction that has offsets pending in the group.
+     *
+     * @param sinceMs when the oldest of them was committed, by the wall clock
+     */
+    public record Pending(GroupTransaction transaction, long sinceMs, List<PartitionId> partitions) {
+        public Pending {
+            partitions = List.copyOf(partitions);
+        }
     }
 
     /** True if every member has its assignment. */

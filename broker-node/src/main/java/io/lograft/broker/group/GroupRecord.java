@@ -21,6 +21,16 @@ public sealed interface GroupRecord {
     /** A group's committed offset in a partition; empty removes it. */
     record Offset(String groupId, PartitionId partition, Optional<CommittedOffset> committed) implements GroupRecord {}
 
+    /** An offset that a producer has committed in a transaction that has not ended; empty removes it. */
+    record PendingOffset(String groupId, long producerId, PartitionId partition, Optional<PendingCommit> commit)
+            implements GroupRecord {}
+
+    /** The offset that counts if this transaction commits. */
+    record PendingCommit(GroupTransaction transaction, CommittedOffset offset) {}
+
+    /** The number of the last transaction of a producer whose marker has reached the group; empty forgets it. */
+    record TransactionEnded(String groupId, long producerId, Optional<Integer> number) implements GroupRecord {}
+
     /**
      * The group itself is no more, if it is of that kind; its members and offsets are removed by records of their own.
      */

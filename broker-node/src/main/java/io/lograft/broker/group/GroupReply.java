@@ -27,7 +27,7 @@ public sealed interface GroupReply {
         }
     }
 
-    /** To Heartbeat, Leave, Delete, and to a ConsumerHeartbeat that leaves. */
+    /** To Heartbeat, Leave, Delete, EndTransaction, and to a ConsumerHeartbeat that leaves. */
     record Done() implements GroupReply {
         public static final Done INSTANCE = new Done();
     }
@@ -59,7 +59,7 @@ public sealed interface GroupReply {
         }
     }
 
-    /** To CommitOffsets and DeleteOffsets, in the order of the request. */
+    /** To CommitOffsets, CommitInTransaction and DeleteOffsets, in the order of the request. */
     record Committed(List<CommitResult> results) implements GroupReply {
         public Committed {
             results = List.copyOf(results);
@@ -73,8 +73,21 @@ public sealed interface GroupReply {
         }
     }
 
-    /** To FetchOffsets. */
-    record Offsets(SortedMap<PartitionId, CommittedOffset> offsets) implements GroupReply {}
+    /**
+     * To FetchOffsets and FetchStableOffsets.
+     *
+     * @param unstable the partitions for which FetchStableOffsets is refused, because a transaction has an offset
+     *     pending; the caller asks again
+     */
+    record Offsets(SortedMap<PartitionId, CommittedOffset> offsets, Set<PartitionId> unstable) implements GroupReply {
+        public Offsets {
+            unstable = Set.copyOf(unstable);
+        }
+
+        public Offsets(SortedMap<PartitionId, CommittedOffset> offsets) {
+            this(offsets, Set.of());
+        }
+    }
 
     /** To Describe. */
     record Described(GroupOverview description) implements GroupReply {}

@@ -155,8 +155,33 @@ public sealed interface GroupRequest {
     /** How far it got in one partition. */
     record OffsetCommit(PartitionId partition, long offset, int leaderEpoch, String metadata) {}
 
-    /** All offsets that the group has committed. */
+    /**
+     * A commit that stays pending until its transaction ends. The transaction's coordinator must have admitted the group
+     * to the transaction. A producer that names no member is accepted even while the group has members.
+     */
+    record CommitInTransaction(CommitOffsets commit, GroupTransaction transaction) implements GroupRequest {
+        @Override
+        public String groupId() {
+            return commit.groupId();
+        }
+    }
+
+    /** A transaction's marker: its pending offsets are committed or dropped. It may be repeated, and may come late. */
+    record EndTransaction(String groupId, GroupTransaction transaction, boolean isCommit) implements GroupRequest {}
+
+    /** All offsets that the group has committed. Waits briefly for those that are pending in a transaction. */
     record FetchOffsets(String groupId) implements GroupRequest {}
+
+    /**
+     * As {@link FetchOffsets}, for a reader that must not start from an offset that a transaction may still replace.
+     *
+     * @param partitions those that the answer waits for, and names if they are unstable; empty for all
+     */
+    record FetchStableOffsets(String groupId, Set<PartitionId> partitions) implements GroupRequest {
+        public FetchStableOffsets {
+            partitions = Set.copyOf(partitions);
+        }
+    }
 
     /** Forget the group's offsets for these partitions; refused for topics that its members read. */
     record DeleteOffsets(String groupId, List<PartitionId> partitions) implements GroupRequest {
@@ -168,7 +193,7 @@ public sealed interface GroupRequest {
     /** Asks for the state and members of the group. */
     record Describe(String groupId) implements GroupRequest {}
 
-    /** Delete the group and its offsets; refused while it has members. */
+    /** Delete the group and its offsets; refused while it has members or pending offsets. */
     record Delete(String groupId) implements GroupRequest {}
 
     /** A member as it names itself: {@code generation} is the generation or member epoch that it knows. */

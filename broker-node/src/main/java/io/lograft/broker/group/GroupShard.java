@@ -12,15 +12,22 @@ import io.lograft.broker.group.GroupRequest.Describe;
 import io.lograft.broker.group.GroupRequest.FetchOffsets;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * All groups of one partition of {@code __consumer_offsets}, at its leader. First every record of the partition is
@@ -37,6 +44,9 @@ public final class GroupShard {
     private final UnaryOperator<String> memberIds;
     private final SortedMap<String, Group> groups = new TreeMap<>();
     private final CommittedOffsets offsets = new CommittedOffsets();
+    private final PendingOffsets pending = new PendingOffsets();
+    private final TransactionMarkers markers = new TransactionMarkers(pending);
+    private final HeldRequests held = new HeldRequests(pending);
     private final GroupExpiry expiry;
     private final GroupMigration migration;
 
@@ -54,7 +64,7 @@ public final class GroupShard {
         this.factory = factory;
         this.topics = topics;
         this.memberIds = memberIds;
-        this.expiry = new GroupExpiry(settings, Collections.unmodifiableSortedMap(groups), offsets);
+        this.expiry = new GroupExpiry(settings, Collections.unmodifiableSortedMap(groups), offsets, pending);
         this.migration = new GroupMigration(Collections.unmodifiableMap(groups), factory);
     }
 
@@ -76,6 +86,8 @@ public final class GroupShard {
                 groups.computeIfPresent(
                         removed.groupId(), (id, group) -> group.kind() == removed.kind() ? null : group);
             case Offset offset -> offsets.replay(offset, decidedMs);
+            case GroupRecord.PendingOffset offset -> pending.replay(offset, decidedMs);
+            case GroupRecord.TransactionEnded marker -> markers.replay(marker, decidedMs);
         }
     }
 
@@ -96,6 +108,7 @@ public final class GroupShard {
             migration.downgradeIfDue(groupId, turn);
         }
         expiry.start(now);
+        markers.start(now.nowMs());
     }
 
     /** Decides about a request. */
@@ -109,10 +122,29 @@ public final class GroupShard {
                             + request.groupId().length());
             return;
         }
+        if (!held.hold(requestId, request, now.nowMs())) {
+            decide(requestId, request, turn);
+        }
+        if (turn.hasAppended) {
+            releaseHeld(turn);
+        }
+    }
+
+    private void releaseHeld(Turn turn) {
+        held.release(turn.nowMs()).forEach(waited -> decide(waited.requestId(), waited.request(), turn));
+    }
+
+    private void decide(long requestId, GroupRequest request, Turn turn) {
         switch (request) {
             case CommitOffsets commit ->
-                turn.reply(requestId, CommitHandler.commit(commit, groups.get(commit.groupId()), turn));
+                turn.reply(requestId, CommitHandler.commit(commit, groups.get(commit.groupId()), pending, turn));
+            case GroupRequest.CommitInTransaction commit ->
+                turn.reply(
+                        requestId,
+                        ifUpgraded(() -> CommitHandler.commit(commit, groups.get(commit.groupId()), markers, turn)));
+            case GroupRequest.EndTransaction marker -> turn.reply(requestId, ifUpgraded(() -> end(marker, turn)));
             case FetchOffsets fetch -> turn.reply(requestId, new GroupReply.Offsets(offsets.of(fetch.groupId())));
+            case GroupRequest.FetchStableOffsets fetch -> turn.reply(requestId, stableOffsets(fetch));
             case DeleteOffsets deletion -> turn.reply(requestId, deleteOffsets(deletion, turn));
             case Describe describe -> turn.reply(requestId, describe(describe.groupId(), turn));
             case Delete delete -> turn.reply(requestId, delete(delete.groupId(), turn));
@@ -122,6 +154,30 @@ public final class GroupShard {
             case GroupRequest.Heartbeat heartbeat -> dispatch(requestId, heartbeat, GroupKind.CLASSIC, turn);
             case GroupRequest.Leave leave -> dispatch(requestId, leave, GroupKind.CLASSIC, turn);
         }
+    }
+
+    /**
+     * An older broker would ignore the records of transactions. A transaction exists only after the upgrade, so this
+     * broker's metadata is behind, and the sender may try again.
+     */
+    private GroupReply ifUpgraded(Supplier<GroupReply> decision) {
+        return topics.hasKafkaParity()
+                ? decision.get()
+                : new GroupReply.Refused(
+                        ErrorCode.COORDINATOR_NOT_AVAILABLE, InternalTopic.TRANSACTIONS.refusalBeforeUpgrade());
+    }
+
+    private GroupReply end(GroupRequest.EndTransaction marker, Turn turn) {
+        turn.append(markers.end(marker));
+        return GroupReply.Done.INSTANCE;
+    }
+
+    private GroupReply stableOffsets(GroupRequest.FetchStableOffsets fetch) {
+        return new GroupReply.Offsets(
+                offsets.of(fetch.groupId()),
+                pending.partitions(fetch.groupId()).stream()
+                        .filter(partition -> HeldRequests.concerns(fetch, partition))
+                        .collect(Collectors.toSet()));
     }
 
     private void dispatch(long requestId, GroupRequest request, GroupKind protocol, Turn turn) {
@@ -164,22 +220,24 @@ public final class GroupShard {
     }
 
     private GroupReply describe(String groupId, Turn turn) {
-        Group group = groups.get(groupId);
-        if (group != null) {
-            return new GroupReply.Described(group.describe());
-        }
-        return offsets.hasAny(groupId)
-                ? new GroupReply.Described(withOffsetsOnly(groupId))
-                : expiry.unknown(groupId, turn);
+        return exists(groupId) ? new GroupReply.Described(overview(groupId)) : expiry.unknown(groupId, turn);
     }
 
-    private static GroupOverview withOffsetsOnly(String groupId) {
-        return new GroupOverview(groupId, GroupKind.CONSUMER, "Empty", "consumer", 0, "", List.of());
+    private boolean exists(String groupId) {
+        return groups.containsKey(groupId) || offsets.hasAny(groupId) || pending.hasAny(groupId);
+    }
+
+    private GroupOverview overview(String groupId) {
+        Group group = groups.get(groupId);
+        GroupOverview overview = group != null
+                ? group.describe()
+                : new GroupOverview(groupId, GroupKind.CONSUMER, "Empty", "consumer", 0, "", List.of());
+        return pending.hasAny(groupId) ? overview.with(pending.describe(groupId)) : overview;
     }
 
     private GroupReply delete(String groupId, Turn turn) {
         Group group = groups.get(groupId);
-        if (group == null && !offsets.hasAny(groupId)) {
+        if (!exists(groupId)) {
             return expiry.unknown(groupId, turn);
         }
         if (group != null && !group.isEmpty()) {
@@ -188,27 +246,54 @@ public final class GroupShard {
                     "group '" + groupId + "' has "
                             + Amount.of(group.describe().members().size(), "member"));
         }
+        if (pending.hasAny(groupId)) {
+            return new GroupReply.Refused(
+                    ErrorCode.GROUP_NOT_EMPTY,
+                    inTransaction(pending.of(groupId).findFirst().orElseThrow()));
+        }
         turn.append(expiry.removal(groupId));
         return GroupReply.Done.INSTANCE;
     }
 
+    private static String inTransaction(PendingOffsets.Entry entry) {
+        return "producer " + entry.transaction().producerId() + " has offsets of group '" + entry.groupId()
+                + "' pending in a transaction: wait until it ends, or abort it";
+    }
+
     private GroupReply deleteOffsets(DeleteOffsets request, Turn turn) {
         Group group = groups.get(request.groupId());
-        if (group == null && !offsets.hasAny(request.groupId())) {
+        if (!exists(request.groupId())) {
             return expiry.unknown(request.groupId(), turn);
         }
         Predicate<PartitionId> isRead =
                 partition -> group != null && !group.isEmpty() && group.mayRead(partition.topic(), topics);
-        turn.append(offsets.removalOf(request.groupId(), isRead.negate().and(request.partitions()::contains)));
+        Map<PartitionId, GroupReply.CommitResult> refusals = new HashMap<>();
+        pending.of(request.groupId())
+                .forEach(entry -> refusals.put(entry.partition(), inUse(entry.partition(), inTransaction(entry))));
+        String isReadNow = "members of group '" + request.groupId() + "' read the topic: stop them first";
+        request.partitions().stream()
+                .filter(isRead)
+                .forEach(partition -> refusals.put(partition, inUse(partition, isReadNow)));
+        turn.append(offsets.removalOf(
+                request.groupId(),
+                partition ->
+                        !refusals.containsKey(partition) && request.partitions().contains(partition)));
         return new GroupReply.Committed(request.partitions().stream()
-                .map(partition -> isRead.test(partition)
-                        ? new GroupReply.CommitResult(
-                                partition,
-                                ErrorCode.GROUP_NOT_EMPTY,
-                                "members of group '" + request.groupId() + "' read the topic: stop them first",
-                                Optional.of(RefusalReason.TOPIC_SUBSCRIBED))
-                        : new GroupReply.CommitResult(partition, ErrorCode.NONE, ""))
+                .map(partition ->
+                        refusals.getOrDefault(partition, new GroupReply.CommitResult(partition, ErrorCode.NONE, "")))
                 .toList());
+    }
+
+    private static GroupReply.CommitResult inUse(PartitionId partition, String message) {
+        return new GroupReply.CommitResult(
+                partition, ErrorCode.GROUP_NOT_EMPTY, message, Optional.of(RefusalReason.TOPIC_SUBSCRIBED));
+    }
+
+    /** The coordinator of a transaction has answered {@link GroupEffect.Resolve}: the transaction has ended. */
+    public void resolved(GroupRequest.EndTransaction marker, Clocks now, List<GroupEffect> effects) {
+        Turn turn = new Turn(now, effects);
+        turn.append(markers.end(marker));
+        releaseHeld(turn);
     }
 
     /** The connection of this request is gone, so no client waits for its answer. */
@@ -227,17 +312,26 @@ public final class GroupShard {
             group.topicsChanged(turn);
         }
         turn.append(offsets.removalOfTopics(id -> !now.exists(id)));
+        turn.append(pending.all()
+                .filter(entry -> !now.exists(entry.partition().topic()))
+                .map(PendingOffsets.Entry::removal)
+                .toList());
+        releaseHeld(turn);
     }
 
     /** When {@link #tick} is due for this group; Long.MAX_VALUE for never. */
     public long nextDeadlineMs(String groupId) {
         Group group = groups.get(groupId);
-        return group == null ? Long.MAX_VALUE : group.nextDeadlineMs();
+        return Math.min(transactionsDueMs(), group == null ? Long.MAX_VALUE : group.nextDeadlineMs());
+    }
+
+    private long transactionsDueMs() {
+        return Math.min(held.dueMs(), markers.dueMs());
     }
 
     /** When {@link #tick} is due; walks over all groups. */
     public long nextDeadlineMs() {
-        long dueMs = expiry.dueMs();
+        long dueMs = Math.min(expiry.dueMs(), transactionsDueMs());
         for (Group group : groups.values()) {
             dueMs = Math.min(dueMs, group.nextDeadlineMs());
         }
@@ -255,16 +349,17 @@ public final class GroupShard {
             }
         }
         expiry.tick(now, turn);
+        List<GroupEffect.Resolve> questions = markers.tick(turn);
+        effects.addAll(questions);
+        releaseHeld(turn);
     }
 
     /** All groups here that have members or offsets, by id. */
     public Collection<GroupOverview> list() {
-        SortedMap<String, GroupOverview> listed = new TreeMap<>();
-        for (String groupId : offsets.groups()) {
-            listed.put(groupId, withOffsetsOnly(groupId));
-        }
-        groups.forEach((groupId, group) -> listed.put(groupId, group.describe()));
-        return listed.values();
+        Set<String> groupIds = new TreeSet<>(groups.keySet());
+        groupIds.addAll(offsets.groups());
+        groupIds.addAll(pending.groups());
+        return groupIds.stream().map(this::overview).toList();
     }
 
     /** The same groups with their positions. */

@@ -15,5 +15,7 @@ public enum RefusalReason {
     /** A member of the consumer protocol commits with an epoch in which it did not hold the partition. */
     STALE_MEMBER_EPOCH,
     /** An offset cannot be deleted while members subscribe to its topic. */
-    TOPIC_SUBSCRIBED
+    TOPIC_SUBSCRIBED,
+    /** Offsets arrive for a transaction that has ended already. */
+    TRANSACTION_ENDED
 }

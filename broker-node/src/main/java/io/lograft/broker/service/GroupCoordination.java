@@ -45,6 +45,16 @@ public final class GroupCoordination {
         return coordinators.handle(request, gone);
     }
 
+    /** Commits offsets in a transaction to which its coordinator has admitted the group. */
+    public CompletableFuture<GroupReply> commitInTransaction(GroupRequest.CommitInTransaction request) {
+        return coordinators.handle(request, new CompletableFuture<>());
+    }
+
+    /** Brings a transaction's marker to a group that is coordinated here. The sender repeats it after any refusal. */
+    public CompletableFuture<GroupReply> endTransaction(GroupRequest.EndTransaction marker) {
+        return coordinators.handle(marker, new CompletableFuture<>());
+    }
+
     /** All groups that are coordinated here; fails where not all can be told now. */
     public CompletableFuture<List<GroupOverview>> list() {
         return coordinators.list();
@@ -55,6 +65,16 @@ public final class GroupCoordination {
      * outdated offsets.
      */
     public CompletableFuture<GroupReply> fetchOffsets(GroupRequest.FetchOffsets request, CompletableFuture<Void> gone) {
+        return afterBarrier(request, gone);
+    }
+
+    /** As {@link #fetchOffsets}; the answer names the partitions whose offsets a transaction may still replace. */
+    public CompletableFuture<GroupReply> fetchStableOffsets(
+            GroupRequest.FetchStableOffsets request, CompletableFuture<Void> gone) {
+        return afterBarrier(request, gone);
+    }
+
+    private CompletableFuture<GroupReply> afterBarrier(GroupRequest request, CompletableFuture<Void> gone) {
         return barrier.pass()
                 .handle((passed, failure) -> failure)
                 .thenCompose(failure -> failure == null

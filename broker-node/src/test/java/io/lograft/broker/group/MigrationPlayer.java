@@ -24,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor;
@@ -44,7 +45,7 @@ import org.apache.kafka.common.TopicPartition;
  * failover [policy=P] [parity=no]                              the next coordinator reads a compacted log
  * </pre>
  */
-final class MigrationPlayer {
+final class MigrationPlayer implements GoldenScripts.Player {
     private static final String GROUP = "g";
     private static final TopicCatalog.Topic TOPIC = new TopicCatalog.Topic(new TopicId(1, 1), "orders", 4);
     private static final Timeouts TIMEOUTS = new Timeouts(10_000, 15_000);
@@ -84,23 +85,20 @@ final class MigrationPlayer {
     private final List<Asked> requests = new ArrayList<>();
     private final LinkedHashMap<String, GroupRecord> compactedLog = new LinkedHashMap<>();
     private final List<GroupEffect> effects = new ArrayList<>();
-    private final List<String> played = new ArrayList<>();
+    private final Consumer<String> printout;
     private GroupShard shard;
     private long nowMs;
 
-    List<String> play(List<String> script) {
+    MigrationPlayer(Consumer<String> printout) {
+        this.printout = printout;
         failOver(Map.of());
-        for (String line : script) {
-            if (line.startsWith("> ")) {
-                played.add(line);
-                carryOut(line.substring(2).split(" ", -1));
-                effects.forEach(this::take);
-                effects.clear();
-            } else if (line.isEmpty() || line.startsWith("#")) {
-                played.add(line);
-            }
-        }
-        return played;
+    }
+
+    @Override
+    public void play(String[] words) {
+        carryOut(words);
+        effects.forEach(this::take);
+        effects.clear();
     }
 
     private void carryOut(String[] words) {
@@ -218,9 +216,10 @@ final class MigrationPlayer {
         switch (effect) {
             case GroupEffect.Append append ->
                 append.records().forEach(record -> compactedLog.putLast(key(record), record));
+            case GroupEffect.Resolve question -> throw new AssertionError("no transaction was begun: " + question);
             case GroupEffect.Reply reply -> {
                 Asked asked = requests.get((int) reply.requestId());
-                played.add("    " + asked.name() + " " + asked.verb() + " <- "
+                printout.accept("    " + asked.name() + " " + asked.verb() + " <- "
                         + take(clients.get(asked.name()), reply.reply()));
             }
         }
@@ -232,6 +231,8 @@ final class MigrationPlayer {
             case GroupRecord.ConsumerGroup group -> GroupKind.CONSUMER.name();
             case GroupRecord.GroupRemoved removed -> removed.kind().name();
             case GroupRecord.ConsumerMember member -> "member " + member.memberId();
+            case GroupRecord.PendingOffset offset -> "pending " + offset.producerId() + " " + offset.partition();
+            case GroupRecord.TransactionEnded ended -> "ended " + ended.producerId();
             case GroupRecord.Offset offset -> "offset " + offset.partition();
         };
     }
@@ -270,7 +271,7 @@ final class MigrationPlayer {
     }
 
     private void describe(GroupOverview group) {
-        played.add("    " + group.kind() + ", " + group.state()
+        printout.accept("    " + group.kind() + ", " + group.state()
                 + group.members().stream()
                         .map(member -> ", " + member.identity().memberId()
                                 + (group.kind() == GroupKind.CONSUMER

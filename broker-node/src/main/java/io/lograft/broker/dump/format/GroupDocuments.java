@@ -26,6 +26,8 @@ public final class GroupDocuments {
                         "writtenAtMs", group.writtenAtMs());
             case GroupRecord.ConsumerMember member -> member(member);
             case GroupRecord.Offset offset -> offset(offset);
+            case GroupRecord.PendingOffset offset -> pendingOffset(offset);
+            case GroupRecord.TransactionEnded ended -> transactionEnded(ended);
             case GroupRecord.GroupRemoved removed ->
                 fields(
                         "type",
@@ -101,6 +103,26 @@ public final class GroupDocuments {
                 fields.put("retentionMs", known.retentionMs());
             }
         });
+        return fields;
+    }
+
+    private static Map<String, Object> pendingOffset(GroupRecord.PendingOffset pending) {
+        Map<String, Object> fields = offset(new GroupRecord.Offset(
+                pending.groupId(), pending.partition(), pending.commit().map(GroupRecord.PendingCommit::offset)));
+        fields.put("type", "pending-offset");
+        fields.put("producerId", pending.producerId());
+        pending.commit().ifPresent(commit -> {
+            fields.put("producerEpoch", commit.transaction().producerEpoch());
+            fields.put("transactionNumber", commit.transaction().number());
+        });
+        return fields;
+    }
+
+    private static Map<String, Object> transactionEnded(GroupRecord.TransactionEnded ended) {
+        Map<String, Object> fields =
+                fields("type", "transaction-ended", "groupId", ended.groupId(), "producerId", ended.producerId());
+        fields.put("isRemoved", ended.number().isEmpty());
+        ended.number().ifPresent(number -> fields.put("transactionNumber", number));
         return fields;
     }
 

@@ -75,6 +75,9 @@ public final class ClassicGroup implements Group {
             case GroupRequest.Leave leave -> leaveHandler.handle(requestId, leave, context);
             case GroupRequest.ConsumerHeartbeat other -> throw misdirected(other);
             case GroupRequest.CommitOffsets other -> throw misdirected(other);
+            case GroupRequest.CommitInTransaction other -> throw misdirected(other);
+            case GroupRequest.EndTransaction other -> throw misdirected(other);
+            case GroupRequest.FetchStableOffsets other -> throw misdirected(other);
             case GroupRequest.FetchOffsets other -> throw misdirected(other);
             case GroupRequest.DeleteOffsets other -> throw misdirected(other);
             case GroupRequest.Describe other -> throw misdirected(other);

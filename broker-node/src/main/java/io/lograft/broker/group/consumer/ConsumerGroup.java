@@ -175,6 +175,8 @@ public final class ConsumerGroup implements Group {
             case GroupRecord.ConsumerMember member -> membership.replay(member);
             case GroupRecord.ClassicGroup other -> throw wrongKind(other);
             case GroupRecord.Offset other -> throw wrongKind(other);
+            case GroupRecord.PendingOffset other -> throw wrongKind(other);
+            case GroupRecord.TransactionEnded other -> throw wrongKind(other);
             case GroupRecord.GroupRemoved other -> throw wrongKind(other);
         }
     }

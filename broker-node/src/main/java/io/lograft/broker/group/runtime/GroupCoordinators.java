@@ -8,6 +8,7 @@ import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.GroupShard;
 import io.lograft.broker.group.GroupStanding;
+import io.lograft.broker.group.GroupTransaction;
 import io.lograft.broker.group.TopicCatalog;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
@@ -20,6 +21,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** All group coordinators of this broker. Safe for use by several threads. */
@@ -29,6 +31,7 @@ public final class GroupCoordinators implements PartitionRegistry.Watcher {
     private final GroupSettings settings;
     private final GroupShard.GroupFactory factory;
     private final BiPredicate<String, String> mayRead;
+    private volatile PendingResolver resolver = PendingResolver.NONE;
 
     /**
      * Coordinates on these loops; {@code image} tells the newest metadata here.
@@ -48,7 +51,11 @@ public final class GroupCoordinators implements PartitionRegistry.Watcher {
         this.factory = factory;
         this.mayRead = mayRead;
         this.runtime = new CoordinatorRuntime<>(
-                GroupCore.KIND, (partition, inbox) -> new GroupCore(newShard()), loops, isClockSound, image);
+                GroupCore.KIND,
+                (partition, inbox) -> new GroupCore(newShard(), inbox, this::resolve),
+                loops,
+                isClockSound,
+                image);
     }
 
     private GroupShard newShard() {
@@ -57,6 +64,15 @@ public final class GroupCoordinators implements PartitionRegistry.Watcher {
                 factory,
                 new ImageCatalog(image.get(), mayRead),
                 clientId -> (clientId.isEmpty() ? "member" : clientId) + "-" + UUID.randomUUID());
+    }
+
+    /** Connects the coordinators of transactions, which are made later because they send markers to groups. */
+    public void resolveWith(PendingResolver transactions) {
+        resolver = transactions;
+    }
+
+    private void resolve(String groupId, GroupTransaction transaction, Consumer<Boolean> ended) {
+        resolver.resolve(groupId, transaction, ended);
     }
 
     public GroupSettings settings() {

@@ -3,6 +3,7 @@ package io.lograft.broker.group.runtime;
 import io.lograft.broker.coordinator.CoordinatorKind;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.coordinator.ShardCore;
+import io.lograft.broker.coordinator.ShardInbox;
 import io.lograft.broker.coordinator.ShardRecord;
 import io.lograft.broker.coordinator.ShardTurn;
 import io.lograft.broker.group.GroupEffect;
@@ -42,14 +43,18 @@ public final class GroupCore implements ShardCore<GroupRequest, GroupReply> {
 
         @Override
         public boolean isBulky(GroupRequest request) {
-            return request instanceof GroupRequest.CommitOffsets;
+            return request instanceof GroupRequest.CommitOffsets || request instanceof GroupRequest.CommitInTransaction;
         }
     };
 
     private final GroupShard shard;
+    private final ShardInbox<GroupReply> inbox;
+    private final PendingResolver resolver;
 
-    public GroupCore(GroupShard shard) {
+    public GroupCore(GroupShard shard, ShardInbox<GroupReply> inbox, PendingResolver resolver) {
         this.shard = shard;
+        this.inbox = inbox;
+        this.resolver = resolver;
     }
 
     @Override
@@ -107,8 +112,16 @@ public final class GroupCore implements ShardCore<GroupRequest, GroupReply> {
             switch (effect) {
                 case GroupEffect.Append append -> append(append.records(), turn);
                 case GroupEffect.Reply reply -> turn.reply(reply.requestId(), reply.reply());
+                case GroupEffect.Resolve question -> turn.whenCommitted(() -> resolve(question));
             }
         }
+    }
+
+    private void resolve(GroupEffect.Resolve question) {
+        resolver.resolve(question.groupId(), question.transaction(), isCommit -> {
+            var marker = new GroupRequest.EndTransaction(question.groupId(), question.transaction(), isCommit);
+            inbox.post(turn -> decide(turn, (now, effects) -> shard.resolved(marker, now, effects)));
+        });
     }
 
     /**
@@ -118,7 +131,9 @@ public final class GroupCore implements ShardCore<GroupRequest, GroupReply> {
     private static void append(List<GroupRecord> records, ShardTurn<GroupReply> turn) {
         List<ShardRecord> encoded =
                 records.stream().map(GroupRecordCodec::encode).toList();
-        if (records.stream().anyMatch(GroupRecord.Offset.class::isInstance)) {
+        if (records.stream()
+                .anyMatch(record ->
+                        record instanceof GroupRecord.Offset || record instanceof GroupRecord.PendingOffset)) {
             turn.append(encoded);
         } else {
             turn.appendWhole(encoded);

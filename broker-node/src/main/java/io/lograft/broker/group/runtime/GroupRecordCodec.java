@@ -7,6 +7,7 @@ import io.lograft.broker.group.Bytes;
 import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupRequest;
+import io.lograft.broker.group.GroupTransaction;
 import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.Subscription;
 import io.lograft.broker.group.Timeouts;
@@ -20,6 +21,9 @@ import io.lograft.proto.v1.GroupLogKey;
 import io.lograft.proto.v1.HeldPartition;
 import io.lograft.proto.v1.OffsetKey;
 import io.lograft.proto.v1.OffsetValue;
+import io.lograft.proto.v1.PendingOffsetKey;
+import io.lograft.proto.v1.PendingOffsetValue;
+import io.lograft.proto.v1.TransactionEndedValue;
 import io.lograft.wire.WireBytes;
 import java.util.List;
 import java.util.Optional;
@@ -49,10 +53,22 @@ public final class GroupRecordCodec {
                         member.state().map(state -> value(state).toByteString()));
             case GroupRecord.Offset offset ->
                 encoded(
-                        key.setOffset(OffsetKey.newBuilder()
-                                .setTopicId(WireBytes.topicId(offset.partition().topic()))
-                                .setPartition(offset.partition().partition())),
+                        key.setOffset(key(offset.partition())),
                         offset.committed().map(committed -> value(committed).toByteString()));
+            case GroupRecord.PendingOffset offset ->
+                encoded(
+                        key.setPendingOffset(PendingOffsetKey.newBuilder()
+                                .setProducerId(offset.producerId())
+                                .setPartition(key(offset.partition()))),
+                        offset.commit().map(commit -> value(commit).toByteString()));
+            case GroupRecord.TransactionEnded ended ->
+                encoded(
+                        key.setTransactionEnded(ended.producerId()),
+                        ended.number()
+                                .map(number -> TransactionEndedValue.newBuilder()
+                                        .setTransactionNumber(number)
+                                        .build()
+                                        .toByteString()));
             case GroupRecord.GroupRemoved removed ->
                 encoded(
                         removed.kind() == io.lograft.broker.group.GroupKind.CLASSIC
@@ -64,6 +80,21 @@ public final class GroupRecordCodec {
 
     private static ShardRecord encoded(GroupLogKey.Builder key, Optional<ByteString> value) {
         return new ShardRecord(key.build().toByteString(), value);
+    }
+
+    private static OffsetKey key(PartitionId partition) {
+        return OffsetKey.newBuilder()
+                .setTopicId(WireBytes.topicId(partition.topic()))
+                .setPartition(partition.partition())
+                .build();
+    }
+
+    private static PendingOffsetValue value(GroupRecord.PendingCommit commit) {
+        return PendingOffsetValue.newBuilder()
+                .setProducerEpoch(commit.transaction().producerEpoch())
+                .setTransactionNumber(commit.transaction().number())
+                .setOffset(value(commit.offset()))
+                .build();
     }
 
     private static ClassicGroupValue value(GroupRecord.ClassicGeneration generation) {
@@ -167,14 +198,37 @@ public final class GroupRecordCodec {
             case OFFSET ->
                 Optional.of(new GroupRecord.Offset(
                         group,
-                        new PartitionId(
-                                WireBytes.topicId(key.getOffset().getTopicId()),
-                                key.getOffset().getPartition()),
+                        partition(key.getOffset()),
                         value.isEmpty()
                                 ? Optional.empty()
                                 : Optional.of(committed(OffsetValue.parseFrom(value.get())))));
+            case PENDING_OFFSET -> Optional.of(pendingOffset(group, key.getPendingOffset(), value));
+            case TRANSACTION_ENDED ->
+                Optional.of(new GroupRecord.TransactionEnded(
+                        group,
+                        key.getTransactionEnded(),
+                        value.isEmpty()
+                                ? Optional.empty()
+                                : Optional.of(TransactionEndedValue.parseFrom(value.get())
+                                        .getTransactionNumber())));
             case KIND_NOT_SET -> Optional.empty();
         };
+    }
+
+    private static PartitionId partition(OffsetKey key) {
+        return new PartitionId(WireBytes.topicId(key.getTopicId()), key.getPartition());
+    }
+
+    private static GroupRecord pendingOffset(String group, PendingOffsetKey key, Optional<ByteString> value)
+            throws InvalidProtocolBufferException {
+        Optional<GroupRecord.PendingCommit> commit = Optional.empty();
+        if (value.isPresent()) {
+            PendingOffsetValue stored = PendingOffsetValue.parseFrom(value.get());
+            commit = Optional.of(new GroupRecord.PendingCommit(
+                    new GroupTransaction(key.getProducerId(), stored.getProducerEpoch(), stored.getTransactionNumber()),
+                    committed(stored.getOffset())));
+        }
+        return new GroupRecord.PendingOffset(group, key.getProducerId(), partition(key.getPartition()), commit);
     }
 
     private static GroupRecord consumerGroup(String group, Optional<ByteString> value)

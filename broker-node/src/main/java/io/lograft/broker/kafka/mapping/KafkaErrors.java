@@ -173,6 +173,7 @@ public final class KafkaErrors {
             case METADATA_TOO_LARGE -> Errors.OFFSET_METADATA_TOO_LARGE;
             case STALE_MEMBER_EPOCH -> Errors.STALE_MEMBER_EPOCH;
             case TOPIC_SUBSCRIBED -> Errors.GROUP_SUBSCRIBED_TO_TOPIC;
+            case TRANSACTION_ENDED -> Errors.INVALID_TXN_STATE;
         };
     }
 

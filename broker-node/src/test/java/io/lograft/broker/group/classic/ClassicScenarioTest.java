@@ -1,30 +1,26 @@
 package io.lograft.broker.group.classic;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.lograft.broker.group.GoldenScripts;
 import io.lograft.broker.group.GroupEffect;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.Timeouts;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Scripts with what a classic group says and writes: lines that begin with {@code >} are carried out, and the lines below
- * are what follows from them. {@code -Dgolden.rewrite=true} writes the files anew; read the difference.
+ * {@link GoldenScripts} with what a classic group says and writes. The commands are:
  *
  * <pre>
  * NAME join [instance=I] [protocols=range:01,sticky:02] [session=MS] [rebalance=MS]
@@ -36,50 +32,34 @@ import org.junit.jupiter.params.provider.MethodSource;
  * </pre>
  */
 class ClassicScenarioTest {
-    private static final Path SOURCES = Path.of("src/test/resources/golden/group");
-
     static List<Path> scenarios() throws IOException {
-        try (Stream<Path> files = Files.list(SOURCES)) {
-            return files.sorted().toList();
-        }
+        return GoldenScripts.in("group");
     }
 
     @ParameterizedTest
     @MethodSource("scenarios")
     void followsTheScript(Path file) throws IOException {
-        List<String> script = Files.readAllLines(file);
-        List<String> played = new Player().play(script);
-        if (Boolean.getBoolean("golden.rewrite")) {
-            Files.write(file, played);
-        }
-        assertThat(played).isEqualTo(script);
+        GoldenScripts.check(file, ClassicPlayer::new);
     }
 
     /** Carries a script out, and says what it sees. */
-    private static final class Player {
+    private static final class ClassicPlayer implements GoldenScripts.Player {
         private final GroupHarness group = new GroupHarness();
         private final Map<String, ClassicClient> clients = new TreeMap<>();
         private final Map<Long, String> requests = new HashMap<>();
-        private final List<String> played = new ArrayList<>();
+        private final Consumer<String> printout;
 
-        List<String> play(List<String> script) {
+        ClassicPlayer(Consumer<String> printout) {
+            this.printout = printout;
             group.observe(effect -> say(line(effect)));
-            for (String line : script) {
-                if (line.startsWith("> ")) {
-                    played.add(line);
-                    carryOut(line.substring(2).split(" "));
-                } else if (line.isEmpty() || line.startsWith("#")) {
-                    played.add(line);
-                }
-            }
-            return played;
         }
 
         private void say(String line) {
-            played.add(String.format(Locale.ROOT, "  %6d  %s", group.nowMs(), line));
+            printout.accept(String.format(Locale.ROOT, "  %6d  %s", group.nowMs(), line));
         }
 
-        private void carryOut(String[] words) {
+        @Override
+        public void play(String[] words) {
             switch (words[0]) {
                 case "wait" -> group.pass(Long.parseLong(words[1]));
                 case "another" -> group.changeCoordinator();
@@ -125,7 +105,8 @@ class ClassicScenarioTest {
         private String line(GroupEffect effect) {
             return switch (effect) {
                 case GroupEffect.Append append ->
-                    append.records().stream().map(Player::line).collect(Collectors.joining("; "));
+                    append.records().stream().map(ClassicPlayer::line).collect(Collectors.joining("; "));
+                case GroupEffect.Resolve question -> throw new AssertionError("no transaction was begun: " + question);
                 case GroupEffect.Reply reply -> requests.get(reply.requestId()) + " <- " + line(reply.reply());
             };
         }
@@ -144,6 +125,8 @@ class ClassicScenarioTest {
                     "writes offset " + offset.committed().orElseThrow().offset();
                 case GroupRecord.ConsumerGroup other -> other.toString();
                 case GroupRecord.ConsumerMember other -> other.toString();
+                case GroupRecord.PendingOffset other -> other.toString();
+                case GroupRecord.TransactionEnded other -> other.toString();
                 case GroupRecord.GroupRemoved other -> other.toString();
             };
         }

@@ -90,6 +90,7 @@ final class GroupHarness {
             observer.accept(effect);
             switch (effect) {
                 case GroupEffect.Append append -> log.addAll(append.records());
+                case GroupEffect.Resolve question -> throw new AssertionError("no transaction was begun: " + question);
                 case GroupEffect.Reply reply -> {
                     assertThat(replies.put(reply.requestId(), reply.reply()))
                             .as("an earlier answer to request " + reply.requestId())

@@ -58,6 +58,7 @@ final class Coordinator {
         for (GroupEffect effect : effects) {
             switch (effect) {
                 case GroupEffect.Append append -> log.addAll(append.records());
+                case GroupEffect.Resolve question -> throw new AssertionError("no transaction was begun: " + question);
                 case GroupEffect.Reply reply -> {
                     if (replies.put(reply.requestId(), reply.reply()) != null) {
                         throw new AssertionError("request " + reply.requestId() + " was answered twice");

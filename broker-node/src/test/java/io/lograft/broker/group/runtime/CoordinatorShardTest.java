@@ -109,13 +109,16 @@ final class CoordinatorShardTest {
                 GroupCore.KIND,
                 ShardPartition.of(partition),
                 ShardLoop.of(groups, () -> true),
-                inbox -> new GroupCore(new GroupShard(
-                        GroupSettings.DEFAULT,
-                        (groupId, kind) -> {
-                            throw new IllegalStateException("no member joins here");
-                        },
-                        new Topics(true),
-                        clientId -> clientId)));
+                inbox -> new GroupCore(
+                        new GroupShard(
+                                GroupSettings.DEFAULT,
+                                (groupId, kind) -> {
+                                    throw new IllegalStateException("no member joins here");
+                                },
+                                new Topics(true),
+                                clientId -> clientId),
+                        inbox,
+                        PendingResolver.NONE));
         partition.watch(shard::viewChanged);
         shard.viewChanged();
         return shard;

@@ -11,6 +11,7 @@ import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupRequest;
+import io.lograft.broker.group.GroupTransaction;
 import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.Subscription;
 import io.lograft.broker.group.Timeouts;
@@ -75,6 +76,15 @@ final class GroupRecordCodecTest {
                 new GroupRecord.Offset("g", PARTITION, Optional.of(new CommittedOffset(42, 2, "text", 9_000))),
                 new GroupRecord.Offset("g", PARTITION, Optional.of(new CommittedOffset(-2, -1, "", 9_000, 60_000))),
                 new GroupRecord.Offset("g", PARTITION, Optional.empty()),
+                new GroupRecord.PendingOffset(
+                        "g",
+                        1L << 61,
+                        PARTITION,
+                        Optional.of(new GroupRecord.PendingCommit(
+                                new GroupTransaction(1L << 61, 3, 8), new CommittedOffset(42, 2, "text", 9_000)))),
+                new GroupRecord.PendingOffset("g", 1L << 61, PARTITION, Optional.empty()),
+                new GroupRecord.TransactionEnded("g", 0, Optional.of(0)),
+                new GroupRecord.TransactionEnded("g", 1L << 61, Optional.empty()),
                 new GroupRecord.GroupRemoved("g", GroupKind.CLASSIC),
                 new GroupRecord.GroupRemoved("g", GroupKind.CONSUMER));
     }

@@ -21,7 +21,12 @@ public final class SimGroupHost extends SimShardHost<GroupCore, GroupRequest, Gr
             SimShardPartition<GroupRecord> partition,
             Scenario<GroupRequest> scenario,
             Supplier<GroupShard> shards) {
-        super(world, partition, scenario, GroupCore.KIND, inbox -> new GroupCore(shards.get()));
+        super(
+                world,
+                partition,
+                scenario,
+                GroupCore.KIND,
+                inbox -> new GroupCore(shards.get(), inbox, PendingResolver.NONE));
     }
 
     public void topicsChanged(TopicCatalog topics) {

@@ -25,7 +25,12 @@ public final class SimulatedShard {
     private final CoordinatorShard<GroupCore, GroupRequest, GroupReply> shard;
 
     public SimulatedShard(Replica replica, Loop loop, Supplier<GroupShard> cores) {
-        shard = new CoordinatorShard<>(GroupCore.KIND, replica, loop, inbox -> new GroupCore(cores.get()));
+        this(replica, loop, cores, PendingResolver.NONE);
+    }
+
+    public SimulatedShard(Replica replica, Loop loop, Supplier<GroupShard> cores, PendingResolver resolver) {
+        shard = new CoordinatorShard<>(
+                GroupCore.KIND, replica, loop, inbox -> new GroupCore(cores.get(), inbox, resolver));
     }
 
     /** As the runtime tells it. */
