@@ -67,7 +67,7 @@ model:
 	docs/model/check.sh
 
 it:
-	$(MVN) -DskipTests package -pl broker-node,client/shaded -am
+	$(MVN) -DskipTests package -pl cli,client/shaded -am
 	$(MVN) package -pl it-tests -am -Dtest='io.lograft.it.**' $(QUIET_IF_NONE) -Dit.rounds=10 -Dgroup.rounds=10 -Dit.seed=$(SEED_OR_FRESH) \
 		-Dtests.excluded=docker,soak,chromium,prometheus$(if $(filter-out 0,$(shell id -u)),$(COMMA)root)
 
@@ -82,7 +82,7 @@ proto-lint:
 	proto/buf/lint
 
 conformance:
-	$(PRODUCT) package -pl broker-node -am
+	$(PRODUCT) package -pl cli -am
 	examples/conformance $(ARGUMENTS)
 
 soak:
@@ -137,7 +137,7 @@ bench-failover:
 	bench/failover.sh
 
 docker-image:
-	$(PRODUCT) package -pl broker-node -am
+	$(PRODUCT) package -pl cli -am
 	$(if $(BASE),,docker image inspect lograft/base > /dev/null 2>&1 || docker/base-image.sh)
 	docker build --build-arg BASE=$(or $(BASE),lograft/base) -f docker/Dockerfile --target prebuilt \
 		-t lograft/broker -t lograft/broker:$(VERSION) .

@@ -19,6 +19,7 @@
     <module>client/shaded</module>
     <module>client/testcontainers</module>
     <module>broker-node</module>
+    <module>cli</module>
     <module>it-tests</module>
     <module>it-tests/kafka-suite</module>
   </modules>
@@ -41,7 +42,7 @@
     <micrometer.version>1.17.2</micrometer.version>
     <!-- The SDK is compiled against Spring Boot 3.0's: later ones add overloads, which an application's may lack. -->
     <micrometer.oldest.version>1.10.13</micrometer.oldest.version>
-    <!-- grpc-core brings it anyway; the command line writes JSON with it. -->
+    <!-- grpc-core brings it anyway; the console and the command line write JSON with it. -->
     <gson.version>2.14.0</gson.version>
     <picocli.version>4.7.7</picocli.version>
     <progressbar.version>0.10.1</progressbar.version>
@@ -101,10 +102,12 @@
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-proto</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-proto</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-client</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-testcontainers</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-raft-metadata</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-node</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-it-tests</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>${ratis.version}</version></dependency>
@@ -313,7 +316,6 @@
               <detectOfflineLinks>false</detectOfflineLinks>
               <!-- Public for the sake of other packages, but not for applications. -->
               <sourceFileExcludes>
-                <exclude>io/lograft/cli/**</exclude>
                 <exclude>io/lograft/client/core/**</exclude>
                 <exclude>io/lograft/client/transport/**</exclude>
                 <exclude>io/lograft/proto/**</exclude>

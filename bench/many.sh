@@ -25,7 +25,7 @@ results=$dir/many-$(date +%Y%m%d-%H%M%S).tsv
 data=$dir/many-data
 classes=$dir/many-classes
 topic=many
-lib=${BENCH_CLASSPATH:-$home/broker-node/target/dist/lib/*}
+lib=${BENCH_CLASSPATH:-$home/cli/target/dist/lib/*}
 tick_hz=$(getconf CLK_TCK)
 
 lograft() { "${BENCH_COMMAND:-$home/bin/lograft}" "$@"; }

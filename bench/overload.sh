@@ -20,7 +20,7 @@ overload() {
   fenced=$(events 'is fenced')
   out_of_sync=$(events 'is out of sync')
   "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
-    -cp "$home/broker-node/target/dist/lib/*" "$home/bench/Overload.java" "$port" flood "$1" "${LOAD_S:-15}" \
+    -cp "$home/cli/target/dist/lib/*" "$home/bench/Overload.java" "$port" flood "$1" "${LOAD_S:-15}" \
     | while IFS=$'\t' read -r figure value; do row Lograft "$of" "$figure" "$value"; done
   fenced=$(($(events 'is fenced') - fenced))
   out_of_sync=$(($(events 'is out of sync') - out_of_sync))

@@ -11,8 +11,6 @@
   <name>Lograft broker</name>
 
   <properties>
-    <!-- The jars whose native libraries a broker loads. -->
-    <native.artifacts>rocksdbjni,snappy-java,lz4-java,zstd-jni,netty-transport-native-epoll,netty-tcnative-boringssl-static,ratis-thirdparty-misc</native.artifacts>
     <!-- While the tests of sessions and voters wait, the simulations have the cores. -->
     <test.forks>3</test.forks>
     <!-- Simulations run long enough for the optimising compiler. -->
@@ -28,7 +26,7 @@
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
     <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId></dependency>
-    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
     <!-- TLS without copies to the heap; where it does not load, the JDK's is used. -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>${tcnative.version}</version><scope>runtime</scope></dependency>
     <!-- The messages of Kafka's protocol. -->
@@ -42,74 +40,9 @@
         <executions>
           <execution>
             <id>for-other-tests</id><goals><goal>test-jar</goal></goals>
-            <configuration><includes><include>io/lograft/broker/log/LogVerifier*</include></includes></configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- target/dist/lib is what bin/lograft and the Docker image run: this module and all that it needs. It is emptied
-           first, so that no jar of an earlier build stays on the class path; a process that runs from the old files
-           keeps them open. -->
-      <plugin>
-        <artifactId>maven-clean-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>empty-dist</id><phase>prepare-package</phase><goals><goal>clean</goal></goals>
             <configuration>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets><fileset><directory>${project.build.directory}/dist/lib</directory></fileset></filesets>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>dist-dependencies</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
-            </configuration>
-          </execution>
-          <!-- The native libraries for Linux with glibc. Each process would else unpack them into the temporary directory,
-               which may be read-only or mounted noexec, and leave them there when it is killed. -->
-          <execution>
-            <id>dist-native-x86_64</id><phase>package</phase><goals><goal>unpack-dependencies</goal></goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <includeArtifactIds>${native.artifacts}</includeArtifactIds>
-              <includes>*-linux64.so,**/linux/amd64/*.so,**/Linux/x86_64/*.so,META-INF/native/*_x86_64.so</includes>
-              <fileMappers><fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper"/></fileMappers>
-              <overWriteReleases>true</overWriteReleases>
-              <outputDirectory>${project.build.directory}/dist/lib/native/x86_64</outputDirectory>
-            </configuration>
-          </execution>
-          <execution>
-            <id>dist-native-aarch64</id><phase>package</phase><goals><goal>unpack-dependencies</goal></goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <includeArtifactIds>${native.artifacts}</includeArtifactIds>
-              <includes>*-linux-aarch64.so,**/linux/aarch64/*.so,**/Linux/aarch64/*.so,META-INF/native/*_aarch_64.so</includes>
-              <fileMappers><fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper"/></fileMappers>
-              <overWriteReleases>true</overWriteReleases>
-              <outputDirectory>${project.build.directory}/dist/lib/native/aarch64</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-resources-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>dist-broker</id><phase>package</phase><goals><goal>copy-resources</goal></goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
-              <resources>
-                <resource>
-                  <directory>${project.build.directory}</directory>
-                  <includes><include>${project.build.finalName}.jar</include></includes>
-                </resource>
-              </resources>
+              <includes><include>io/lograft/**</include></includes>
+              <excludes><exclude>**/*Test.class</exclude><exclude>**/*Test$*.class</exclude></excludes>
             </configuration>
           </execution>
         </executions>

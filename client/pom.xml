@@ -8,7 +8,7 @@
     <version>0.3.0-SNAPSHOT</version>
   </parent>
   <artifactId>lograft-client</artifactId>
-  <name>Lograft Java SDK and command line</name>
+  <name>Lograft Java SDK</name>
   <properties>
     <!-- Any application on Java 17 or later can embed this module. -->
     <maven.compiler.release>17</maven.compiler.release>
@@ -18,17 +18,24 @@
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><version>${netty.version}</version><classifier>linux-x86_64</classifier></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
-    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-    <dependency><groupId>me.tongfei</groupId><artifactId>progressbar</artifactId></dependency>
-    <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
-    <!-- For the commands that issue certificates alone. -->
-    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><optional>true</optional></dependency>
-    <!-- For Kafka's commands alone, which read its client settings and send its admin requests. -->
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><optional>true</optional></dependency>
     <!-- For LograftMetrics alone; an application that uses it brings its own Micrometer. -->
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>${micrometer.oldest.version}</version><optional>true</optional></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- The tests of the command line use the fake cluster too. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>for-other-tests</id><goals><goal>test-jar</goal></goals>
+            <configuration><includes><include>io/lograft/client/fake/**</include></includes></configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 
   <profiles>
     <!-- A build of the product alone neither downloads nor builds what only the tests need. -->
@@ -38,6 +45,7 @@
       <dependencies>
         <dependency><groupId>io.grpc</groupId><artifactId>grpc-inprocess</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.lograft</groupId><artifactId>lograft-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -40,7 +40,7 @@ CMD ["broker", "start"]
 # Docker without BuildKit runs every stage up to its target. So this one stands before the build, and must pass in a clean
 # clone: a pattern may match nothing as long as another file is copied.
 FROM common AS prebuilt
-COPY LICENSE broker-node/targe[t]/dist/lib /opt/lograft/lib/
+COPY LICENSE cli/targe[t]/dist/lib /opt/lograft/lib/
 ARG LOGRAFT_AOT
 USER root
 RUN lograft --prepare
@@ -51,7 +51,7 @@ WORKDIR /src
 COPY docker/java-runtime.sh docker/
 RUN docker/java-runtime.sh "$JAVA_HOME" /out/java
 COPY . .
-RUN mvn -B -q -T 2 -Dmaven.test.skip=true package -pl broker-node -am \
+RUN mvn -B -q -T 2 -Dmaven.test.skip=true package -pl cli -am \
     && tar -xzf "$(LOGRAFT_BUILD=never packaging/dist)" -C /out --strip-components=1
 
 FROM common

@@ -16,7 +16,7 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-node</artifactId></dependency>
+    <dependency><groupId>io.lograft</groupId><artifactId>lograft-cli</artifactId></dependency>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-node</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers-junit-jupiter</artifactId><scope>test</scope></dependency>

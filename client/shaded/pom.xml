@@ -62,7 +62,6 @@
                 <filter>
                   <artifact>*:*</artifact>
                   <excludes>
-                    <exclude>io/lograft/cli/**</exclude>
                     <exclude>io/lograft/client/serde/Serdes.class</exclude>
                     <!-- These describe the libraries under their own names, and would hide the application's. -->
                     <exclude>**/*.proto</exclude>
@@ -131,7 +130,7 @@
                   <outputDirectory>${project.build.directory}/sources</outputDirectory>
                   <resources>
                     <resource><directory>../../proto/src/main/java</directory></resource>
-                    <resource><directory>../src/main/java</directory><excludes><exclude>io/lograft/cli/**</exclude></excludes></resource>
+                    <resource><directory>../src/main/java</directory></resource>
                   </resources>
                 </configuration>
               </execution>

@@ -17,7 +17,7 @@
   </properties>
 
   <!-- Kafka's server is on this class path, as its tests name its classes. The brokers are processes that run from
-       broker-node/target/dist, so nothing of theirs comes along. -->
+       cli/target/dist, so nothing of theirs comes along. -->
   <dependencies>
     <dependency>
       <groupId>io.lograft</groupId><artifactId>lograft-it-tests</artifactId><type>test-jar</type><scope>test</scope>

@@ -10,10 +10,8 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** What the packages of the client may use: {@code cli → client → client.core, client.transport → proto}. */
-@AnalyzeClasses(
-        packages = {"io.lograft.client", "io.lograft.cli"},
-        importOptions = ImportOption.DoNotIncludeTests.class)
+/** What the packages of the client may use: {@code client → client.core, client.transport → proto}. */
+@AnalyzeClasses(packages = "io.lograft.client", importOptions = ImportOption.DoNotIncludeTests.class)
 final class ClientArchitectureTest {
 
     @ArchTest
@@ -162,88 +160,4 @@ final class ClientArchitectureTest {
                     "io.lograft.record",
                     "com.google.protobuf",
                     "java..");
-
-    @ArchTest
-    static final ArchRule COMMANDS_USE_THE_PUBLIC_API = classes()
-            .that()
-            .resideInAnyPackage("io.lograft.cli", "io.lograft.cli.group", "io.lograft.cli.reassign")
-            .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage(
-                    "io.lograft.cli..",
-                    "io.lograft.client",
-                    "io.lograft.client.group",
-                    "io.lograft.client.reassign",
-                    "io.lograft.client.storage",
-                    "io.lograft.model",
-                    "io.lograft.record",
-                    "picocli",
-                    "io.netty..", // To watch the process's own output.
-                    "me.tongfei.progressbar",
-                    "com.google.gson.stream",
-                    "java..");
-
-    @ArchTest
-    static final ArchRule TOOLS_OF_KAFKA_STAND_ON_THE_COMMANDS = classes()
-            .that()
-            .resideInAPackage("io.lograft.cli.kafka")
-            .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage(
-                    "io.lograft.cli",
-                    "io.lograft.cli.kafka",
-                    "io.lograft.cli.security",
-                    "io.lograft.client",
-                    "io.lograft.client.group",
-                    "io.lograft.model",
-                    "org.apache.kafka..",
-                    "com.google.gson",
-                    "javax.net.ssl",
-                    "java..");
-
-    @ArchTest
-    static final ArchRule KAFKAS_LIBRARY_IS_OPTIONAL = noClasses()
-            .that()
-            .resideOutsideOfPackage("io.lograft.cli.kafka")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("org.apache.kafka..");
-
-    @ArchTest
-    static final ArchRule KAFKA_FILES_KNOW_NO_CLUSTER = classes()
-            .that()
-            .resideInAPackage("io.lograft.cli.migration.files")
-            .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage(
-                    "io.lograft.cli.migration.files",
-                    "io.lograft.model",
-                    "io.lograft.record",
-                    "io.lograft.record.legacy",
-                    "java..");
-
-    @ArchTest
-    static final ArchRule THE_IMPORT_USES_THE_PUBLIC_API = classes()
-            .that()
-            .resideInAPackage("io.lograft.cli.migration")
-            .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage(
-                    "io.lograft.cli",
-                    "io.lograft.cli.migration..",
-                    "io.lograft.cli.perf",
-                    "io.lograft.client",
-                    "io.lograft.client.group",
-                    "io.lograft.model",
-                    "io.lograft.record",
-                    "picocli",
-                    "java..");
-
-    @ArchTest
-    static final ArchRule BOUNCY_CASTLE_IS_OPTIONAL = noClasses()
-            .that()
-            .doNotHaveSimpleName("Issuer")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("org.bouncycastle..");
 }

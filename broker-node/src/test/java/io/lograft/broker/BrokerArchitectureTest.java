@@ -19,6 +19,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.util.stream.Stream;
 
 /** What the packages of the broker may use; new imports are refused by default. Those that clients reach are in {@link FrontArchitectureTest}. */
 @AnalyzeClasses(packages = "io.lograft.broker", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -326,7 +327,7 @@ final class BrokerArchitectureTest {
             ROOT + "group.runtime",
             ROOT + "log.io",
             ROOT + "log.state",
-            "io.lograft.cli",
+            ROOT + "report",
             "io.lograft.metadata.ratis",
             RECORD,
             PROTOBUF);
@@ -364,6 +365,33 @@ final class BrokerArchitectureTest {
             METADATA);
 
     @ArchTest
+    static final ArchRule REPORTS_KNOW_ONLY_THE_SDK =
+            mayUseOnly("report", "io.lograft.client", "com.google.gson.stream");
+
+    @ArchTest
+    static final ArchRule THE_PROCESS =
+            mayUseOnly("app.process", ROOT + "app.config", ROOT + "budget", "com.sun.management", LOGGER);
+
+    @ArchTest
+    static final ArchRule LOGGING = mayUseOnly("app.logging", ROOT + "report", "ch.qos.logback..", "io.grpc", LOGGER);
+
+    @ArchTest
+    static final ArchRule DIRECTORIES = wiringStandsOn("disk", "config", "process");
+
+    @ArchTest
+    static final ArchRule THE_MEMBER = wiringStandsOn("member", "config");
+
+    @ArchTest
+    static final ArchRule WIRING_OF_SECURITY = wiringStandsOn("security", "config", "process", "member");
+
+    @ArchTest
+    static final ArchRule WIRING_OF_SERVICES = wiringStandsOn("services", "config", "process", "member");
+
+    @ArchTest
+    static final ArchRule LISTENERS =
+            wiringStandsOn("listeners", "config", "process", "member", "security", "services");
+
+    @ArchTest
     static final ArchRule RATIS_AND_ROCKSDB_STAY_IN_THEIR_MODULE =
             noClasses().should().dependOnClassesThat().resideInAnyPackage("org.apache.ratis..", "org.rocksdb..");
 
@@ -378,7 +406,7 @@ final class BrokerArchitectureTest {
     @ArchTest
     static final ArchRule NOBODY_SLEEPS = noClasses()
             .that()
-            .resideOutsideOfPackages(ROOT + "app", ROOT + "controller")
+            .resideOutsideOfPackages(ROOT + "app..", ROOT + "controller")
             .should()
             .callMethod(Thread.class, "sleep", long.class);
 
@@ -397,4 +425,17 @@ final class BrokerArchitectureTest {
             .arePublic()
             .should()
             .haveNameNotMatching("get[A-Z].*");
+
+    /** A package that wires may use all parts of the broker, but only these other packages of the wiring. */
+    private static ArchRule wiringStandsOn(String name, String... below) {
+        String[] allowed = Stream.concat(Stream.of(name), Stream.of(below))
+                .map(part -> ROOT + "app." + part)
+                .toArray(String[]::new);
+        return classes()
+                .that()
+                .resideInAPackage(ROOT + "app." + name)
+                .should()
+                .onlyDependOnClassesThat(JavaClass.Predicates.resideOutsideOfPackage(ROOT + "app..")
+                        .or(JavaClass.Predicates.resideInAnyPackage(allowed)));
+    }
 }

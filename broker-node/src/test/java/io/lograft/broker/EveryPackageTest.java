@@ -30,7 +30,7 @@ final class EveryPackageTest {
                 .importPackages("io.lograft.broker")) {
             packages.add(type.getPackageName());
         }
-        packages.removeIf(name -> name.startsWith("io.lograft.broker.app"));
+        packages.remove("io.lograft.broker.app");
         assertThat(packages).hasSizeGreaterThan(30).isSubsetOf(ruled);
     }
 

@@ -31,6 +31,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * printed. For one thread.
  */
 public final class ClusterProcesses implements AfterEachCallback {
+    /** The main class of a broker of versions 0.1.0 and 0.2.0. */
+    private static final String RELEASED_MAIN = "io.lograft.broker.app.BrokerMain";
+
     /**
      * Most tests end before the optimising compiler has paid for its CPU time. Without it the JVM has a small code cache,
      * and by default collects the whole heap for each 7 MB of new code. On a busy machine that pause deposes a controller.
@@ -171,7 +174,7 @@ public final class ClusterProcesses implements AfterEachCallback {
     /** Has a broker run another version from its next start on. */
     public void use(int id, String classPath) {
         classOptions.put(
-                id, classPath.equals(todaysClassPath()) ? StartCaches.brokerClasses() : List.of("-cp", classPath));
+                id, classPath.equals(todaysClassPath()) ? todaysBroker() : List.of("-cp", classPath, RELEASED_MAIN));
     }
 
     /** Gives a broker settings of its own from its next start on. */
@@ -271,7 +274,14 @@ public final class ClusterProcesses implements AfterEachCallback {
 
     /** The command line of a broker's JVM. */
     public static List<String> command(List<String> arguments) {
-        return command(StartCaches.brokerClasses(), arguments);
+        return command(todaysBroker(), arguments);
+    }
+
+    /** Where the classes of today's broker are, and its main class. */
+    private static List<String> todaysBroker() {
+        List<String> words = new ArrayList<>(StartCaches.brokerClasses());
+        words.add("io.lograft.cli.broker.BrokerMain");
+        return words;
     }
 
     private static List<String> command(List<String> classes, List<String> arguments) {
@@ -288,7 +298,6 @@ public final class ClusterProcesses implements AfterEachCallback {
                 "-Xmx256m"));
         command.addAll(COMPILER_OPTIONS);
         command.addAll(classes);
-        command.add("io.lograft.broker.app.BrokerMain");
         command.addAll(arguments);
         return command;
     }
@@ -320,7 +329,7 @@ public final class ClusterProcesses implements AfterEachCallback {
             List<String> command = new ArrayList<>(isOnHosts ? hosts.prefix(id) : List.of());
             openFilesMax.ifPresent(
                     limit -> command.addAll(List.of("sh", "-c", "ulimit -n " + limit + " && exec \"$@\"", "sh")));
-            command.addAll(command(classOptions.getOrDefault(id, StartCaches.brokerClasses()), arguments(id)));
+            command.addAll(command(classOptions.getOrDefault(id, todaysBroker()), arguments(id)));
             ProcessBuilder builder = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectInput(new File("/dev/null"))

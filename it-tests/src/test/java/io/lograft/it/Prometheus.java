@@ -1,6 +1,6 @@
 package io.lograft.it;
 
-import io.lograft.cli.Json;
+import io.lograft.broker.report.Json;
 import io.lograft.testing.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;

@@ -95,7 +95,7 @@ class ShadedSdkTest {
     /** The class path of these libraries in the versions that the broker has. */
     private static String ours(String names) throws IOException {
         StringJoiner classPath = new StringJoiner(File.pathSeparator);
-        Path lib = Shell.ROOT.resolve("broker-node/target/dist/lib");
+        Path lib = Shell.ROOT.resolve("cli/target/dist/lib");
         try (DirectoryStream<Path> jars = Files.newDirectoryStream(lib, "{" + names + "}-*.jar")) {
             jars.forEach(jar -> classPath.add(jar.toString()));
         }

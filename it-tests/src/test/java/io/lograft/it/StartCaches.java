@@ -15,7 +15,7 @@ import java.util.List;
  * commands. A cache belongs to the packaged jars, so a build that has only compiled goes without.
  */
 final class StartCaches {
-    private static final Path DIST = Shell.ROOT.resolve("broker-node/target/dist");
+    private static final Path DIST = Shell.ROOT.resolve("cli/target/dist");
     private static final Path LIB = DIST.resolve("lib");
     private static final Path NATIVE =
             LIB.resolve("native").resolve(System.getProperty("os.arch").replace("amd64", "x86_64"));

@@ -6,6 +6,21 @@ import io.lograft.broker.app.config.CleanerConfig;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.ConfigReading;
 import io.lograft.broker.app.config.HostPort;
+import io.lograft.broker.app.disk.DirectoryLayout;
+import io.lograft.broker.app.disk.DiskReserve;
+import io.lograft.broker.app.disk.LocalDisk;
+import io.lograft.broker.app.listeners.Endpoints;
+import io.lograft.broker.app.listeners.KafkaEndpoints;
+import io.lograft.broker.app.listeners.VoterPorts;
+import io.lograft.broker.app.member.BrokerReadiness;
+import io.lograft.broker.app.member.ClusterMember;
+import io.lograft.broker.app.member.ClusterMemberSettings;
+import io.lograft.broker.app.member.ImageFacts;
+import io.lograft.broker.app.process.OpenFileLimit;
+import io.lograft.broker.app.process.Resources;
+import io.lograft.broker.app.security.NodeSecurity;
+import io.lograft.broker.app.services.NodeServices;
+import io.lograft.broker.app.services.SharedServices;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.cluster.UncleanElectionAlarm;
 import io.lograft.broker.concurrent.Clock;
@@ -115,6 +130,12 @@ public final class BrokerNode implements AutoCloseable {
             node.abandon();
             throw failed;
         }
+    }
+
+    /** The version of this build. */
+    public static String version() {
+        String version = BrokerNode.class.getPackage().getImplementationVersion();
+        return version == null ? "development" : version;
     }
 
     private BrokerNode(ConfigReading reading, Consumer<Throwable> fatal) throws IOException, ConfigException {

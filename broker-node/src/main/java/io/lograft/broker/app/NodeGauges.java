@@ -47,7 +47,7 @@ record NodeGauges(BrokerMetrics metrics, BrokerConfig config, BrokerSession sess
     }
 
     void ofMetadata(ControllerNode controller) {
-        metrics.register(Metric.VERSION, BrokerMain.version(), () -> 1);
+        metrics.register(Metric.VERSION, BrokerNode.version(), () -> 1);
         metrics.register(Metric.METADATA_VERSION, () -> session.image().metadataVersion());
         metrics.register(Metric.BROKERS_NOT_LIVE, () -> session.image().missedBrokerCount());
         metrics.register(Metric.METADATA_INDEX, () -> session.image().index());

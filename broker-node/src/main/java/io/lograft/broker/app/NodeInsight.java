@@ -5,6 +5,10 @@ import io.lograft.broker.api.offsets.OffsetQueries;
 import io.lograft.broker.api.operations.LeaderQuestions;
 import io.lograft.broker.api.operations.OperationsServiceApi;
 import io.lograft.broker.api.operations.PeerCalls;
+import io.lograft.broker.app.logging.LoggingSettings;
+import io.lograft.broker.app.security.NodeSecurity;
+import io.lograft.broker.app.services.NodeServices;
+import io.lograft.broker.app.services.SharedServices;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
@@ -82,7 +86,7 @@ final class NodeInsight implements AutoCloseable {
             journal.changed(before, now, records, clock.wallMs());
             announcer.announce();
             Map<String, SettingValue> own = settings.ofBroker(now);
-            LogSettings.OF_PROCESS.use(
+            LoggingSettings.OF_PROCESS.use(
                     own.get(SettingTable.LOGGING_LEVEL.key()).text(),
                     own.get(SettingTable.LOGGING_FORMAT.key()).text());
         });

@@ -1,12 +1,12 @@
 /**
- * The broker as a process: its arguments, its start and stop, and the one place that wires its parts.
+ * The one place that wires the parts of a broker.
  *
- * <p>{@link io.lograft.broker.app.BrokerMain} is the entry. It has the configuration read
- * ({@code io.lograft.broker.app.config}) and starts a {@link io.lograft.broker.app.BrokerNode} with it.
+ * <p>{@link io.lograft.broker.app.BrokerNode} is the entry. The command line reads a configuration ({@code config}) and
+ * starts a node with it. The packages below this one each wire one subject.
  *
  * <p>Threading: everything here runs on the main thread while the process starts, and on the shutdown hook's thread
  * while it stops.
  *
- * <p>May use every package of the broker; no other package uses this one.
+ * <p>May use every package of the broker; no other package of the broker uses this one.
  */
 package io.lograft.broker.app;

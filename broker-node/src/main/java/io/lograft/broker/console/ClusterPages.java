@@ -1,9 +1,8 @@
 package io.lograft.broker.console;
 
-import io.lograft.cli.BrokerCommand;
-import io.lograft.cli.BrokerConfigCommand;
-import io.lograft.cli.HealthReport;
-import io.lograft.cli.Json;
+import io.lograft.broker.report.ClusterJson;
+import io.lograft.broker.report.HealthReport;
+import io.lograft.broker.report.Json;
 import io.lograft.client.Admin;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Operations;
@@ -29,7 +28,7 @@ record ClusterPages(Admin admin, Query query) {
                         TopicPages.json(load.partitions().values().stream()
                                 .reduce(Operations.Load.NONE, Operations.Load::plus)),
                 "silentBrokers", load.silentBrokers(),
-                "brokers", cluster.brokers().stream().map(BrokerCommand::json).toList());
+                "brokers", cluster.brokers().stream().map(ClusterJson::broker).toList());
     }
 
     Map<String, Object> broker() {
@@ -44,7 +43,7 @@ record ClusterPages(Admin admin, Query query) {
                         "usableBytes", directory.usableBytes(),
                         "totalBytes", directory.totalBytes()))
                 .toList();
-        return Json.object("directories", directories, "settings", BrokerConfigCommand.json(settings));
+        return Json.object("directories", directories, "settings", ClusterJson.settings(settings));
     }
 
     Map<String, Object> events() {

@@ -11,7 +11,7 @@ import io.lograft.broker.http.UnreadResponses;
 import io.lograft.broker.http.Visitors;
 import io.lograft.broker.http.WebRequest;
 import io.lograft.broker.http.WebResponse;
-import io.lograft.cli.Json;
+import io.lograft.broker.report.Json;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import java.io.IOException;

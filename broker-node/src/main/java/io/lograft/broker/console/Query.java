@@ -1,6 +1,6 @@
 package io.lograft.broker.console;
 
-import io.lograft.cli.Json;
+import io.lograft.broker.report.Json;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.lograft.broker.console;
 
-import io.lograft.cli.Json;
+import io.lograft.broker.report.Json;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.ConsumerRecord;

@@ -1,6 +1,6 @@
 package io.lograft.broker.console;
 
-import io.lograft.cli.Json;
+import io.lograft.broker.report.Json;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.record.RecordHeader;
 import java.nio.ByteBuffer;

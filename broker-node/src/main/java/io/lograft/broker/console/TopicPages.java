@@ -3,10 +3,9 @@ package io.lograft.broker.console;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
-import io.lograft.cli.BrokerConfigCommand;
-import io.lograft.cli.DescribeTopicCommand;
-import io.lograft.cli.Json;
-import io.lograft.cli.reassign.Move;
+import io.lograft.broker.report.ClusterJson;
+import io.lograft.broker.report.Json;
+import io.lograft.broker.report.Move;
 import io.lograft.client.Admin;
 import io.lograft.client.Operations;
 import io.lograft.client.TopicDescription;
@@ -67,11 +66,10 @@ record TopicPages(Admin admin, ClusterImage image, Caller caller, Query query) {
 
     Map<String, Object> topic() {
         TopicDescription topic = admin.describeTopic(query.text("topic"));
-        Map<String, Object> page =
-                query.page(topic.partitions(), partition -> DescribeTopicCommand.json(topic, partition));
+        Map<String, Object> page = query.page(topic.partitions(), partition -> ClusterJson.partition(topic, partition));
         page.put(
                 "settings",
-                BrokerConfigCommand.json(
+                ClusterJson.settings(
                         caller.may(Operation.DESCRIBE_CONFIGS, Resource.topic(topic.name()))
                                 ? admin.operations().topicSettings(topic.name())
                                 : List.of()));

@@ -11,7 +11,7 @@ package io.lograft.broker.dump;
  * @param isJson a JSON document per line instead of text
  * @param isCompacted gaps between batches are legal, whatever the files say
  */
-record DumpOptions(
+public record DumpOptions(
         String path,
         boolean isVerifying,
         long fromOffset,
@@ -21,7 +21,7 @@ record DumpOptions(
         boolean isCompacted) {
     static final DumpOptions DEFAULTS = new DumpOptions("", false, 0, Long.MAX_VALUE, false, false, false);
 
-    DumpOptions {
+    public DumpOptions {
         if (fromOffset < 0 || toOffset < fromOffset) {
             throw new IllegalArgumentException("--from " + fromOffset + " --to " + toOffset
                     + ": offsets are at least 0, and the second is not below the first");

@@ -1,7 +1,7 @@
 package io.lograft.broker.dump;
 
 import io.lograft.broker.dump.format.Document;
-import io.lograft.cli.Json;
+import io.lograft.broker.report.Json;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;

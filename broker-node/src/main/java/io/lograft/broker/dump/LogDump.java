@@ -1,6 +1,5 @@
 package io.lograft.broker.dump;
 
-import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.ReadOnlyFiles;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -9,14 +8,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * The command {@code log dump}: finds out what kind of file or directory it is asked about, and has it shown or
- * checked. The command line calls {@link #run} by name, since it is in a module that does not know the broker.
+ * The work of {@code log dump}: finds out what kind of file or directory it is asked about, and has it shown or
+ * checked.
  */
 public final class LogDump {
-    private static final int DONE = 0;
-    private static final int FAILED = 1;
-    private static final int WRONG_USAGE = 2;
-
     private final DumpOutput out;
     private final DumpOptions options;
 
@@ -25,36 +20,17 @@ public final class LogDump {
         this.options = out.options();
     }
 
-    /** Runs the command and returns its exit status: 0 all is well, 1 damage or failure, 2 wrong usage. */
-    public static int run(String[] arguments, PrintStream out, PrintStream err) {
-        DumpOptions options;
-        try {
-            options = DumpArguments.parse(List.of(arguments));
-        } catch (IllegalArgumentException wrong) {
-            err.println("error: USAGE: " + wrong.getMessage());
-            return WRONG_USAGE;
-        }
-        try {
-            return run(options, out) == 0 ? DONE : fail(err, "CORRUPT_LOG", "damage was found; see the problems above");
-        } catch (DumpOutput.OutputEndedException e) {
-            return DONE; // The stream's owner knows whether that is an error.
-        } catch (IOException e) {
-            return fail(err, "STORAGE_ERROR", DiskFault.inWords(e));
-        }
-    }
-
-    /** Returns the number of problems found. */
-    static long run(DumpOptions options, PrintStream stream) throws IOException {
+    /** Returns the number of problems found. A dump whose output has ended stops, and reports none. */
+    public static long run(DumpOptions options, PrintStream stream) throws IOException {
         DumpOutput out = new DumpOutput(options, stream);
-        new LogDump(out).dump(options.path());
-        out.summary();
+        try {
+            new LogDump(out).dump(options.path());
+            out.summary();
+        } catch (DumpOutput.OutputEndedException e) {
+            return 0; // The stream's owner knows whether that is an error.
+        }
         stream.flush();
         return out.problems();
-    }
-
-    private static int fail(PrintStream err, String code, String message) {
-        err.println("error: " + code + ": " + message.replaceAll("\\s*\\R\\s*", " "));
-        return FAILED;
     }
 
     private void dump(String path) throws IOException {

@@ -37,18 +37,4 @@ final class Dumps {
         return new Result(
                 problems, bytes.toString(StandardCharsets.UTF_8).lines().toList());
     }
-
-    /** The command as the command line calls it: exit status and both outputs. */
-    record Command(int status, String out, String err) {}
-
-    static Command command(String... arguments) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
-        int status;
-        try (PrintStream outStream = new PrintStream(out, false, StandardCharsets.UTF_8);
-                PrintStream errStream = new PrintStream(err, false, StandardCharsets.UTF_8)) {
-            status = LogDump.run(arguments, outStream, errStream);
-        }
-        return new Command(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
-    }
 }

@@ -2,20 +2,14 @@ package io.lograft.broker.dump;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.cli.Main;
-import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,34 +40,6 @@ final class LogDumpTest {
         assertThat(Dumps.run(root, DumpOptions::withRecords).problems()).isZero();
         assertThat(files(root.toPath())).isEqualTo(before);
         sample.closeCleanly();
-    }
-
-    @Test
-    void endsWithItsOutput() throws IOException {
-        SampleDirectory.write(root);
-        AtomicInteger writes = new AtomicInteger();
-        OutputStream full = new OutputStream() {
-            @Override
-            public void write(int b) throws IOException {
-                throw new IOException("No space left on device");
-            }
-
-            @Override
-            public void write(byte[] bytes, int offset, int length) throws IOException {
-                writes.incrementAndGet();
-                write(0);
-            }
-        };
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
-        int status = Main.run(
-                new String[] {"log", "dump", root.toString()},
-                Map.of(),
-                full,
-                new PrintStream(err, true, StandardCharsets.UTF_8));
-        assertThat(status).isEqualTo(1);
-        assertThat(err.toString(StandardCharsets.UTF_8))
-                .isEqualTo("error: OUTPUT: cannot write the output: No space left on device\n");
-        assertThat(writes.get()).isLessThan(5);
     }
 
     private static Map<String, Long> files(Path directory) throws IOException {
@@ -224,32 +190,5 @@ final class LogDumpTest {
                 Dumps.run(partition().toFile(), o -> o.verifying().compacted());
         assertThat(compacted.problems()).isZero();
         assertThat(compacted.kind("notice")).anyMatch(line -> line.contains("1 gaps between batches"));
-    }
-
-    @Test
-    void theCommandSaysWhatIsWrong() throws IOException {
-        SampleDirectory.write(root);
-        assertThat(Dumps.command(root.getPath(), "--verify").status()).isZero();
-        assertThat(Dumps.command().status()).isEqualTo(2);
-        assertThat(Dumps.command(root.getPath(), "--from", "x").err())
-                .startsWith("error: USAGE: --from needs an offset");
-        assertThat(Dumps.command(root.getPath(), "--from", "5", "--to", "4").status())
-                .isEqualTo(2);
-        Dumps.Command missing = Dumps.command(root.getPath() + "/nothing");
-        assertThat(missing.status()).isEqualTo(1);
-        assertThat(missing.err())
-                .startsWith("error: STORAGE_ERROR: ")
-                .contains("no such file")
-                .doesNotContain("java.");
-        // As a disk without room leaves it; the broker makes it anew.
-        Files.write(files(".snapshot").getFirst().toPath(), new byte[0]);
-        Dumps.Command full = Dumps.command(root.getPath(), "--verify");
-        assertThat(full.status()).as(full.out()).isZero();
-        assertThat(full.out()).contains("the snapshot is empty, because the disk was full");
-        Files.write(files(".snapshot").getFirst().toPath(), new byte[3]);
-        Dumps.Command damaged = Dumps.command(root.getPath(), "--verify", "--json");
-        assertThat(damaged.status()).isEqualTo(1);
-        assertThat(damaged.err()).startsWith("error: CORRUPT_LOG:");
-        assertThat(damaged.out()).contains("{\"kind\":\"problem\",\"file\":\"");
     }
 }

@@ -32,7 +32,7 @@ import java.util.Map;
  * A log directory as the broker writes it, always with the same bytes: topic {@code orders} with all codecs, two producers,
  * timestamps out of order, three leader epochs and several segments, and a partition of the group log.
  */
-final class SampleDirectory {
+public final class SampleDirectory {
     static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     static final TopicPartition GROUPS = new TopicPartition("__consumer_offsets", 3);
     static final TopicId ORDERS_ID = new TopicId(7, 9);
@@ -65,7 +65,7 @@ final class SampleDirectory {
         return sample;
     }
 
-    static void write(File root) throws IOException {
+    public static void write(File root) throws IOException {
         open(root).closeCleanly();
     }
 

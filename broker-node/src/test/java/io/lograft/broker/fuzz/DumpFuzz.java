@@ -1,6 +1,8 @@
 package io.lograft.broker.fuzz;
 
+import io.lograft.broker.dump.DumpOptions;
 import io.lograft.broker.dump.LogDump;
+import io.lograft.broker.log.io.DiskFault;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -40,8 +42,8 @@ public final class DumpFuzz {
             Path file = directory().toPath().resolve(name);
             Files.write(file, java.util.Arrays.copyOfRange(input, 1, input.length));
             FuzzChecks.withinMemory(input.length, 64L << 20, () -> {
-                run(file.toString(), "--verify");
-                run(file.toString(), "--records", "--json");
+                run(new DumpOptions(file.toString(), true, 0, Long.MAX_VALUE, false, false, false));
+                run(new DumpOptions(file.toString(), false, 0, Long.MAX_VALUE, true, true, false));
             });
             Files.delete(file);
         } catch (IOException broken) {
@@ -61,10 +63,13 @@ public final class DumpFuzz {
         return directory;
     }
 
-    private static void run(String... arguments) {
+    private static void run(DumpOptions options) {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(text, false, StandardCharsets.UTF_8);
-        int status = LogDump.run(arguments, out, out);
-        FuzzChecks.check(status == 0 || status == 1, "status " + status);
+        try {
+            LogDump.run(options, out);
+        } catch (IOException refused) {
+            FuzzChecks.check(!DiskFault.inWords(refused).isBlank(), "a refusal without a reason: " + refused);
+        }
     }
 }

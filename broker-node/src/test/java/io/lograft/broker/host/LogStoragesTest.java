@@ -3,8 +3,8 @@ package io.lograft.broker.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.broker.app.DiskReserve;
-import io.lograft.broker.app.LocalDisk;
+import io.lograft.broker.app.disk.DiskReserve;
+import io.lograft.broker.app.disk.LocalDisk;
 import io.lograft.broker.host.DirectoryChoice.Candidate;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.io.OpenFiles;

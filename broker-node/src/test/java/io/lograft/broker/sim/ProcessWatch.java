@@ -1,6 +1,6 @@
 package io.lograft.broker.sim;
 
-import io.lograft.broker.app.ClusterMember;
+import io.lograft.broker.app.member.ClusterMember;
 import io.lograft.broker.cluster.session.SessionEffect;
 import io.lograft.broker.cluster.session.SessionEvent;
 import io.lograft.broker.host.FoundLogs;

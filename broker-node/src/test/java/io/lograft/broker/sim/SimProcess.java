@@ -3,7 +3,7 @@ package io.lograft.broker.sim;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.lograft.broker.app.ClusterMember;
+import io.lograft.broker.app.member.ClusterMember;
 import io.lograft.broker.cluster.ReplicaDefaults;
 import io.lograft.broker.cluster.SessionConfig;
 import io.lograft.broker.controller.SimulatedController;

@@ -7,6 +7,6 @@
  *
  * <p>Threading: the records are immutable; the rest is used by the thread that starts the process.
  *
- * <p>May use the settings of the components that it makes; only {@code io.lograft.broker.app} uses it.
+ * <p>May use the settings of the components that it makes; only the wiring and the command line use it.
  */
 package io.lograft.broker.app.config;

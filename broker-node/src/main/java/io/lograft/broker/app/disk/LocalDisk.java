@@ -1,0 +1,55 @@
+package io.lograft.broker.app.disk;
+
+import io.lograft.broker.host.Disk;
+import io.lograft.broker.log.io.FileStore;
+import io.lograft.broker.log.io.NioFileStore;
+import io.lograft.broker.log.io.OpenFiles;
+import io.lograft.metadata.command.DirectoryId;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+
+/** A log directory of this machine. */
+public record LocalDisk(Path path, OpenFiles openFiles) implements Disk {
+    private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
+
+    /** The directories share one limit of open files. */
+    public static List<Disk> of(List<Path> paths, OpenFiles openFiles) {
+        return paths.stream().<Disk>map(path -> new LocalDisk(path, openFiles)).toList();
+    }
+
+    @Override
+    public FileStore open() throws IOException {
+        return new NioFileStore(path, openFiles);
+    }
+
+    @Override
+    public String bootId() throws IOException {
+        try {
+            return Files.readString(BOOT_ID, StandardCharsets.US_ASCII).strip();
+        } catch (NoSuchFileException unknown) {
+            return "";
+        }
+    }
+
+    @Override
+    public DirectoryId newId() {
+        return new DirectoryId(UUID.randomUUID());
+    }
+
+    @Override
+    public void link(String file, String secondName) throws IOException {
+        if (Files.isRegularFile(path.resolve(file)) && !Files.exists(path.resolve(secondName))) {
+            Files.createLink(path.resolve(secondName), path.resolve(file));
+        }
+    }
+
+    @Override
+    public String toString() {
+        return path.toString();
+    }
+}

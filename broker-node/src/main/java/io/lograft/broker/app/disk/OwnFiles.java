@@ -1,0 +1,100 @@
+package io.lograft.broker.app.disk;
+
+import java.io.IOException;
+import java.nio.file.AccessMode;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Whether this process may use the files that a broker opens before it opens any log. After one start as another user
+ * it may not, and what the libraries say then comes late and names no file. The files of partitions are not looked at:
+ * there may be many, and a partition whose files fail does not keep the others from being served.
+ */
+public final class OwnFiles {
+    /** Files and directories directly in a log directory or in the metadata directory. */
+    private static final List<String> NAMES = List.of(
+            "meta.properties",
+            "boot-id",
+            ".lock",
+            ".reserve",
+            ".clean-shutdown",
+            "broker.pid",
+            "broker.out",
+            "raft",
+            "store");
+
+    /** Written in place; the others are replaced, for which their directory counts. */
+    private static final Set<String> WRITTEN_IN_PLACE = Set.of(".lock", "broker.pid", "broker.out", "LOCK");
+
+    /** Throws a FileSystemException for a file that this process may not use in these ways. */
+    public interface Access {
+        void check(Path file, AccessMode... modes) throws IOException;
+    }
+
+    private final Access access;
+
+    public OwnFiles(Access access) {
+        this.access = access;
+    }
+
+    /** With the rights of this process. */
+    static OwnFiles ofThisProcess() {
+        return new OwnFiles((file, modes) -> file.getFileSystem().provider().checkAccess(file, modes));
+    }
+
+    /** Throws the failure of the first file that may not be used; the directory exists. */
+    public void check(Path directory) throws IOException {
+        access.check(directory, AccessMode.READ, AccessMode.WRITE, AccessMode.EXECUTE);
+        for (String name : NAMES) {
+            Path file = directory.resolve(name);
+            if (Files.exists(file)) {
+                Files.walkFileTree(file, new Visitor());
+            }
+        }
+    }
+
+    /** A broker that runs there deletes files meanwhile; those do not matter. */
+    private void require(Path file, AccessMode... modes) throws IOException {
+        try {
+            access.check(file, modes);
+        } catch (NoSuchFileException deleted) {
+            if (Files.exists(file)) {
+                throw deleted;
+            }
+        }
+    }
+
+    private final class Visitor extends SimpleFileVisitor<Path> {
+        @Override
+        public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) throws IOException {
+            require(directory, AccessMode.READ, AccessMode.WRITE, AccessMode.EXECUTE);
+            return FileVisitResult.CONTINUE;
+        }
+
+        @Override
+        public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+            String name = file.getFileName().toString();
+            boolean isWritten = WRITTEN_IN_PLACE.contains(name) || name.startsWith("log_inprogress");
+            require(
+                    file,
+                    isWritten
+                            ? new AccessMode[] {AccessMode.READ, AccessMode.WRITE}
+                            : new AccessMode[] {AccessMode.READ});
+            return FileVisitResult.CONTINUE;
+        }
+
+        @Override
+        public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
+            if (failure instanceof NoSuchFileException) {
+                return FileVisitResult.CONTINUE;
+            }
+            throw failure;
+        }
+    }
+}

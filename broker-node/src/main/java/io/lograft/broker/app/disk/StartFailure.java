@@ -1,0 +1,59 @@
+package io.lograft.broker.app.disk;
+
+import io.lograft.broker.log.io.DiskFault;
+import io.lograft.model.ErrorCode;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * The cause of a failed start, as one line for a person. The JDK's failures of files have nothing but the path for a
+ * message, and libraries wrap them; what counts is the file that failed, and why.
+ */
+public final class StartFailure {
+    private static final int CAUSES_MAX = 20;
+
+    private StartFailure() {}
+
+    /** The error code at the head of the message. */
+    public static ErrorCode code(Throwable failure) {
+        return fileFailure(failure).isPresent() ? ErrorCode.STORAGE_ERROR : ErrorCode.UNAVAILABLE;
+    }
+
+    /** Cause and file where a file failed, else the message. */
+    public static String describe(Throwable failure) {
+        Optional<FileSystemException> file = fileFailure(failure);
+        if (file.isEmpty()) {
+            return DiskFault.inWords(failure);
+        }
+        String owner = file.get() instanceof AccessDeniedException
+                ? owner(String.valueOf(file.get().getFile()))
+                : "";
+        return DiskFault.inWords(file.get()) + owner;
+    }
+
+    private static Optional<FileSystemException> fileFailure(Throwable failure) {
+        Throwable cause = failure;
+        for (int i = 0; i < CAUSES_MAX && cause != null; i++) {
+            if (cause instanceof FileSystemException found) {
+                return Optional.of(found);
+            }
+            cause = cause.getCause();
+        }
+        return Optional.empty();
+    }
+
+    /** Most files that are denied belong to another user, after one start as root. */
+    private static String owner(String file) {
+        String self = System.getProperty("user.name");
+        try {
+            String owner = Files.getOwner(Path.of(file)).getName();
+            return owner.equals(self) ? "" : ", which belongs to " + owner + " while this process runs as " + self;
+        } catch (IOException | UnsupportedOperationException e) {
+            return ""; // In a directory that may not be read, say: the path is what counts.
+        }
+    }
+}

@@ -1,0 +1,182 @@
+package io.lograft.broker.app.listeners;
+
+import io.grpc.BindableService;
+import io.grpc.Server;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.services.HealthStatusManager;
+import io.grpc.protobuf.services.ProtoReflectionService;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.lograft.broker.api.access.GrpcGate;
+import io.lograft.broker.app.config.HostPort;
+import io.lograft.broker.app.config.NetworkConfig;
+import io.lograft.broker.app.member.BrokerReadiness;
+import io.lograft.broker.app.security.NodeSecurity;
+import io.lograft.broker.concurrent.ThreadPerTask;
+import io.lograft.broker.http.HttpEndpoints;
+import io.lograft.broker.http.HttpPort;
+import io.lograft.broker.http.Routes;
+import io.lograft.broker.metrics.MicrometerMetrics;
+import io.lograft.broker.transport.CallBudgets;
+import io.lograft.broker.transport.PeerChannels;
+import io.lograft.broker.transport.RelayRegistry;
+import io.lograft.broker.transport.RequestGuard;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The ports of a broker: gRPC with all services, health and reflection, and HTTP. Made, started and closed once. */
+public final class Endpoints implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Endpoints.class);
+    private static final long STOP_MS_MAX = 500;
+
+    private final NetworkConfig network;
+    private final NodeSecurity security;
+    private final List<BindableService> services;
+    private final PeerChannels peers;
+    private final MicrometerMetrics metrics;
+    private final BrokerReadiness readiness;
+    private final ThreadPerTask httpThreads;
+    private final HealthStatusManager health = new HealthStatusManager();
+    private final AtomicReference<ServingStatus> told = new AtomicReference<>();
+    private Server server;
+    private HttpPort http;
+
+    /**
+     * Listens nowhere yet.
+     *
+     * @param services all but health and reflection
+     */
+    public Endpoints(
+            NetworkConfig network,
+            NodeSecurity security,
+            List<BindableService> services,
+            PeerChannels peers,
+            MicrometerMetrics metrics,
+            BrokerReadiness readiness,
+            Consumer<Throwable> fatal) {
+        this.network = network;
+        this.security = security;
+        this.services = List.copyOf(services);
+        this.peers = peers;
+        this.metrics = metrics;
+        this.readiness = readiness;
+        this.httpThreads = new ThreadPerTask("http", fatal);
+    }
+
+    /** Opens both ports; fails with a {@link PortTakenException} that names the listener. */
+    public void start(Function<HttpEndpoints.Detail, String> scrape, Consumer<Routes> console) throws IOException {
+        GrpcGate gate = security.newGate();
+        CallBudgets budgets = new CallBudgets(security.transport().doors());
+        BudgetMeters.register(metrics, security.transport().doors());
+        NettyServerBuilder builder = security.transport()
+                .server(address(network.grpc()))
+                .addTransportFilter(gate)
+                .addTransportFilter(budgets)
+                .intercept(gate)
+                .intercept(budgets)
+                .intercept(metrics.grpcInterceptor())
+                .fallbackHandlerRegistry(new RelayRegistry(peers::channelTo))
+                .addService(health.getHealthService())
+                .addService(ProtoReflectionServiceV1.newInstance())
+                .addService(olderReflection());
+        services.forEach(service -> builder.addService(RequestGuard.around(service.bindService())));
+        try {
+            server = builder.build().start();
+        } catch (IOException taken) {
+            throw new PortTakenException("grpc", network.grpc(), taken);
+        }
+        tellHealth();
+        try {
+            startHttp(scrape, console);
+        } catch (IOException taken) {
+            throw new PortTakenException("http", network.http(), taken);
+        }
+        LOG.info(
+                "gRPC listens at {}, HTTP at {}",
+                new HostPort(network.grpc().host(), grpcPort()),
+                new HostPort(network.http().host(), httpPort()));
+    }
+
+    /**
+     * Has the health service of gRPC say the same as {@code /readyz}, for the broker and for each of its services. To
+     * be called several times a second; those who watch the service hear of changes only.
+     */
+    public void tellHealth() {
+        ServingStatus status = readiness.isReady() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
+        if (told.getAndSet(status) == status) {
+            return;
+        }
+        health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, status);
+        server.getServices()
+                .forEach(service ->
+                        health.setStatus(service.getServiceDescriptor().getName(), status));
+    }
+
+    private void startHttp(Function<HttpEndpoints.Detail, String> scrape, Consumer<Routes> console) throws IOException {
+        Routes routes = new Routes()
+                .get("/healthz", HttpEndpoints.probe(readiness::health))
+                .get("/readyz", HttpEndpoints.probe(readiness::readiness))
+                .get("/metrics", HttpEndpoints.metrics(scrape, security.visitors(), security.unreadResponses()));
+        console.accept(routes);
+        http = new HttpPort(security.transport(), security.tls(), address(network.http()), routes, httpThreads);
+    }
+
+    /** Version v1alpha of reflection, the only one that many tools know, Python's client among them. */
+    @SuppressWarnings("deprecation")
+    private static BindableService olderReflection() {
+        return ProtoReflectionService.newInstance();
+    }
+
+    /** Where a listener is to be bound. */
+    static InetSocketAddress address(HostPort listener) {
+        return listener.isAllInterfaces()
+                ? new InetSocketAddress(listener.port())
+                : new InetSocketAddress(listener.host(), listener.port());
+    }
+
+    /** Where this process itself reaches the gRPC listener. */
+    InetSocketAddress ownGrpc() {
+        return network.grpc().isAllInterfaces()
+                ? new InetSocketAddress(InetAddress.getLoopbackAddress(), grpcPort())
+                : new InetSocketAddress(network.grpc().host(), grpcPort());
+    }
+
+    public int grpcPort() {
+        return server.getPort();
+    }
+
+    int httpPort() {
+        return http.number();
+    }
+
+    /** Health checks fail from now on, so that balancers send no client here; calls are still served. */
+    public void stopping() {
+        readiness.stopping();
+        health.enterTerminalState();
+    }
+
+    @Override
+    public void close() {
+        if (http != null) {
+            http.close();
+        }
+        if (server != null) {
+            server.shutdown();
+            try {
+                if (!server.awaitTermination(STOP_MS_MAX, TimeUnit.MILLISECONDS)) {
+                    server.shutdownNow();
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package io.lograft.broker.app.listeners;
+
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.app.config.BrokerConfig;
+import io.lograft.broker.app.config.ConfigException;
+import io.lograft.broker.app.config.HostPort;
+import io.lograft.broker.app.config.KafkaConfig;
+import io.lograft.broker.app.config.NetworkConfig;
+import io.lograft.broker.app.config.SecurityConfig;
+import io.lograft.broker.app.config.StorageConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a broker from being open to a network by oversight. Data of a build that knew no security go on being served as
+ * they were; all others are marked, so that a lost {@code security.dir} stops a broker instead of opening it.
+ */
+public record OpenListeners(BrokerConfig config) {
+    private static final Logger LOG = LoggerFactory.getLogger(OpenListeners.class);
+    private static final String OPEN = "there is no access control: anyone who can reach {} may read, write and delete";
+    private static final String MARK = ".security";
+    /** The last start required security. */
+    private static final String SECURED = ".secured";
+
+    private static final String WAYS =
+            "secure it with \"lograft security init\" and security.dir=DIR, or set security.mode=open"
+                    + " (LOGRAFT_SECURITY_MODE=open) if you trust the whole network";
+
+    /** Throws where the broker may not start. */
+    public void check() throws ConfigException {
+        if (config.security().isChosen()) {
+            return;
+        }
+        if (anyDirectoryHas(SECURED)) {
+            throw new ConfigException(
+                    "this broker was secure when it last ran; set security.dir again, or set security.mode=open");
+        }
+        if (!config.security().isPlaintextMeant() && !beyondLoopback().isEmpty() && !isFromBefore()) {
+            throw new ConfigException(
+                    "anyone who can reach " + beyondLoopback() + " could read, write and delete; " + WAYS);
+        }
+    }
+
+    /** For a broker that starts, before its logs are opened. */
+    public void markAndTell() {
+        SecurityConfig security = config.security();
+        boolean mayReadVariables = !anyDirectoryHas("meta.properties") || anyDirectoryHas(StorageConfig.VARIABLES_MARK);
+        if (security.mode() == SecurityMode.REQUIRED || !isFromBefore()) {
+            config.storage().directories().forEach(directory -> mark(directory, mayReadVariables));
+        }
+        if (security.mode() == SecurityMode.REQUIRED) {
+            LOG.info("clients need TLS, an identity and ACLs");
+        } else if (beyondLoopback().isEmpty()) {
+            LOG.info(OPEN, config.network().grpc());
+        } else {
+            LOG.warn(
+                    OPEN + "{}",
+                    beyondLoopback(),
+                    security.isChosen() || security.isPlaintextMeant()
+                            ? ""
+                            : ". THIS BROKER STAYS OPEN only because it was open before its upgrade; " + WAYS);
+        }
+    }
+
+    private void mark(Path directory, boolean mayReadVariables) {
+        try {
+            if (mayReadVariables) {
+                create(directory.resolve(StorageConfig.VARIABLES_MARK));
+            }
+            create(directory.resolve(MARK));
+            if (config.security().mode() == SecurityMode.REQUIRED) {
+                create(directory.resolve(SECURED));
+            } else {
+                Files.deleteIfExists(directory.resolve(SECURED));
+            }
+        } catch (IOException unusable) {
+            // A broker starts with a broken directory among several.
+            LOG.warn("{} cannot be written: {}", directory.resolve(MARK), unusable.toString());
+        }
+    }
+
+    private static void create(Path file) throws IOException {
+        if (!Files.exists(file)) {
+            Files.createFile(file);
+        }
+    }
+
+    private boolean isFromBefore() {
+        return anyDirectoryHas("meta.properties") && !anyDirectoryHas(MARK);
+    }
+
+    private boolean anyDirectoryHas(String file) {
+        return config.storage().directories().stream().anyMatch(directory -> Files.exists(directory.resolve(file)));
+    }
+
+    /** Empty for none. A host that has no address is left to the opening of its port, which says so. */
+    private String beyondLoopback() {
+        NetworkConfig network = config.network();
+        return Stream.concat(
+                        Stream.of(network.grpc(), network.raft(), network.http()),
+                        network.kafka().listeners().stream().map(KafkaConfig.Listener::address))
+                .filter(listener -> Optional.ofNullable(
+                                Endpoints.address(listener).getAddress())
+                        .filter(address -> !address.isLoopbackAddress())
+                        .isPresent())
+                .map(HostPort::toString)
+                .collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,40 @@
+package io.lograft.broker.app.logging;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.logging.Filter;
+import java.util.logging.LogRecord;
+
+/**
+ * Reports once a minute that a peer's name does not resolve. A container's name is gone while it is stopped; a broker tries
+ * that peer many times a second, and gRPC would log a stack trace for each try.
+ */
+final class UnresolvedNames implements Filter {
+    private static final Duration PAUSE = Duration.ofMinutes(1);
+
+    private final Map<String, Instant> reportedAt = new HashMap<>();
+    private final Consumer<String> report;
+
+    UnresolvedNames(Consumer<String> report) {
+        this.report = report;
+    }
+
+    @Override
+    public synchronized boolean isLoggable(LogRecord entry) {
+        Object[] parameters = entry.getParameters();
+        if (parameters == null || parameters.length == 0 || !entry.getMessage().contains("Failed to resolve name")) {
+            return true;
+        }
+        // gRPC names a channel "Channel<8>: (broker-2:7400)".
+        String address = String.valueOf(parameters[0]).replaceFirst("^[^(]*\\((.*)\\)$", "$1");
+        Instant now = entry.getInstant();
+        reportedAt.values().removeIf(at -> Duration.between(at, now).abs().compareTo(PAUSE) >= 0);
+        if (reportedAt.putIfAbsent(address, now) == null) {
+            report.accept("the name in " + address + " does not resolve; the broker keeps trying");
+        }
+        return false;
+    }
+}

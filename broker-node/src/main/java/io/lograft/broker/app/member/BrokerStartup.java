@@ -1,0 +1,222 @@
+package io.lograft.broker.app.member;
+
+import io.lograft.broker.cluster.BrokerSession;
+import io.lograft.broker.cluster.ImageListener;
+import io.lograft.broker.cluster.LostReplicas;
+import io.lograft.broker.cluster.ReplicaFeed;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.host.DirectoryHosts;
+import io.lograft.broker.host.DirectoryReporter;
+import io.lograft.broker.host.FoundLogs;
+import io.lograft.broker.host.HostedReplicas;
+import io.lograft.broker.host.UnclaimedLogs;
+import io.lograft.broker.host.life.Place;
+import io.lograft.broker.host.life.ReplicaLife;
+import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.replica.transport.LeaderConnections;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.LostReplica;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.ratis.VoterAddress;
+import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * From a fresh process to a broker that takes part: recovers the logs, registers, records the registration in the
+ * directory, and asks to be let in with the list of replicas that it cannot vouch for. Where the directory has lost
+ * what the broker had before, the registration is recorded only once the broker is let in. Owned by: metadata loop.
+ */
+final class BrokerStartup implements ImageListener {
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerStartup.class);
+
+    private final BrokerId self;
+    private final BrokerSession session;
+    private final EventLoop loop;
+    private final DirectoryHosts hosts;
+    private final HostedReplicas replicas;
+    private final DirectoryReporter reporter;
+    private final ReplicaFeed feed;
+    private final LeaderConnections leaders;
+    private final BrokerReadiness readiness;
+
+    private CompletableFuture<Void> mayJoin;
+    private long brokerEpoch = -1;
+    private long letInEpoch = -1;
+
+    /** The parts of the broker that follow its registration. */
+    record Parts(DirectoryHosts hosts, HostedReplicas replicas, ReplicaFeed feed, LeaderConnections leaders) {}
+
+    BrokerStartup(BrokerSession session, EventLoop loop, Parts parts, BrokerReadiness readiness) {
+        this.self = session.registration().id();
+        this.session = session;
+        this.loop = loop;
+        this.hosts = parts.hosts();
+        this.replicas = parts.replicas();
+        this.reporter = new DirectoryReporter(session, loop, hosts);
+        this.feed = parts.feed();
+        this.leaders = parts.leaders();
+        this.readiness = readiness;
+    }
+
+    /**
+     * Starts the recovery of the logs, and the session. Any thread.
+     *
+     * @param logConfig of logs whose topic is not known yet
+     * @param mayJoin the broker asks to be let in only when this is complete
+     */
+    void begin(LogConfig logConfig, CompletableFuture<Void> mayJoin) {
+        this.mayJoin = mayJoin;
+        // First, so that being let in is recorded before a replica runs and can join an in-sync set.
+        session.addListener(this);
+        session.addListener(feed);
+        long startMs = loop.clock().nowMs();
+        replicas.recover(logConfig);
+        readiness.recovering(replicas.recovered());
+        replicas.recovered()
+                .thenAccept(found -> LOG.info(
+                        "{} logs are recovered, {} are damaged, after {} ms",
+                        found.values().stream()
+                                .mapToInt(directory -> directory.logs().size())
+                                .sum(),
+                        found.values().stream()
+                                .mapToLong(FoundLogs::damagedCount)
+                                .sum(),
+                        loop.clock().nowMs() - startMs));
+        session.start();
+    }
+
+    /** Topic name and partition number. */
+    String nameOf(PartitionId partition) {
+        return session.image().nameOf(partition);
+    }
+
+    /** A controller accepted the registration. */
+    void registered(long epoch, boolean resumed) {
+        feed.registered(epoch);
+        if (resumed && epoch == brokerEpoch) {
+            look(session.image());
+            return;
+        }
+        brokerEpoch = epoch;
+        CompletableFuture<Void> current = session.whenCaughtUp(epoch).thenCompose(caughtUp -> mayJoin);
+        if (letInEpoch >= 0) {
+            current.thenRun(() -> whileCurrent(epoch, () -> askToBeLetInAgain(epoch)));
+        } else {
+            replicas.recovered()
+                    .thenAcceptBoth(
+                            current, (result, nothing) -> whileCurrent(epoch, () -> askToBeLetIn(epoch, result)));
+        }
+    }
+
+    /** An outdated registration must not be recorded in the directories over a newer one. */
+    private void whileCurrent(long epoch, Runnable step) {
+        loop.execute(() -> {
+            if (epoch == brokerEpoch) {
+                step.run();
+            }
+        });
+    }
+
+    /** This process has been let in before, and has registered again since. */
+    private void askToBeLetInAgain(long epoch) {
+        leaders.reopenAll();
+        Set<PartitionId> givenUp = replicas.placesIn(ReplicaLife.State.GIVEN_UP).stream()
+                .map(Place::id)
+                .collect(Collectors.toSet());
+        List<LostReplica> lost = LostReplicas.ofDamaged(session.image(), self, givenUp);
+        // The directories are those it was let in with; what they have lost since shows when they are read again.
+        hosts.onEach(storage -> storage.record(session.clusterId(), epoch))
+                .thenCompose(recorded -> reporter.reportFailures(epoch))
+                .thenRun(() -> {
+                    LOG.info("asking to be unfenced again under epoch {}, {} replicas are lost", epoch, lost.size());
+                    session.unfence(epoch, lost);
+                });
+    }
+
+    private void askToBeLetIn(long epoch, Map<DirectoryId, FoundLogs> result) {
+        hosts.onEach(storage -> {
+                    ClusterImage image = session.image();
+                    boolean isForgetful = LostReplicas.isForgetful(image, self, storage.directoryId(), storage.found());
+                    // Restored metadata do not know a broker that joined after their backup.
+                    boolean isStranger = image.broker(self)
+                            .filter(own -> own.lastUnfencedEpoch() >= 0)
+                            .isEmpty();
+                    if (isForgetful || isStranger) {
+                        UnclaimedLogs.keep(storage, image, self);
+                    }
+                    if (!isForgetful) {
+                        storage.record(session.clusterId(), epoch);
+                    }
+                })
+                .thenCompose(recorded -> reporter.reportFailures(epoch))
+                .thenRun(() -> {
+                    ClusterImage image = session.image();
+                    List<LostReplica> lost = hosts.losses(image, self, result);
+                    for (LostReplica replica : lost) {
+                        LOG.warn(
+                                "{}: this broker's replica may be incomplete: {}",
+                                image.nameOf(replica.partition()),
+                                reason(replica));
+                    }
+                    LOG.info("asking to be unfenced under epoch {}, {} replicas are lost", epoch, lost.size());
+                    session.unfence(epoch, lost);
+                });
+    }
+
+    private static String reason(LostReplica replica) {
+        return switch (replica.cause()) {
+            case DISK -> "it is missing, damaged or an old copy";
+            case UNFLUSHED_TAIL ->
+                "records that were not fsynced before the last stop may be lost; it ends at " + replica.logEndOffset();
+        };
+    }
+
+    @Override
+    public void imageChanged(ClusterImage before, ClusterImage now, Optional<List<MetadataRecord>> records) {
+        look(now);
+    }
+
+    private void look(ClusterImage image) {
+        Optional<BrokerImage> own = image.broker(self).filter(broker -> broker.epoch() == brokerEpoch);
+        if (own.isPresent() && own.get().isLive() && letInEpoch != brokerEpoch) {
+            letInEpoch = brokerEpoch;
+
+            long epoch = brokerEpoch;
+            hosts.onEach(storage -> storage.recordLetIn(session.clusterId(), epoch));
+        }
+        if (own.isPresent() && own.get().isLive() && session.controller().isPresent()) {
+            if (readiness.ready()) {
+                LOG.info("broker {} is ready", self);
+                tellOfSingleNode(image);
+            }
+        } else {
+            readiness.notReady(
+                    own.isEmpty()
+                            ? "not registered with the controller yet"
+                            : own.get().isLive() ? "no session with the controller" : "fenced by the controller");
+        }
+    }
+
+    /** Brokers that should have been one cluster are easily started as several, and work. */
+    private void tellOfSingleNode(ClusterImage image) {
+        List<VoterAddress> voters = session.voters().addresses();
+        if (image.brokers().size() == 1 && voters.size() == 1) {
+            LOG.info(
+                    "this is a single-node cluster, {}; to grow it to three, start the other brokers with empty"
+                            + " directories and metadata.voters={}, then run \"lograft metadata add-voter"
+                            + " ID\"",
+                    session.clusterId(),
+                    voters.get(0));
+        }
+    }
+}

@@ -1,0 +1,228 @@
+package io.lograft.broker.app.member;
+
+import io.lograft.broker.cluster.BrokerSession;
+import io.lograft.broker.cluster.LivePeers;
+import io.lograft.broker.cluster.MetadataProposals;
+import io.lograft.broker.cluster.ReplicaDefaults;
+import io.lograft.broker.cluster.ReplicaFeed;
+import io.lograft.broker.cluster.SessionConfig;
+import io.lograft.broker.cluster.session.SessionEffect;
+import io.lograft.broker.cluster.session.SessionEvent;
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.ClockAgreement;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.EventLoopGroup;
+import io.lograft.broker.concurrent.ThreadSource;
+import io.lograft.broker.host.DirectoryHosts;
+import io.lograft.broker.host.DirectoryMoves;
+import io.lograft.broker.host.HostedReplicas;
+import io.lograft.broker.host.LogStorage;
+import io.lograft.broker.host.LogStorages;
+import io.lograft.broker.host.ReplicaHost;
+import io.lograft.broker.host.life.LifeEffect;
+import io.lograft.broker.host.life.LifeEvent;
+import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.replica.ReplicaSettings;
+import io.lograft.broker.replica.runtime.ClusterProposals;
+import io.lograft.broker.replica.runtime.DiskRoom;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.Ports;
+import io.lograft.broker.replica.runtime.RetentionPace;
+import io.lograft.broker.replica.transport.LeaderConnections;
+import io.lograft.broker.replica.transport.ReplicationServer;
+import io.lograft.broker.statemachine.Interceptor;
+import io.lograft.broker.transport.Dialer;
+import io.lograft.broker.transport.PeerChannels;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.ratis.VoterSet;
+import io.lograft.model.BrokerId;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.ReplicateRequest;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * A broker without its listeners: its session, log directories, replicas and replication streams. It reaches threads,
+ * clocks, disks and the network only through its arguments, so that the simulator runs this very class. Safe for use by
+ * several threads.
+ */
+public final class ClusterMember {
+    /**
+     * The file system commits its journal once for all fsyncs that wait, so many at a time cost hardly more than one.
+     */
+    private static final int FLUSH_THREADS = 64;
+
+    /** The member's part of the broker's configuration. */
+    public record Settings(
+            SessionConfig session,
+            ReplicaDefaults defaults,
+            ReplicaSettings replica,
+            int partitionLoops,
+            Upkeep upkeep) {}
+
+    /** The pace of work in the background. */
+    public record Upkeep(int recoveryThreads, long checkpointMs, long retentionCheckMs, long moveBytesPerSecond) {}
+
+    /**
+     * The process around the member.
+     *
+     * @param voters told the voters of the metadata quorum, and those whose log stands still
+     * @param fatal told that the broker cannot go on; expected to end the process
+     */
+    public record Environment(
+            ThreadSource threads,
+            Clock clock,
+            Dialer dialer,
+            LogStorages storages,
+            BrokerMetrics metrics,
+            BiConsumer<VoterSet, Set<BrokerId>> voters,
+            Consumer<Throwable> fatal) {}
+
+    /** An {@link Interceptor} for each kind of state machine. */
+    public record Interceptors(
+            Interceptor<SessionEvent, SessionEffect> session,
+            Function<TopicPartition, Interceptor<LifeEvent, LifeEffect>> lives,
+            Function<DirectoryId, ReplicaHost.Cores> replicas) {
+        public static final Interceptors NONE =
+                new Interceptors(Interceptor.none(), name -> Interceptor.none(), directory -> ReplicaHost.Cores.PLAIN);
+    }
+
+    private final Settings settings;
+    private final ClockAgreement clocks;
+    private final EventLoop loop;
+    private final BrokerReadiness readiness;
+    private final BrokerSession session;
+    private final PartitionRegistry registry = new PartitionRegistry();
+    private final PeerChannels peers;
+    private final LeaderConnections leaders;
+    private final ReplicationServer followers;
+    private final DirectoryHosts hosts;
+    private final HostedReplicas replicas;
+    private final DirectoryMoves moves;
+    private final BrokerStartup startup;
+
+    /** Joins the parts; nothing is recovered or sent before {@link #start}. */
+    public ClusterMember(Settings settings, Environment environment, Interceptors interceptors) {
+        this.settings = settings;
+        BrokerId self = settings.session().broker();
+        clocks = new ClockAgreement(environment.clock());
+        loop = environment.threads().loop("metadata", environment.clock());
+        readiness = new BrokerReadiness(self);
+        StartupRelay relay = new StartupRelay(readiness, clocks, environment.voters(), environment.fatal());
+        session = new BrokerSession(settings.session(), loop, environment.dialer(), relay, interceptors.session());
+        peers = new PeerChannels(environment.dialer(), new ImageFacts(session::image)::address);
+        leaders = new LeaderConnections(loop, peers, registry, this::hello);
+        session.addListener(new LivePeers(self, leaders::keepOpen));
+        followers = new ReplicationServer(session::clusterId, registry);
+        hosts = new DirectoryHosts(loop, environment.storages(), environment.fatal());
+        replicas = new HostedReplicas(session, loop, hosts, interceptors.lives());
+        moves = new DirectoryMoves(
+                session,
+                loop,
+                hosts,
+                replicas,
+                environment.threads().workers("move", 1),
+                settings.upkeep().moveBytesPerSecond());
+        addDirectories(environment, interceptors);
+        ReplicaFeed feed = new ReplicaFeed(self, replicas, settings.defaults());
+        startup = new BrokerStartup(session, loop, new BrokerStartup.Parts(hosts, replicas, feed, leaders), readiness);
+        relay.joined(startup);
+    }
+
+    private void addDirectories(Environment environment, Interceptors interceptors) {
+        ThreadSource threads = environment.threads();
+        EventLoopGroup loops = threads.loops("partition", settings.partitionLoops(), clocks);
+        Executor flushThreads = threads.workers("flush", FLUSH_THREADS);
+        ClusterProposals proposals = new MetadataProposals(settings.session().broker(), session);
+        ReplicaHost.Settings ofHosts = new ReplicaHost.Settings(
+                settings.replica(),
+                settings.upkeep().recoveryThreads(),
+                new RetentionPace(settings.upkeep().retentionCheckMs(), clocks::isSound));
+        for (LogStorage storage : environment.storages().opened()) {
+            DiskRoom room = new DiskRoom();
+            Ports ports = new Ports(
+                    followers,
+                    leaders,
+                    proposals,
+                    flushThreads,
+                    replicas.failuresOf(storage.directoryId()),
+                    room,
+                    environment.metrics());
+            ReplicaHost.Setup setup = new ReplicaHost.Setup(
+                    loops, threads, ofHosts, interceptors.replicas().apply(storage.directoryId()));
+            hosts.add(new DirectoryHosts.Host(
+                    storage, new ReplicaHost(storage.directory(), setup, registry, ports), room));
+        }
+    }
+
+    private ReplicateRequest.Hello hello() {
+        return ReplicateRequest.Hello.newBuilder()
+                .setClusterId(session.clusterId())
+                .setBrokerId(settings.session().broker().value())
+                .setBrokerEpoch(session.brokerEpoch())
+                .build();
+    }
+
+    /** Recovers the logs, registers, and asks to be let in. */
+    public void start() {
+        start(CompletableFuture.completedFuture(null));
+    }
+
+    /** The same for a broker that asks to be let in only when {@code mayJoin} is complete. */
+    public void start(CompletableFuture<Void> mayJoin) {
+        startup.begin(settings.defaults().log(), mayJoin);
+        loop.scheduleEvery(settings.upkeep().checkpointMs(), hosts::checkpoint);
+    }
+
+    /** Ends moves and replication, and closes the logs; to be called after {@link BrokerSession#drain}. */
+    public CompletableFuture<Void> stopCleanly() {
+        moves.close();
+        leaders.close();
+        return replicas.stopCleanly();
+    }
+
+    /** The metadata loop. */
+    public EventLoop loop() {
+        return loop;
+    }
+
+    public BrokerReadiness readiness() {
+        return readiness;
+    }
+
+    public ClockAgreement clocks() {
+        return clocks;
+    }
+
+    public BrokerSession session() {
+        return session;
+    }
+
+    public PartitionRegistry registry() {
+        return registry;
+    }
+
+    public PeerChannels peers() {
+        return peers;
+    }
+
+    public ReplicationServer followers() {
+        return followers;
+    }
+
+    public DirectoryHosts hosts() {
+        return hosts;
+    }
+
+    public HostedReplicas replicas() {
+        return replicas;
+    }
+
+    public DirectoryMoves moves() {
+        return moves;
+    }
+}

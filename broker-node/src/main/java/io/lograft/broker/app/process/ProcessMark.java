@@ -1,0 +1,88 @@
+package io.lograft.broker.app.process;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Tells a process from every other, past and present: its number and when it started. The number alone may have passed
+ * to another process since. The time of day at which it started changes when the clock is set, so where the system says
+ * it, the start is also kept as the boot and the clock ticks since then.
+ *
+ * @param pid number of the process
+ * @param startedAtMs when it started, -1 where the system does not say
+ * @param startedInBoot the same as {@code BOOT-ID/TICKS}; empty where the system does not say, and in marks of earlier
+ *     versions
+ */
+public record ProcessMark(long pid, long startedAtMs, String startedInBoot) {
+    private static final long DYING_NS_MAX = 5_000_000_000L;
+    private static final long POLL_NS = 10_000_000L;
+    private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
+
+    /** A mark as earlier versions wrote it. */
+    public ProcessMark(long pid, long startedAtMs) {
+        this(pid, startedAtMs, "");
+    }
+
+    /** The mark of a process. */
+    public static ProcessMark of(ProcessHandle process) {
+        return new ProcessMark(
+                process.pid(),
+                process.info()
+                        .startInstant()
+                        .map(java.time.Instant::toEpochMilli)
+                        .orElse(-1L),
+                startedInBoot(process.pid()));
+    }
+
+    private static String startedInBoot(long pid) {
+        try {
+            String line = Files.readString(Path.of("/proc/" + pid + "/stat"), StandardCharsets.ISO_8859_1);
+            return Files.readString(BOOT_ID).strip() + "/" + ProcessState.startTicks(line);
+        } catch (IOException unknown) {
+            return ""; // Another system than Linux, or the process has ended.
+        }
+    }
+
+    /** Reads what {@link #text} wrote, now or in earlier versions; empty for anything else. */
+    public static Optional<ProcessMark> parse(String text) {
+        String[] parts = text.strip().split(" ", -1);
+        if (parts.length != 2 && parts.length != 3) {
+            return Optional.empty();
+        }
+        try {
+            String startedInBoot = parts.length == 3 ? parts[2] : "";
+            return Optional.of(new ProcessMark(Long.parseLong(parts[0]), Long.parseLong(parts[1]), startedInBoot));
+        } catch (NumberFormatException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** The mark as one line of text, for a file. */
+    public String text() {
+        return (pid + " " + startedAtMs + " " + startedInBoot).strip() + "\n";
+    }
+
+    /** The process, if it still lives and is the one that was marked. Waits up to 5 s for one that has been killed. */
+    public Optional<ProcessHandle> find() {
+        return ProcessHandle.of(pid).filter(process -> isOf(of(process))).filter(process -> !hasEnded(process));
+    }
+
+    private boolean isOf(ProcessMark found) {
+        boolean isOld = startedInBoot.isEmpty() || found.startedInBoot.isEmpty();
+        return isOld ? startedAtMs == found.startedAtMs : startedInBoot.equals(found.startedInBoot);
+    }
+
+    private static boolean hasEnded(ProcessHandle process) {
+        long deadlineNs = System.nanoTime() + DYING_NS_MAX;
+        ProcessState state = ProcessState.of(process);
+        while (state == ProcessState.DYING && System.nanoTime() - deadlineNs < 0) {
+            LockSupport.parkNanos(POLL_NS);
+            state = ProcessState.of(process);
+        }
+        return state == ProcessState.ENDED;
+    }
+}

@@ -1,0 +1,31 @@
+package io.lograft.broker.app.services;
+
+import io.lograft.broker.api.operations.PeerCalls;
+import io.lograft.broker.api.quorum.QuorumAdmin;
+import io.lograft.broker.service.ClusterState;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.ratis.Voter;
+import io.lograft.model.BrokerId;
+import io.lograft.proto.v1.ControllerServiceGrpc;
+import io.lograft.proto.v1.DescribeVoterRequest;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Asks live brokers for their identities as voters. Safe for use by several threads. */
+record AskedVoters(ClusterState state, PeerCalls peers) implements QuorumAdmin.VoterIdentities {
+    @Override
+    public CompletableFuture<Optional<Voter>> ask(BrokerId broker) {
+        if (state.image().broker(broker).filter(BrokerImage::isLive).isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return peers.ask(
+                        broker,
+                        ControllerServiceGrpc.getDescribeVoterMethod(),
+                        DescribeVoterRequest.getDefaultInstance())
+                .thenApply(answer -> Optional.of(answer.getSelf())
+                        .filter(self -> !self.isEmpty())
+                        .map(Voter::parse))
+                // The voter is reported as silent all the same, only without a cause.
+                .exceptionally(unanswered -> Optional.empty());
+    }
+}

@@ -1,0 +1,136 @@
+package io.lograft.broker.app.services;
+
+import io.grpc.BindableService;
+import io.lograft.broker.api.admin.AdminServiceApi;
+import io.lograft.broker.api.deletion.RecordDeletions;
+import io.lograft.broker.api.fetch.FetchBacklog;
+import io.lograft.broker.api.fetch.FetchServiceApi;
+import io.lograft.broker.api.fetch.FetchSession;
+import io.lograft.broker.api.group.GroupServiceApi;
+import io.lograft.broker.api.leadership.AssignmentOperations;
+import io.lograft.broker.api.leadership.FencingHistory;
+import io.lograft.broker.api.leadership.LeadershipOperations;
+import io.lograft.broker.api.metadata.LogStates;
+import io.lograft.broker.api.metadata.MetadataServiceApi;
+import io.lograft.broker.api.metadata.MetadataWatches;
+import io.lograft.broker.api.offsets.OffsetQueries;
+import io.lograft.broker.api.operations.PeerCalls;
+import io.lograft.broker.api.produce.ProduceBacklog;
+import io.lograft.broker.api.produce.ProduceServiceApi;
+import io.lograft.broker.api.quorum.QuorumAdmin;
+import io.lograft.broker.api.storage.LogDirectoryServiceApi;
+import io.lograft.broker.app.config.BrokerConfig;
+import io.lograft.broker.app.member.ImageFacts;
+import io.lograft.broker.app.process.Resources;
+import io.lograft.broker.cluster.BrokerSession;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.EventLoopGroup;
+import io.lograft.broker.controller.ControllerNode;
+import io.lograft.broker.group.runtime.GroupCoordinators;
+import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.transport.ReplicationServer;
+import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.service.DeletionGuard;
+import io.lograft.broker.service.DirectoryOperations;
+import io.lograft.broker.service.LeadershipBarrier;
+import io.lograft.broker.service.ReadBuffers;
+import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.transport.PeerChannels;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Makes the gRPC services of a broker out of its parts. */
+public final class NodeServices {
+    /** The parts that serve. */
+    public record Parts(
+            BrokerConfig config,
+            SettingSources settings,
+            BrokerSession session,
+            ControllerNode controller,
+            PartitionRegistry registry,
+            ReplicationServer followers,
+            Clients clients,
+            DirectoryOperations directories) {
+        public ImageFacts facts() {
+            return clients.facts();
+        }
+
+        /** The way to the controller for clients' changes of topics. */
+        public CommandSubmitter topicCommands() {
+            return new DeletionGuard(
+                    session::submit,
+                    session::image,
+                    config.brokerId(),
+                    config.operations().deletesTopics());
+        }
+
+        public PeerChannels peers() {
+            return clients.peers();
+        }
+
+        public GroupCoordinators coordinators() {
+            return clients.coordinators();
+        }
+    }
+
+    /** The parts that serve clients besides the partitions themselves. */
+    public record Clients(ImageFacts facts, PeerChannels peers, GroupCoordinators coordinators) {}
+
+    /** The threads that serve. */
+    public record Threads(EventLoop metadata, EventLoopGroup fetch, EventLoopGroup codec) {}
+
+    private NodeServices() {}
+
+    /** All services but health and reflection. */
+    public static List<BindableService> of(
+            Parts parts, SharedServices shared, Threads threads, BrokerMetrics metrics, List<BindableService> others) {
+        BrokerSession session = parts.session();
+        LeadershipBarrier barrier = shared.barrier();
+        NodeState state = shared.state();
+        OffsetQueries offsets = new OffsetQueries(parts.registry(), parts.facts(), shared.offsets());
+        MetadataWatches watches = new MetadataWatches(state, threads.metadata());
+        session.addListener(watches::followRights);
+        session.addListener((before, now, records) -> watches.changed());
+        FencingHistory fencing = new FencingHistory();
+        session.addListener((before, now, records) ->
+                fencing.changed(before, now, threads.metadata().clock().wallMs()));
+        long heapBytesMax = Resources.ofThisProcess().heapBytesMax();
+        List<BindableService> services = new ArrayList<>(parts.controller().services());
+        services.addAll(List.of(
+                parts.followers(),
+                new ProduceServiceApi(
+                        new ProduceServiceApi.Environment(
+                                shared.intakes(),
+                                parts.facts(),
+                                shared.limits(),
+                                new ProduceBacklog(shared.limits().inFlightBytesMax(), heapBytesMax)),
+                        shared.producerIds()),
+                new FetchServiceApi(
+                        new FetchSession.Environment(
+                                parts.registry(),
+                                parts.facts(),
+                                shared.judge(),
+                                metrics,
+                                ReadBuffers.onHeap(),
+                                new FetchBacklog(heapBytesMax)),
+                        threads.fetch()),
+                new MetadataServiceApi(
+                        state, watches, offsets, new LogStates(state.self(), offsets, parts.peers()::channelTo)),
+                new AdminServiceApi(
+                        state,
+                        parts.topicCommands(),
+                        parts.config().topics(),
+                        new QuorumAdmin(
+                                shared.quorum(),
+                                new AskedVoters(state, new PeerCalls(parts.peers()::channelTo)),
+                                session::changeVoters),
+                        new LeadershipOperations(state, session::submit, shared.changes(), fencing),
+                        new AssignmentOperations(shared.changes()),
+                        new RecordDeletions(state, parts.registry(), barrier, parts.peers()::channelTo)),
+                new LogDirectoryServiceApi(state.self(), parts.directories(), parts.peers()::channelTo),
+                new GroupServiceApi(parts.coordinators(), shared.groups(), state, parts.facts())));
+        services.addAll(others);
+        return List.copyOf(services);
+    }
+}

@@ -1,0 +1,77 @@
+package io.lograft.broker.app.services;
+
+import io.lograft.broker.api.quorum.QuorumMessages;
+import io.lograft.broker.app.config.BrokerConfig;
+import io.lograft.broker.app.config.GroupConfig;
+import io.lograft.broker.cluster.BlockProducerIds;
+import io.lograft.broker.cluster.BrokerSession;
+import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.service.GroupCoordination;
+import io.lograft.broker.service.LeadershipBarrier;
+import io.lograft.broker.service.PartitionChanges;
+import io.lograft.broker.service.ProduceIntake;
+import io.lograft.broker.service.ProduceLimits;
+import io.lograft.broker.service.ProducerIds;
+import io.lograft.broker.service.ReadJudge;
+import io.lograft.broker.service.offset.LeaderOffsets;
+import io.lograft.broker.service.quorum.QuorumReader;
+import io.lograft.model.InternalTopic;
+
+/** The services for the clients of every protocol; made once for a broker. */
+public record SharedServices(
+        NodeState state,
+        LeadershipBarrier barrier,
+        ProduceIntake.Environment intakes,
+        ProduceLimits limits,
+        ProducerIds producerIds,
+        ReadJudge judge,
+        LeaderOffsets offsets,
+        GroupCoordination groups,
+        PartitionChanges changes,
+        QuorumReader quorum) {
+    private static final long PRODUCE_IN_FLIGHT_BYTES = 64L << 20;
+    private static final long PRODUCE_TIMEOUT_MS = 30_000;
+    private static final long PRODUCE_TIMEOUT_MS_MAX = 300_000;
+
+    public static SharedServices of(NodeServices.Parts parts, NodeServices.Threads threads) {
+        BrokerSession session = parts.session();
+        LeadershipBarrier barrier = () -> session.barrier().thenAccept(index -> {});
+        NodeState state = NodeState.of(parts.config(), session);
+        return new SharedServices(
+                state,
+                barrier,
+                new ProduceIntake.Environment(parts.registry(), parts.facts(), threads.codec()),
+                limits(parts.config()),
+                new BlockProducerIds(state.self(), session)::next,
+                new ReadJudge(parts.facts(), barrier),
+                new LeaderOffsets(
+                        parts.registry(),
+                        parts.facts(),
+                        barrier,
+                        threads.fetch().loopFor(0)),
+                new GroupCoordination(parts.coordinators(), offsetsTopic(parts), barrier),
+                new PartitionChanges(state, session::submit),
+                new QuorumReader(new QuorumFacts(parts), QuorumMessages.over(parts.peers()::channelTo)));
+    }
+
+    private static CoordinatorTopic offsetsTopic(NodeServices.Parts parts) {
+        GroupConfig config = parts.config().groups();
+        return new CoordinatorTopic(
+                InternalTopic.OFFSETS,
+                parts.session()::image,
+                parts.session()::submit,
+                new CoordinatorTopic.Settings(
+                        config.partitionCount(),
+                        config.replicationFactor(),
+                        config.segmentBytes(),
+                        parts.config().topics()));
+    }
+
+    private static ProduceLimits limits(BrokerConfig config) {
+        return new ProduceLimits(
+                config.storage().produce().batchBytesMax(),
+                PRODUCE_IN_FLIGHT_BYTES,
+                PRODUCE_TIMEOUT_MS,
+                PRODUCE_TIMEOUT_MS_MAX);
+    }
+}

@@ -1,0 +1,63 @@
+package io.lograft.broker.report;
+
+import io.lograft.client.Admin;
+import io.lograft.client.ClusterDescription;
+import io.lograft.client.LograftException;
+import io.lograft.client.QuorumDescription;
+import io.lograft.model.Problem;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * All that is asked to judge a cluster, for {@code cluster health} and the console.
+ *
+ * @param quorum empty where neither the leader nor the broker that was asked can tell
+ * @param since when each kind of trouble began; brokers of version 0.1.0 do not tell
+ */
+public record HealthReport(
+        ClusterDescription cluster, Optional<QuorumDescription> quorum, Map<Problem, Instant> since) {
+
+    /** Throws {@link LograftException} where no broker answers. */
+    public static HealthReport ask(Admin admin) {
+        ClusterDescription cluster = admin.describeCluster();
+        Optional<QuorumDescription> quorum = ifAnswered(admin::describeQuorum);
+        boolean isHealthy = ClusterHealth.troubles(cluster, quorum, Map.of()).isEmpty();
+        return new HealthReport(
+                cluster,
+                quorum,
+                isHealthy ? Map.of() : ifAnswered(admin.operations()::problems).orElse(Map.of()));
+    }
+
+    /** A cluster in trouble may not answer all; its description says why. */
+    private static <T> Optional<T> ifAnswered(Supplier<T> question) {
+        try {
+            return Optional.of(question.get());
+        } catch (LograftException unknown) {
+            if (unknown.code().isDenial()) {
+                throw unknown;
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** One sentence for each trouble, with how long it has lasted by now. */
+    public List<String> troubles(Instant now) {
+        Map<Problem, Duration> ages = new EnumMap<>(Problem.class);
+        since.forEach(
+                (problem, time) -> ages.put(problem, now.isAfter(time) ? Duration.between(time, now) : Duration.ZERO));
+        return ClusterHealth.troubles(cluster, quorum, ages);
+    }
+
+    /** Warnings of coming problems, such as a certificate that expires soon. */
+    public static List<String> notes(Admin admin) {
+        return ifAnswered(admin.access()::protection).orElse(List.of()).stream()
+                .filter(broker -> !broker.note().isEmpty())
+                .map(broker -> "broker " + broker.brokerId() + ": " + broker.note())
+                .toList();
+    }
+}

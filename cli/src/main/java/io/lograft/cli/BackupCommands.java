@@ -1,0 +1,267 @@
+package io.lograft.cli;
+
+import io.lograft.broker.report.Json;
+import io.lograft.cli.broker.QuorumFounder;
+import io.lograft.client.Admin;
+import io.lograft.client.ClusterDescription;
+import io.lograft.client.LeaderElection;
+import io.lograft.client.Lograft;
+import io.lograft.client.TopicDescription;
+import io.lograft.model.Amount;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The verbs of {@code metadata} that bring back a quorum which has lost its majority, in the order of their use. */
+final class BackupCommands {
+    private BackupCommands() {}
+
+    /** {@code metadata save}. */
+    @Command(
+            name = "save",
+            description = "Save topics, replicas, brokers, settings, users and ACLs to a file. Records are not"
+                    + " saved. This works without a controller.",
+            footer = {"", "Example:", "  lograft metadata save metadata.backup"})
+    static final class Save extends ClusterVerb {
+        @Parameters(
+                paramLabel = "FILE",
+                description = "The file to write. It is replaced only when the new content is on disk.")
+        private Path file;
+
+        @Override
+        int run(CliContext context, Lograft cluster) throws IOException {
+            if (Files.exists(file) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+                throw new CliFailure("STORAGE_ERROR", file + " exists, and is not a regular file");
+            }
+            byte[] backup = cluster.admin().operations().saveMetadata();
+            if (cluster.admin().describeCluster().controllerId() < 0) {
+                context.err().println("warning: the broker reaches no controller, so others may have newer metadata");
+            }
+            writeForOwner(file, backup);
+            if (context.isJson()) {
+                context.printJson(Json.object("file", file.toString(), "bytes", backup.length));
+            } else {
+                context.out().println("saved the metadata in " + file + ", " + Amount.of(backup.length, "byte"));
+            }
+            return Main.DONE;
+        }
+    }
+
+    /** A backup has the hashes of all passwords. A temporary file has mode 600 from the first moment. */
+    static void writeForOwner(Path file, byte[] backup) throws IOException {
+        Path directory = file.toAbsolutePath().getParent();
+        if (!Files.isDirectory(directory)) {
+            throw new NoSuchFileException(directory.toString());
+        }
+        Path partial = Files.createTempFile(directory, file.getFileName() + ".", ".partial");
+        try {
+            Files.write(partial, backup, StandardOpenOption.SYNC);
+            Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(partial);
+        }
+    }
+
+    /** Makes a stopped broker the only voter of a new quorum. */
+    abstract static class Founding implements Callable<Integer> {
+        @Option(
+                names = {"-c", "--config"},
+                paramLabel = "FILE",
+                description = "Configuration of the broker on this machine.")
+        private Path configFile;
+
+        @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting that the broker is started with.")
+        private List<String> sets = new ArrayList<>();
+
+        @Option(
+                names = "--execute",
+                description =
+                        "Apply it: LATER CHANGES OF THE METADATA ARE LOST. Default: only show how recent the metadata is.")
+        private boolean isMeant;
+
+        @Spec
+        private CommandSpec spec;
+
+        abstract Optional<Path> backup();
+
+        @Override
+        public final Integer call() throws IOException {
+            CliContext context = CliContext.of(spec);
+            QuorumFounder.Founded founded = QuorumFounder.found(
+                    new QuorumFounder.Request(backup(), Optional.ofNullable(configFile), sets, !isMeant),
+                    context.environment());
+            if (context.isJson()) {
+                context.printJson(Json.object(
+                        "executed",
+                        isMeant,
+                        "clusterId",
+                        founded.clusterId(),
+                        "metadataIndex",
+                        founded.index(),
+                        "timeMs",
+                        founded.time().toEpochMilli(),
+                        "topicCount",
+                        founded.topicCount(),
+                        "brokerId",
+                        founded.brokerId(),
+                        "access",
+                        founded.access()
+                                .map(access -> Json.object(
+                                        "passwordUsers", access.passwordUsers(),
+                                        "blockedUsers", access.blockedUsers(),
+                                        "aclCount", access.aclCount()))
+                                .orElse(null)));
+                return Main.DONE;
+            }
+            context.out()
+                    .println("metadata of cluster " + founded.clusterId() + " up to index " + founded.index() + ", of "
+                            + founded.time().truncatedTo(ChronoUnit.SECONDS) + ", with "
+                            + Amount.of(founded.topicCount(), "topic"));
+            founded.access().ifPresent(access -> warning(access).forEach(context.out()::println));
+            if (isMeant) {
+                nextSteps(founded).forEach(context.out()::println);
+            } else {
+                context.out()
+                        .println("nothing was changed; choose the metadata with the highest index, and add --execute");
+            }
+            return Main.DONE;
+        }
+    }
+
+    /** Older metadata admit users who have been shut out since. */
+    static List<String> warning(QuorumFounder.RestoredAccess access) {
+        return List.of(
+                "warning: users, passwords, roles, ACLs and blocks return to that time, so users who lost access since then get it back",
+                "  users with a password, as it was then: " + names(access.passwordUsers()),
+                "  blocked users: " + names(access.blockedUsers())
+                        + "; every other user's certificate or token is accepted",
+                "  ACLs: " + access.aclCount());
+    }
+
+    private static String names(List<String> users) {
+        return users.isEmpty() ? "none" : String.join(", ", users);
+    }
+
+    static List<String> nextSteps(QuorumFounder.Founded founded) {
+        List<String> steps = new ArrayList<>(List.of(
+                "move metadata.dir of every other broker away; if it is also a log directory, move only its folder \"metadata\"",
+                "start this broker, then all others"));
+        if (founded.access().isPresent()) {
+            steps.add("repeat every change to users, passwords, roles, ACLs and blocks since "
+                    + founded.time().truncatedTo(ChronoUnit.SECONDS)
+                    + "; the access_changed lines in the audit logs of all brokers list them");
+        }
+        steps.add("lograft metadata resume");
+        steps.add("lograft metadata add-voter ID, for two others");
+        List<String> lines = new ArrayList<>(List.of("broker " + founded.brokerId() + " is the only voter now. Next:"));
+        for (int at = 0; at < steps.size(); at++) {
+            lines.add("  " + (at + 1) + ". " + steps.get(at));
+        }
+        return lines;
+    }
+
+    /** {@code metadata restore}. */
+    @Command(
+            name = "restore",
+            description =
+                    "Start a new quorum on this machine's broker with saved metadata. All brokers must be stopped.",
+            footer = {"", "Example:", "  lograft metadata restore metadata.backup -c broker.properties --execute"})
+    static final class Restore extends Founding {
+        @Parameters(paramLabel = "FILE", description = "A file that 'metadata save' wrote.")
+        private Path file;
+
+        @Override
+        Optional<Path> backup() {
+            return Optional.of(file);
+        }
+    }
+
+    /** {@code metadata recover}. */
+    @Command(
+            name = "recover",
+            description = "Start a new quorum with the metadata of this machine's voter. All brokers must be stopped.",
+            footer = {"", "Example:", "  lograft metadata recover -c broker.properties --execute"})
+    static final class Recover extends Founding {
+        @Override
+        Optional<Path> backup() {
+            return Optional.empty();
+        }
+    }
+
+    /** {@code metadata resume}. */
+    @Command(
+            name = "resume",
+            description =
+                    "After restore or recover: in each partition without a leader, elect the replica with the most records.",
+            footer = {"", "Example:", "  lograft metadata resume --without 2,3"})
+    static final class Resume extends ClusterVerb {
+        @Option(
+                names = "--without",
+                paramLabel = "ID",
+                split = ",",
+                description = "Do not wait for these brokers, which are gone or have lost a disk. RECORDS THAT ONLY"
+                        + " THEY HAVE ARE LOST.")
+        private List<Integer> gone = new ArrayList<>();
+
+        @Override
+        int run(CliContext context, Lograft cluster) {
+            Admin admin = cluster.admin();
+            List<Integer> missing = admin.describeCluster().brokers().stream()
+                    .filter(broker ->
+                            (broker.isFenced() || broker.offlineDirectories() > 0) && broker.replicaCount() > 0)
+                    .map(ClusterDescription.Broker::id)
+                    .filter(id -> !gone.contains(id))
+                    .toList();
+            if (!missing.isEmpty()) {
+                throw new CliFailure(
+                        "UNSAFE_CHANGE",
+                        "not back with all log directories, and may hold the only copy of some records: broker "
+                                + Table.numbers(missing) + "; start them, or accept the loss with --without "
+                                + Table.numbers(missing));
+            }
+            int elected = 0;
+            List<TopicPartition> left = new ArrayList<>();
+            for (TopicDescription topic : admin.describeTopics(List.of())) {
+                if (topic.partitions().stream().noneMatch(TopicDescription.Partition::isOffline)) {
+                    continue;
+                }
+                for (LeaderElection election :
+                        admin.electLeaders(topic.name(), List.of(), LeaderElection.Type.UNCLEAN)) {
+                    if (election.isHeld()) {
+                        elected++;
+                    } else if (election.leader() < 0) {
+                        left.add(new TopicPartition(topic.name(), election.partition()));
+                    }
+                }
+            }
+            if (context.isJson()) {
+                context.printJson(Json.object(
+                        "elected",
+                        elected,
+                        "offline",
+                        left.stream().map(Object::toString).toList()));
+            } else {
+                context.out().println(Amount.past(elected, "leader") + " elected");
+            }
+            if (!left.isEmpty()) {
+                throw new CliFailure("NO_ELIGIBLE_LEADER", "there is no live replica of " + Amount.some(left));
+            }
+            return Main.DONE;
+        }
+    }
+}

@@ -1,0 +1,161 @@
+package io.lograft.cli;
+
+import io.lograft.broker.report.ClusterJson;
+import io.lograft.broker.report.Json;
+import io.lograft.cli.broker.BrokerStartCommand;
+import io.lograft.cli.broker.BrokerStopCommand;
+import io.lograft.cli.explain.SafeToStopCommand;
+import io.lograft.cli.reassign.DecommissionCommand;
+import io.lograft.cli.storage.LogDirectoriesCommand;
+import io.lograft.client.BrokerFencing;
+import io.lograft.client.ClusterDescription;
+import io.lograft.client.Lograft;
+import io.lograft.model.AddressText;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code broker …}: brokers of the cluster, and one broker on this machine. */
+@Command(
+        name = "broker",
+        description = "Start, stop, list, configure, drain and decommission brokers.",
+        subcommands = {
+            BrokerStartCommand.class,
+            BrokerStopCommand.class,
+            BrokerCommand.ListBrokers.class,
+            BrokerConfigCommand.class,
+            BrokerDrainCommand.class,
+            DecommissionCommand.class,
+            BrokerCommand.Forget.class,
+            LogDirectoriesCommand.class,
+            BrokerCommand.FenceStatus.class,
+            SafeToStopCommand.class
+        })
+final class BrokerCommand extends NounCommand {
+
+    /** {@code broker list}. */
+    @Command(
+            name = "list",
+            description = "List the brokers of the cluster.",
+            footer = {"", "Example:", "  lograft broker list"})
+    static final class ListBrokers extends ClusterVerb {
+        @Override
+        int run(CliContext context, Lograft cluster) {
+            ClusterDescription description = cluster.admin().describeCluster();
+            if (context.isJson()) {
+                context.printJson(
+                        description.brokers().stream().map(ClusterJson::broker).toList());
+            } else {
+                context.printTable(table(description));
+                noteEmptyBrokers(context, description);
+            }
+            return Main.DONE;
+        }
+    }
+
+    /** {@code broker forget}. */
+    @Command(
+            name = "forget",
+            description = {
+                "Remove a broker that is gone for good from the cluster's lists.",
+                "It must be stopped, have no replicas (broker decommission) and no vote (metadata remove-voter)."
+            },
+            footer = {"", "Example:", "  lograft broker forget 4"})
+    static final class Forget extends ClusterVerb {
+        @Parameters(paramLabel = "ID", description = "Id of the broker.")
+        private int brokerId;
+
+        @Override
+        int run(CliContext context, Lograft cluster) {
+            cluster.admin().forgetBroker(brokerId);
+            if (context.isJson()) {
+                context.printJson(Json.object("forgotten", brokerId));
+            } else {
+                context.out().println("broker " + brokerId + " was removed from the cluster");
+            }
+            return Main.DONE;
+        }
+    }
+
+    /** {@code broker fence-status}. */
+    @Command(
+            name = "fence-status",
+            description = "Show which brokers are live and which are fenced, since when and why.",
+            footer = {"", "Example:", "  lograft broker fence-status"})
+    static final class FenceStatus extends ClusterVerb {
+        @Override
+        int run(CliContext context, Lograft cluster) {
+            List<BrokerFencing> brokers = cluster.admin().describeFencing();
+            if (context.isJson()) {
+                context.printJson(brokers.stream().map(BrokerCommand::json).toList());
+                return Main.DONE;
+            }
+            Table table = new Table("ID", "ADDRESS", "STATE", "EPOCH", "LEADERS", "IN-SYNC", "SINCE", "REASON");
+            brokers.forEach(broker -> table.row(
+                    broker.brokerId(),
+                    broker.address(),
+                    ClusterJson.state(broker.isFenced(), broker.isDraining()),
+                    broker.brokerEpoch(),
+                    broker.leaderCount(),
+                    broker.inSyncCount(),
+                    broker.since().map(Instant::toString).orElse("-"),
+                    broker.reason().isEmpty() ? "-" : broker.reason()));
+            context.printTable(table);
+            return Main.DONE;
+        }
+    }
+
+    private static Map<String, Object> json(BrokerFencing broker) {
+        return Json.object(
+                "brokerId", broker.brokerId(),
+                "address", broker.address(),
+                "state", ClusterJson.state(broker.isFenced(), broker.isDraining()),
+                "brokerEpoch", broker.brokerEpoch(),
+                "leaderCount", broker.leaderCount(),
+                "inSyncCount", broker.inSyncCount(),
+                "sinceMs", broker.since().map(Instant::toEpochMilli).orElse(null),
+                "reason", broker.reason());
+    }
+
+    static Table table(ClusterDescription cluster) {
+        Table table = new Table("ID", "ADDRESS", "STATE", "VOTER", "CONTROLLER", "REPLICAS", "LEADERS", "EPOCH");
+        for (ClusterDescription.Broker broker : cluster.brokers()) {
+            table.row(
+                    broker.id(),
+                    AddressText.of(broker.host(), broker.port()),
+                    state(broker),
+                    broker.isVoter() ? "yes" : "no",
+                    broker.isController() ? "yes" : "no",
+                    broker.replicaCount(),
+                    broker.leaderCount(),
+                    broker.epoch());
+        }
+        return table;
+    }
+
+    /** New brokers get replicas of new topics only; an operator who adds one wants to know how it gets others. */
+    static void noteEmptyBrokers(CliContext context, ClusterDescription cluster) {
+        List<Integer> live = cluster.brokers().stream()
+                .filter(broker -> !broker.isFenced() && !broker.isDraining() && !broker.isControllerOnly())
+                .map(ClusterDescription.Broker::id)
+                .toList();
+        List<Integer> empty = cluster.brokers().stream()
+                .filter(broker -> live.contains(broker.id()) && broker.replicaCount() == 0)
+                .map(ClusterDescription.Broker::id)
+                .toList();
+        if (!empty.isEmpty() && empty.size() < live.size()) {
+            context.err()
+                    .println("note: broker " + Table.numbers(empty) + (empty.size() == 1 ? " has" : " have")
+                            + " no replicas; to see how to rebalance, run: lograft cluster rebalance --dry-run");
+        }
+    }
+
+    private static String state(ClusterDescription.Broker broker) {
+        return ClusterJson.state(broker.isFenced(), broker.isDraining())
+                + (broker.rack().isEmpty() ? "" : ", rack " + broker.rack())
+                + (broker.offlineDirectories() > 0 ? ", " + broker.offlineDirectories() + " log dirs offline" : "")
+                + (broker.fullDirectories() > 0 ? ", " + broker.fullDirectories() + " log dirs full" : "");
+    }
+}

@@ -1,0 +1,78 @@
+package io.lograft.cli;
+
+import io.lograft.broker.report.ClusterJson;
+import io.lograft.broker.report.Json;
+import io.lograft.client.Lograft;
+import io.lograft.client.Operations;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code broker config}. */
+@Command(
+        name = "config",
+        description = {
+            "Show the settings of a running broker and where each comes from, or change some without a restart.",
+            "Changes are kept in the metadata and override the brokers' files."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  lograft broker config 2",
+            "  lograft broker config 2 --set logging.level=debug",
+            "  lograft broker config --set log.retention.ms=3d"
+        })
+final class BrokerConfigCommand extends ClusterVerb {
+    @Parameters(
+            paramLabel = "ID",
+            arity = "0..1",
+            description = "The broker. Default: change all brokers, or show any one broker.")
+    private Integer brokerId;
+
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting and its new value; may be repeated.")
+    private Map<String, String> set = new LinkedHashMap<>();
+
+    @Option(
+            names = "--remove",
+            paramLabel = "KEY",
+            description = "Remove a setting that was changed at run time; may be repeated.")
+    private List<String> removed = new ArrayList<>();
+
+    @Override
+    int run(CliContext context, Lograft cluster) {
+        Operations operations = cluster.admin().operations();
+        if (set.isEmpty() && removed.isEmpty()) {
+            int shown = brokerId == null ? cluster.admin().describeCluster().answeredBy() : brokerId;
+            List<Operations.Setting> settings = operations.brokerSettings(shown);
+            if (context.isJson()) {
+                context.printJson(Json.object("brokerId", shown, "settings", ClusterJson.settings(settings)));
+            } else {
+                context.printTable(table(settings));
+            }
+            return Main.DONE;
+        }
+        if (brokerId == null) {
+            operations.alterBrokers(set, removed);
+        } else {
+            operations.alterBroker(brokerId, set, removed);
+        }
+        TopicCommand.noteSeconds(context, set);
+        if (context.isJson()) {
+            context.printJson(Json.object("brokerId", brokerId, "set", set, "removed", removed));
+        } else {
+            context.out().println("changed " + (brokerId == null ? "all brokers" : "broker " + brokerId));
+        }
+        return Main.DONE;
+    }
+
+    static Table table(List<Operations.Setting> settings) {
+        Table table = new Table("SETTING", "VALUE", "SOURCE");
+        settings.forEach(setting ->
+                table.row(setting.name(), setting.value().isEmpty() ? "-" : setting.value(), setting.source()));
+        return table;
+    }
+}

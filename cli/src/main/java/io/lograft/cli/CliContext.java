@@ -1,0 +1,123 @@
+package io.lograft.cli;
+
+import io.lograft.broker.report.Json;
+import io.lograft.client.Credentials;
+import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
+import io.lograft.client.LograftOptions;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicPartition;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+
+/**
+ * The global options and the streams of a command.
+ *
+ * @param bootstrap brokers to ask first, {@code HOST:PORT,…}
+ * @param given credentials that count instead of those in {@code security}
+ * @param environment the process's environment variables
+ * @param format how to print
+ * @param out results
+ * @param err progress, notes and errors
+ * @param end for commands that have to finish something when a signal ends the process
+ */
+public record CliContext(
+        String bootstrap,
+        Optional<Path> security,
+        Optional<Credentials> given,
+        Map<String, String> environment,
+        OutputFormat format,
+        ResultStream out,
+        PrintStream err,
+        GracefulExit end) {
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+
+    /** The context of a command, from its {@code @Spec CommandSpec}. */
+    public static CliContext of(CommandSpec spec) {
+        return ((Main) spec.root().userObject()).context();
+    }
+
+    /** Whether {@code --bootstrap} stands on the command line, before or after the command's name. */
+    public static boolean namesBootstrap(CommandSpec spec) {
+        return Stream.iterate(spec, Objects::nonNull, CommandSpec::parent)
+                .anyMatch(level -> level.commandLine().getParseResult().hasMatchedOption("--bootstrap"));
+    }
+
+    /** Connects to the cluster; throws CliFailure with USAGE for addresses that are none. The caller closes it. */
+    public Lograft connect() {
+        return connect(bootstrap, credentials());
+    }
+
+    /** The same without a context. */
+    public static Lograft connect(String bootstrap, Credentials credentials) {
+        return Lograft.connect(
+                options(bootstrap).withRequestTimeout(REQUEST_TIMEOUT).withConnectTimeout(CONNECT_TIMEOUT),
+                credentials);
+    }
+
+    /** The same with the SDK's own timeouts, for runs that measure what applications get. */
+    public Lograft connectWithSdkTimeouts() {
+        return Lograft.connect(options(bootstrap), credentials());
+    }
+
+    /** By {@code --security}. */
+    public Credentials credentials() {
+        return given.or(() -> security.map(Credentials::of)).orElseGet(Credentials::none);
+    }
+
+    private static LograftOptions options(String bootstrap) {
+        try {
+            return LograftOptions.of(bootstrap);
+        } catch (IllegalArgumentException e) {
+            throw new CliFailure(CliFailure.USAGE, "--bootstrap: " + e.getMessage());
+        }
+    }
+
+    /** Fails at once where no broker answers or the topic does not exist, instead of waiting for either. */
+    void checkTopic(Lograft cluster, String topic) {
+        if (cluster.admin().listTopics().stream()
+                .noneMatch(listed -> listed.name().equals(topic))) {
+            try {
+                // The list leaves out topics that the user may not see; a question by name tells that from a missing
+                // topic.
+                cluster.admin().describeTopic(topic);
+            } catch (LograftException refused) {
+                throw refused.code() != ErrorCode.UNKNOWN_TOPIC
+                        ? refused
+                        : new LograftException(ErrorCode.UNKNOWN_TOPIC, "no topic '" + topic + "'; create it first");
+            }
+        }
+    }
+
+    /** A partition that the user named; throws with UNKNOWN_PARTITION for a number that none can have. */
+    public static TopicPartition partition(String topic, int number) {
+        if (number < 0) {
+            throw new LograftException(
+                    ErrorCode.UNKNOWN_PARTITION, "no partition " + number + " of topic '" + topic + "'");
+        }
+        return new TopicPartition(topic, number);
+    }
+
+    public boolean isJson() {
+        return format == OutputFormat.JSON;
+    }
+
+    /**
+     * Prints one JSON document: maps (in their iteration order), lists, strings, numbers, booleans and null.
+     */
+    public void printJson(Object document) {
+        out.println(Json.write(document));
+    }
+
+    /** Prints a table with aligned columns. */
+    public void printTable(Table table) {
+        out.print(table.render());
+    }
+}

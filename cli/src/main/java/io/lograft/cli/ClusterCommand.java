@@ -1,0 +1,144 @@
+package io.lograft.cli;
+
+import io.lograft.broker.report.ClusterHealth;
+import io.lograft.broker.report.ClusterJson;
+import io.lograft.broker.report.HealthReport;
+import io.lograft.broker.report.Json;
+import io.lograft.cli.reassign.RebalanceCommand;
+import io.lograft.client.ClusterDescription;
+import io.lograft.client.Lograft;
+import io.lograft.client.QuorumDescription;
+import io.lograft.model.Amount;
+import io.lograft.model.Problem;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+
+/** {@code cluster …}: the cluster as a whole. */
+@Command(
+        name = "cluster",
+        description = "Describe the cluster, its health and its events, and even out its load.",
+        subcommands = {
+            ClusterCommand.Describe.class,
+            ClusterCommand.Health.class,
+            EventsCommand.class,
+            RebalanceCommand.class
+        })
+final class ClusterCommand extends NounCommand {
+
+    /** {@code cluster describe}. */
+    @Command(
+            name = "describe",
+            description = "Show brokers, controller, metadata version and the state of partitions.",
+            footer = {"", "Example:", "  lograft cluster describe"})
+    static final class Describe extends ClusterVerb {
+        @Override
+        int run(CliContext context, Lograft cluster) {
+            ClusterDescription description = cluster.admin().describeCluster();
+            if (context.isJson()) {
+                context.printJson(json(description));
+            } else {
+                context.out()
+                        .println("cluster " + description.clusterId() + ", metadata version "
+                                + description.metadataVersion() + ", metadata index " + description.metadataIndex());
+                context.out()
+                        .println("controller " + name(description.controllerId()) + ", voters "
+                                + Table.numbers(description.voters()));
+                context.out()
+                        .println(Amount.of(description.topicCount(), "topic") + ", "
+                                + Amount.of(description.partitionCount(), "partition") + ": "
+                                + description.underReplicatedPartitions() + " under-replicated, "
+                                + description.offlinePartitions() + " offline, "
+                                + description.belowMinimumPartitions() + " below their minimum");
+                context.printTable(BrokerCommand.table(description));
+                BrokerCommand.noteEmptyBrokers(context, description);
+            }
+            return Main.DONE;
+        }
+    }
+
+    /** {@code cluster health}. */
+    @Command(
+            name = "health",
+            description = "Exit with status 0 if the cluster is healthy, else 1.",
+            footer = {"", "Example:", "  lograft cluster health -b host1:7400"})
+    static final class Health extends ClusterVerb {
+        @Override
+        int run(CliContext context, Lograft cluster) {
+            HealthReport report = HealthReport.ask(cluster.admin());
+            ClusterDescription description = report.cluster();
+            Optional<QuorumDescription> quorum = report.quorum();
+            List<String> troubles = ClusterHealth.troubles(description, quorum, Map.of());
+            List<String> notes = new ArrayList<>();
+            ClusterHealth.singleVoterNote(description).ifPresent(notes::add);
+            if (context.security().isPresent()) {
+                notes.addAll(HealthReport.notes(cluster.admin()));
+            }
+            if (context.isJson()) {
+                Map<String, Object> json = Json.object("healthy", troubles.isEmpty(), "troubles", troubles);
+                json.putAll(json(description));
+                json.put("silentVoters", quorum.map(ClusterHealth::silentVoters).orElse(List.of()));
+                json.put("wantedVoterCount", description.gaps().wantedVoterCount());
+                json.put("missingVoters", description.gaps().missingVoters());
+                json.put("unreachableLeaders", description.gaps().unreachableLeaders());
+                json.put("awaitsResume", description.gaps().awaitsResume());
+                json.put("wrongClocks", quorum.map(Health::clocks).orElse(List.of()));
+                Map<Problem, Long> sinceMs = new EnumMap<>(Problem.class);
+                report.since().forEach((problem, time) -> sinceMs.put(problem, time.toEpochMilli()));
+                json.put("sinceMs", sinceMs);
+                json.put("notes", notes);
+                context.printJson(json);
+            } else if (troubles.isEmpty()) {
+                context.out()
+                        .println("healthy: " + Amount.of(description.brokers().size(), "broker") + ", "
+                                + Amount.of(description.partitionCount(), "partition"));
+            }
+            if (!context.isJson()) {
+                notes.forEach(note -> context.out().println("note: " + note));
+            }
+            if (!troubles.isEmpty()) {
+                throw new CliFailure("NOT_HEALTHY", String.join("; ", report.troubles(Instant.now())));
+            }
+            return Main.DONE;
+        }
+
+        private static List<Map<String, Object>> clocks(QuorumDescription quorum) {
+            return quorum.wrongClocks().stream()
+                    .map(clock -> Json.object(
+                            "brokerId",
+                            clock.brokerId(),
+                            "aheadMs",
+                            clock.ahead().toMillis()))
+                    .toList();
+        }
+    }
+
+    private static Map<String, Object> json(ClusterDescription cluster) {
+        return Json.object(
+                "clusterId", cluster.clusterId(),
+                "answeredBy", cluster.answeredBy(),
+                "controllerId", cluster.controllerId(),
+                "metadataVersion", cluster.metadataVersion(),
+                "metadataIndex", cluster.metadataIndex(),
+                "voters", cluster.voters(),
+                "topicCount", cluster.topicCount(),
+                "partitionCount", cluster.partitionCount(),
+                "underReplicatedPartitions", cluster.underReplicatedPartitions(),
+                "offlinePartitions", cluster.offlinePartitions(),
+                "belowMinimumPartitions", cluster.belowMinimumPartitions(),
+                "examples",
+                        Json.object(
+                                "underReplicated", cluster.examples().underReplicated(),
+                                "offline", cluster.examples().offline(),
+                                "belowMinimum", cluster.examples().belowMinimum()),
+                "brokers", cluster.brokers().stream().map(ClusterJson::broker).toList());
+    }
+
+    private static String name(int controllerId) {
+        return controllerId < 0 ? "none" : Integer.toString(controllerId);
+    }
+}

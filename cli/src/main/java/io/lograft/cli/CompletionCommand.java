@@ -1,0 +1,30 @@
+package io.lograft.cli;
+
+import io.lograft.broker.report.Json;
+import java.util.concurrent.Callable;
+import picocli.AutoComplete;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** {@code completion}: a script by which a shell completes these commands. */
+@Command(
+        name = "completion",
+        description = "Print a script for bash and zsh that completes commands and options.",
+        footer = {"", "Example, in ~/.bashrc or ~/.zshrc:", "  source <(lograft completion)"})
+final class CompletionCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() {
+        CliContext context = CliContext.of(spec);
+        String script = AutoComplete.bash("lograft", spec.root().commandLine());
+        if (context.isJson()) {
+            context.printJson(Json.object("script", script));
+        } else {
+            context.out().print(script);
+        }
+        return Main.DONE;
+    }
+}

@@ -1,0 +1,314 @@
+package io.lograft.cli;
+
+import io.lograft.broker.report.TerminalText;
+import io.lograft.cli.group.GroupCommand;
+import io.lograft.cli.local.LocalCommand;
+import io.lograft.cli.log.LogCommand;
+import io.lograft.cli.migration.KafkaCommand;
+import io.lograft.cli.perf.PerfCommand;
+import io.lograft.cli.quickstart.QuickstartCommand;
+import io.lograft.cli.security.SecurityCommand;
+import io.lograft.cli.storage.PartitionCommand;
+import io.lograft.client.Acks;
+import io.lograft.client.Credentials;
+import io.lograft.client.LograftException;
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+
+/**
+ * The command {@code lograft}. Exit status: 0 done, 1 failed (one line {@code error: CODE: why} on stderr), 2 wrong
+ * usage. A command implements {@code Callable<Integer>} and asks {@link CliContext#of} for the rest.
+ */
+@Command(
+        name = "lograft",
+        description = "A distributed, replicated commit log.",
+        mixinStandardHelpOptions = true,
+        scope = ScopeType.INHERIT,
+        versionProvider = Main.Version.class,
+        synopsisSubcommandLabel = "NOUN VERB",
+        footer = {"", "'lograft help NOUN' lists its verbs, and 'lograft help NOUN VERB' describes a command."})
+public final class Main implements Callable<Integer> {
+    static final int DONE = 0;
+    static final int FAILED = 1;
+    static final int WRONG_USAGE = 2;
+    /** The one that has to know all others. */
+    private static final String COMPLETION = "completion";
+
+    @Option(
+            names = {"--bootstrap", "-b"},
+            paramLabel = "HOST:PORT,…",
+            scope = ScopeType.INHERIT,
+            description =
+                    "Bootstrap brokers; one live broker is enough. Default: $LOGRAFT_BOOTSTRAP or localhost:7400.")
+    private String bootstrap;
+
+    @Option(
+            names = "--security",
+            paramLabel = "DIR",
+            scope = ScopeType.INHERIT,
+            description = "The client's files for a secure cluster. Default: $LOGRAFT_SECURITY.")
+    private String security;
+
+    @Option(
+            names = {"--output", "-o"},
+            paramLabel = "table|json",
+            defaultValue = "table",
+            scope = ScopeType.INHERIT,
+            description = "Output format. Default: table.")
+    private OutputFormat format;
+
+    @Spec
+    private CommandSpec spec;
+
+    private final Map<String, String> environment;
+    private final ResultStream out;
+    private final PrintStream err;
+    private final GracefulExit end;
+    private Optional<Credentials> credentials = Optional.empty();
+
+    Main(Map<String, String> environment, ResultStream out, PrintStream err, GracefulExit end) {
+        this.environment = environment;
+        this.out = out;
+        this.err = err;
+        this.end = end;
+    }
+
+    /** All nouns. Only the ones that a command line may need are built. */
+    static Map<String, Supplier<Object>> nouns() {
+        Map<String, Supplier<Object>> nouns = new LinkedHashMap<>();
+        nouns.put("topic", TopicCommand::new);
+        nouns.put("produce", ProduceCommand::new);
+        nouns.put("consume", ConsumeCommand::new);
+        nouns.put("group", GroupCommand::new);
+        nouns.put("partition", PartitionCommand::new);
+        nouns.put("cluster", ClusterCommand::new);
+        nouns.put("metadata", MetadataQuorumCommand::new);
+        nouns.put("broker", BrokerCommand::new);
+        nouns.put("security", SecurityCommand::new);
+        nouns.put("local", LocalCommand::new);
+        nouns.put("log", LogCommand::new);
+        nouns.put("kafka", KafkaCommand::new);
+        nouns.put("quickstart", QuickstartCommand::new);
+        nouns.put("perf", PerfCommand::new);
+        nouns.put(COMPLETION, CompletionCommand::new);
+        return nouns;
+    }
+
+    public static void main(String[] args) {
+        PrintStream err = new PrintStream(System.err, true, StandardCharsets.UTF_8);
+        System.exit(run(args, System.getenv(), ResultStream.standard(), err));
+    }
+
+    /** Runs one command line and returns its exit status; never exits the JVM. */
+    public static int run(String[] args, Map<String, String> environment, OutputStream out, PrintStream err) {
+        return run(args, environment, ResultStream.to(out), err);
+    }
+
+    /** The same with credentials that count instead of a directory's. */
+    public static int run(
+            String[] args,
+            Map<String, String> environment,
+            Credentials credentials,
+            OutputStream out,
+            PrintStream err) {
+        try (GracefulExit end = new GracefulExit()) {
+            Main main = new Main(environment, ResultStream.to(out), new TextStream(err), end);
+            main.credentials = Optional.of(credentials);
+            return main.execute(args);
+        }
+    }
+
+    private static int run(String[] args, Map<String, String> environment, ResultStream out, PrintStream err) {
+        try (GracefulExit end = new GracefulExit()) {
+            return new Main(environment, out, new TextStream(err), end).execute(args);
+        }
+    }
+
+    private int execute(String[] args) {
+        CommandLine commandLine = commandLine(args);
+        commandLine.setOut(new PrintWriter(out, true, StandardCharsets.UTF_8));
+        commandLine.setErr(new PrintWriter(err, true, StandardCharsets.UTF_8));
+        commandLine.setParameterExceptionHandler(Main::onWrongUsage);
+        commandLine.setExecutionExceptionHandler((e, line, parsed) -> onFailure(e));
+        int status = commandLine.execute(words(args, commandLine));
+        try {
+            out.deliver();
+        } catch (CliFailure e) {
+            // A command that failed has reported its own cause, which may be this one.
+            status = status == DONE ? onFailure(e) : status;
+        }
+        err.flush();
+        return status;
+    }
+
+    /** A parser for this command line, which may lack the other commands. */
+    private CommandLine commandLine(String[] args) {
+        CommandLine commandLine = new CommandLine(this);
+        Map<String, Supplier<Object>> nouns = nouns();
+        String asked = IntStream.range(0, args.length)
+                .filter(at -> at == 0 || !args[at - 1].equals("--security"))
+                .mapToObj(at -> args[at])
+                .filter(nouns::containsKey)
+                .findFirst()
+                .orElse(null);
+        nouns.forEach((noun, command) -> {
+            if (asked == null || asked.equals(noun) || asked.equals(COMPLETION)) {
+                commandLine.addSubcommand(noun, command.get());
+            }
+        });
+        // Credentials come from Kafka's commands, which know no files of arguments.
+        commandLine.setExpandAtFiles(credentials.isEmpty());
+        commandLine.setCaseInsensitiveEnumValuesAllowed(true);
+        commandLine.registerConverter(Acks.class, Main::acks);
+        return commandLine;
+    }
+
+    /** Reads a command line without running it, and returns the command that it names; throws ParameterException. */
+    static CommandSpec parse(String... args) {
+        CommandLine commandLine = new Main(Map.of(), null, null, null).commandLine(args);
+        ParseResult parsed = commandLine.parseArgs(words(args, commandLine));
+        while (parsed.hasSubcommand()) {
+            parsed = parsed.subcommand();
+        }
+        return parsed.commandSpec();
+    }
+
+    /** No noun: that is wrong usage. */
+    @Override
+    public Integer call() {
+        throw new ParameterException(spec.commandLine(), "a command is missing");
+    }
+
+    /** The words for the parser. It reads {@code @FILE} as a file of arguments, and takes one @ off {@code @@TEXT}. */
+    private static String[] words(String[] args, CommandLine commandLine) {
+        String[] words = FamiliarNames.translate(asked(args), commandLine.getCommandSpec());
+        for (int i = 0; i < words.length && commandLine.isExpandAtFiles(); i++) {
+            if (words[i].startsWith("@")) {
+                File file = new File(words[i].replaceFirst("^@+", ""));
+                boolean isText = i > 0 && words[i - 1].matches("--[a-z-]*(separator|delimiter|marker|format)");
+                words[i] = isText || !file.exists() || file.isDirectory() ? "@" + words[i] : words[i];
+            }
+        }
+        return words;
+    }
+
+    /** {@code help topic create} is {@code topic create --help}. */
+    private static String[] asked(String[] args) {
+        if (args.length == 0 || !args[0].equals("help")) {
+            return args;
+        }
+        return Stream.concat(Stream.of(args).skip(1), Stream.of("--help")).toArray(String[]::new);
+    }
+
+    /** In the words here or in Kafka's numbers. */
+    private static Acks acks(String text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "all", "-1" -> Acks.ALL;
+            case "leader", "1" -> Acks.LEADER;
+            case "none", "0" -> Acks.NONE;
+            default -> throw new TypeConversionException("'" + text + "' is not one of all, leader, none");
+        };
+    }
+
+    /** The brokers of a command line that names none. */
+    public static String usualBootstrap(Map<String, String> environment) {
+        // A variable that is empty is one that was not set: compose files pass on ${NAME:-} so.
+        String usual = environment.getOrDefault("LOGRAFT_BOOTSTRAP", "");
+        return usual.isBlank() ? "localhost:7400" : usual;
+    }
+
+    CliContext context() {
+        String address = bootstrap != null ? bootstrap : usualBootstrap(environment);
+        String files = security != null ? security : environment.getOrDefault(Credentials.VARIABLE, "");
+        return new CliContext(
+                address,
+                files.isBlank() ? Optional.empty() : Optional.of(Path.of(files)),
+                credentials,
+                environment,
+                format,
+                out,
+                err,
+                end);
+    }
+
+    private static int onWrongUsage(ParameterException e, String[] args) {
+        CommandLine line = e.getCommandLine();
+        line.getErr().println("error: USAGE: " + oneLine(WrongUsage.text(e)));
+        if (e.getClass().equals(ParameterException.class)
+                && !line.getSubcommands().isEmpty()) {
+            // The command is only incomplete, so its usage is printed.
+            line.usage(line.getErr());
+        } else {
+            line.getErr().println("Try '" + line.getCommandSpec().qualifiedName() + " --help'.");
+        }
+        return WRONG_USAGE;
+    }
+
+    private int onFailure(Exception e) {
+        err.println("error: " + describe(e));
+        return e instanceof CliFailure failure && failure.code().equals(CliFailure.USAGE) ? WRONG_USAGE : FAILED;
+    }
+
+    private String describe(Exception e) {
+        if (e instanceof LograftException failure) {
+            String message = oneLine(failure.getMessage());
+            return isOtherPort(message)
+                    ? "UNAVAILABLE: " + context().bootstrap()
+                            + " is not the gRPC port of a broker (7400 by default), or the broker is older than this"
+                            + " command: "
+                            + failure.reason()
+                    : message;
+        }
+        if (e instanceof CliFailure failure) {
+            return failure.code() + ": " + oneLine(failure.getMessage());
+        }
+        if (e instanceof IOException trouble) {
+            return "STORAGE_ERROR: " + oneLine(FileTrouble.text(trouble));
+        }
+        if (e instanceof UncheckedIOException trouble) {
+            return "STORAGE_ERROR: " + oneLine(FileTrouble.text(trouble.getCause()));
+        }
+        return "INTERNAL: " + oneLine(e.toString());
+    }
+
+    /** Recognises the errors that a client gets from the Raft port and the HTTP port. */
+    private static boolean isOtherPort(String message) {
+        return message.contains("Method not found: lograft.") || message.contains("frame was not SETTINGS");
+    }
+
+    private static String oneLine(String message) {
+        return TerminalText.escapeLine(String.valueOf(message).replaceAll("\\s*\\R\\s*", " "));
+    }
+
+    /** Version from the jar's manifest. */
+    static final class Version implements CommandLine.IVersionProvider {
+        @Override
+        public String[] getVersion() {
+            String version = Main.class.getPackage().getImplementationVersion();
+            return new String[] {"lograft " + (version == null ? "development" : version)};
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package io.lograft.cli;
+
+import io.lograft.broker.report.Json;
+import io.lograft.client.Lograft;
+import io.lograft.client.QuorumDescription;
+import java.util.Map;
+import picocli.CommandLine.Command;
+
+/** {@code metadata …}: the Raft group that holds the cluster's metadata. */
+@Command(
+        name = "metadata",
+        description = "Show, change, back up and restore the metadata quorum.",
+        subcommands = {
+            MetadataQuorumCommand.Status.class,
+            VoterCommands.TransferLeader.class,
+            VoterCommands.AddVoter.class,
+            VoterCommands.RemoveVoter.class,
+            VoterCommands.ReplaceVoter.class,
+            MetadataQuorumCommand.Upgrade.class,
+            BackupCommands.Save.class,
+            BackupCommands.Restore.class,
+            BackupCommands.Recover.class,
+            BackupCommands.Resume.class
+        })
+final class MetadataQuorumCommand extends NounCommand {
+
+    /** {@code metadata status}. */
+    @Command(
+            name = "status",
+            description = "Show leader, term, indexes, and each voter's progress.",
+            footer = {"", "Example:", "  lograft metadata status"})
+    static final class Status extends ClusterVerb {
+        @Override
+        int run(CliContext context, Lograft cluster) {
+            QuorumDescription quorum = cluster.admin().describeQuorum();
+            if (context.isJson()) {
+                context.printJson(Json.object(
+                        "leaderId", quorum.leaderId(),
+                        "term", quorum.term(),
+                        "commitIndex", quorum.commitIndex(),
+                        "appliedIndex", quorum.appliedIndex(),
+                        "snapshotIndex", quorum.snapshotIndex(),
+                        "voters", quorum.voters().stream().map(Status::json).toList()));
+                return Main.DONE;
+            }
+            context.out()
+                    .println("leader " + (quorum.leaderId() < 0 ? "none" : quorum.leaderId()) + ", term "
+                            + quorum.term() + ", committed " + quorum.commitIndex() + ", applied "
+                            + quorum.appliedIndex()
+                            + ", snapshot " + quorum.snapshotIndex());
+            Table table = new Table("VOTER", "ADDRESS", "ROLE", "MATCH", "LAG", "HEARD-MS", "STATE", "DIRECTORY");
+            for (QuorumDescription.Voter voter : quorum.voters()) {
+                table.row(
+                        voter.brokerId(),
+                        voter.address(),
+                        voter.brokerId() == quorum.leaderId() ? "leader" : "follower",
+                        numberOrNothing(voter.matchIndex()),
+                        voter.matchIndex() < 0 ? "-" : voter.lag(),
+                        numberOrNothing(voter.silentMs()),
+                        state(voter),
+                        voter.directoryId());
+            }
+            context.printTable(table);
+            return Main.DONE;
+        }
+
+        private static Map<String, Object> json(QuorumDescription.Voter voter) {
+            return Json.object(
+                    "brokerId",
+                    voter.brokerId(),
+                    "address",
+                    voter.address(),
+                    "matchIndex",
+                    voter.matchIndex(),
+                    "lag",
+                    voter.lag(),
+                    "silentMs",
+                    voter.silentMs(),
+                    "stalled",
+                    voter.isStalled(),
+                    "directoryId",
+                    voter.directoryId(),
+                    "hasNewDirectory",
+                    voter.hasNewDirectory());
+        }
+
+        private static Object numberOrNothing(long number) {
+            return number < 0 ? "-" : number;
+        }
+
+        private static String state(QuorumDescription.Voter voter) {
+            if (voter.isStalled()) {
+                return "stalled";
+            }
+            if (voter.hasNewDirectory()) {
+                return "new directory";
+            }
+            return voter.isSilent() ? "silent" : "ok";
+        }
+    }
+
+    /** {@code metadata upgrade}. */
+    @Command(
+            name = "upgrade",
+            description = {
+                "Raise the metadata version, once all brokers run the new version. This enables its new features.",
+                "You cannot downgrade brokers afterwards."
+            },
+            footer = {"", "Example:", "  lograft metadata upgrade"})
+    static final class Upgrade extends ClusterVerb {
+        @Override
+        int run(CliContext context, Lograft cluster) {
+            int version = cluster.admin().operations().upgradeMetadata();
+            if (context.isJson()) {
+                context.printJson(Json.object("metadataVersion", version));
+            } else {
+                context.out().println("the metadata version is " + version);
+            }
+            return Main.DONE;
+        }
+    }
+}

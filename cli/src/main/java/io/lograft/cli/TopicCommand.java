@@ -1,0 +1,281 @@
+package io.lograft.cli;
+
+import io.lograft.broker.report.Json;
+import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
+import io.lograft.client.NewTopic;
+import io.lograft.client.TopicListing;
+import io.lograft.model.Amount;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.SettingUnit;
+import io.lograft.model.TopicPartition;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code topic …}. */
+@Command(
+        name = "topic",
+        description = "Create, list, describe, change and delete topics, and delete their oldest records.",
+        subcommands = {
+            TopicCommand.Create.class,
+            TopicCommand.ListTopics.class,
+            DescribeTopicCommand.class,
+            TopicCommand.Alter.class,
+            TopicCommand.AddPartitions.class,
+            TopicCommand.Delete.class,
+            TopicCommand.DeleteRecords.class,
+            ElectLeaderCommand.class
+        })
+final class TopicCommand extends NounCommand {
+
+    /** {@code topic create}. */
+    @Command(
+            name = "create",
+            description = "Create a topic.",
+            footer = {
+                "",
+                "Settings are Kafka's: retention.ms, retention.bytes, cleanup.policy, min.insync.replicas, …",
+                "",
+                "Examples:",
+                "  lograft topic create orders --partitions 6 --replicas 3",
+                "  lograft topic create prices -c cleanup.policy=compact -c min.insync.replicas=2"
+            })
+    static final class Create extends ClusterVerb {
+        @Parameters(paramLabel = "NAME", description = "Name of the topic.")
+        private String name;
+
+        @Option(
+                names = {"-p", "--partitions"},
+                paramLabel = "PARTITIONS",
+                description = "Number of partitions. Default: the cluster's num.partitions.")
+        private Integer partitions;
+
+        @Option(
+                names = {"-r", "--replicas"},
+                paramLabel = "REPLICAS",
+                description = "Replicas of each partition. Default: the cluster's default.replication.factor.")
+        private Integer replicas;
+
+        @Option(
+                names = {"-c", "--config"},
+                paramLabel = "KEY=VALUE",
+                description = "A setting of the topic, such as retention.ms=7d; may be repeated.")
+        private Map<String, String> configs = new LinkedHashMap<>();
+
+        @Option(names = "--if-not-exists", description = "Do nothing if the topic already exists.")
+        private boolean isOnlyNew;
+
+        @Override
+        int run(CliContext context, Lograft cluster) {
+            Optional<TopicListing> existing = isOnlyNew ? find(cluster, name) : Optional.empty();
+            if (existing.isPresent()) {
+                printResult(context, existing.get(), "topic " + name + " exists already");
+                return Main.DONE;
+            }
+            TopicListing created = cluster.admin().createTopic(newTopic());
+            noteSeconds(context, configs);
+            printResult(
+                    context,
+                    created,
+                    "created topic " + created.name() + " with " + Amount.of(created.partitionCount(), "partition")
+                            + " of " + Amount.of(created.replicationFactor(), "replica"));
+            if (!created.warning().isEmpty()) {
+                context.err().println("warning: " + created.warning());
+            }
+            return Main.DONE;
+        }
+
+        /** To the cluster a zero means its default, which a user who types 0 does not want. */
+        private NewTopic newTopic() {
+            if (partitions != null && partitions == 0) {
+                throw new LograftException(ErrorCode.INVALID_PARTITION_COUNT, "a topic cannot have 0 partitions");
+            }
+            if (replicas != null && replicas == 0) {
+                throw new LograftException(ErrorCode.INVALID_REPLICATION_FACTOR, "a partition cannot have 0 replicas");
+            }
+            return new NewTopic(name, partitions == null ? 0 : partitions, replicas == null ? 0 : replicas, configs);
+        }
+    }
+
+    /** {@code topic list}. */
+    @Command(
+            name = "list",
+            description = "List all topics.",
+            footer = {"", "Example:", "  lograft topic list -o json"})
+    static final class ListTopics extends ClusterVerb {
+        @Override
+        int run(CliContext context, Lograft cluster) {
+            List<TopicListing> topics = cluster.admin().listTopics();
+            if (context.isJson()) {
+                context.printJson(topics.stream().map(TopicCommand::json).toList());
+                return Main.DONE;
+            }
+            Table table = new Table("NAME", "PARTITIONS", "REPLICAS");
+            topics.forEach(topic -> table.row(topic.name(), topic.partitionCount(), topic.replicationFactor()));
+            context.printTable(table);
+            return Main.DONE;
+        }
+    }
+
+    /** {@code topic alter}. */
+    @Command(
+            name = "alter",
+            description = "Change the settings of a topic.",
+            footer = {"", "Example:", "  lograft topic alter orders -c retention.ms=3d"})
+    static final class Alter extends ClusterVerb {
+        @Parameters(paramLabel = "NAME", description = "Name of the topic.")
+        private String name;
+
+        @Option(
+                names = {"-c", "--config"},
+                paramLabel = "KEY=VALUE",
+                description = "A setting and its new value; may be repeated.")
+        private Map<String, String> configs = new LinkedHashMap<>();
+
+        @Option(
+                names = "--remove",
+                paramLabel = "KEY",
+                description = "A setting to remove, so that the brokers' default applies again; may be repeated.")
+        private List<String> removed = new ArrayList<>();
+
+        @Override
+        int run(CliContext context, Lograft cluster) {
+            if (configs.isEmpty() && removed.isEmpty()) {
+                throw new CliFailure(CliFailure.USAGE, "nothing to change: give -c KEY=VALUE or --remove KEY");
+            }
+            TopicListing topic = cluster.admin().alterTopic(name, configs, removed);
+            noteSeconds(context, configs);
+            if (context.isJson()) {
+                context.printJson(json(topic));
+            } else {
+                context.out().println("changed topic " + topic.name());
+            }
+            return Main.DONE;
+        }
+    }
+
+    /** {@code topic delete-records}. */
+    @Command(
+            name = "delete-records",
+            description = "Delete the records of a partition below an offset. This cannot be undone.",
+            footer = {"", "Example:", "  lograft topic delete-records orders:3 --before 1000"})
+    static final class DeleteRecords extends ClusterVerb {
+        @Parameters(paramLabel = "NAME", description = "Name of the topic.")
+        private String name;
+
+        @Option(names = "--partition", paramLabel = "P", required = true, description = "Number of the partition.")
+        private int partition;
+
+        @Option(
+                names = "--before",
+                paramLabel = "OFFSET",
+                required = true,
+                description = "The first offset to keep; -1 deletes all committed records.")
+        private long before;
+
+        @Override
+        int run(CliContext context, Lograft cluster) {
+            TopicPartition asked = CliContext.partition(name, partition);
+            long logStart = cluster.admin().deleteRecords(Map.of(asked, before)).getOrDefault(asked, -1L);
+            if (context.isJson()) {
+                context.printJson(Json.object("topic", name, "partition", partition, "logStart", logStart));
+            } else {
+                context.out().println(name + "-" + partition + " starts at offset " + logStart);
+            }
+            return Main.DONE;
+        }
+    }
+
+    /** {@code topic add-partitions}. */
+    @Command(
+            name = "add-partitions",
+            description = "Increase the number of partitions of a topic.",
+            footer = {"", "Example:", "  lograft topic add-partitions orders --to 12"})
+    static final class AddPartitions extends ClusterVerb {
+        @Parameters(paramLabel = "NAME", description = "Name of the topic.")
+        private String name;
+
+        @Option(
+                names = {"--to", "--partitions"},
+                paramLabel = "N",
+                required = true,
+                description = "The new total number of partitions.")
+        private int count;
+
+        @Override
+        int run(CliContext context, Lograft cluster) {
+            TopicListing topic = cluster.admin().addPartitions(name, count);
+            if (context.isJson()) {
+                context.printJson(json(topic));
+            } else {
+                context.out()
+                        .println("topic " + topic.name() + " has " + Amount.of(topic.partitionCount(), "partition"));
+                context.err()
+                        .println("note: records with a key may now go to a different partition than earlier records"
+                                + " with that key");
+            }
+            return Main.DONE;
+        }
+    }
+
+    /** {@code topic delete}. */
+    @Command(
+            name = "delete",
+            description = "Delete a topic with all its records.",
+            footer = {"", "Example:", "  lograft topic delete orders"})
+    static final class Delete extends ClusterVerb {
+        @Parameters(paramLabel = "NAME", description = "Name of the topic.")
+        private String name;
+
+        @Option(names = "--if-exists", description = "Do nothing if the topic does not exist.")
+        private boolean isOnlyExisting;
+
+        @Override
+        int run(CliContext context, Lograft cluster) {
+            boolean isGone = isOnlyExisting && find(cluster, name).isEmpty();
+            if (!isGone) {
+                cluster.admin().deleteTopic(name);
+            }
+            if (context.isJson()) {
+                context.printJson(Json.object("deleted", isGone ? null : name));
+            } else {
+                context.out().println(isGone ? "there is no topic " + name : "deleted topic " + name);
+            }
+            return Main.DONE;
+        }
+    }
+
+    private static Optional<TopicListing> find(Lograft cluster, String name) {
+        return cluster.admin().listTopics().stream()
+                .filter(topic -> topic.name().equals(name))
+                .findFirst();
+    }
+
+    private static void printResult(CliContext context, TopicListing topic, String text) {
+        if (context.isJson()) {
+            context.printJson(json(topic));
+        } else {
+            context.out().println(text);
+        }
+    }
+
+    static void noteSeconds(CliContext context, Map<String, String> configs) {
+        configs.forEach((key, value) -> SettingUnit.secondsNote(key, value)
+                .ifPresent(note -> context.err().println("note: " + note)));
+    }
+
+    private static Map<String, Object> json(TopicListing topic) {
+        return Json.object(
+                "name", topic.name(),
+                "topicId", topic.id().toString(),
+                "partitionCount", topic.partitionCount(),
+                "replicationFactor", topic.replicationFactor(),
+                "internal", topic.isInternal());
+    }
+}

@@ -1,0 +1,186 @@
+package io.lograft.cli.broker;
+
+import io.lograft.broker.app.config.BrokerConfig;
+import io.lograft.broker.app.config.HostPort;
+import io.lograft.broker.app.config.MetadataConfig;
+import io.lograft.broker.report.Json;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.Patience;
+import io.lograft.cli.local.ReadyProbe;
+import io.lograft.cli.local.StartProgress;
+import io.lograft.metadata.ratis.QuorumFormation;
+import io.lograft.model.AddressText;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Starts a broker as a process of its own, and waits until it can be left to itself. */
+final class BackgroundStart {
+    private static final Duration STANDSTILL_MAX = Duration.ofMinutes(2);
+    private static final Duration PROGRESS_LOOK = Duration.ofSeconds(5);
+    private static final long POLL_MS = 20;
+
+    /** When a command leaves a broker in the background to itself. */
+    enum Return {
+        ONCE_READY,
+        /** Kafka's returns at once, so scripts start the brokers of a cluster one after the other. */
+        ONCE_OTHERS_ARE_NEEDED
+    }
+
+    private final BrokerConfig config;
+    private final Path output;
+    private final Return when;
+    private final PrintStream out;
+    private final PrintStream err;
+    private String lastNews = "";
+
+    BackgroundStart(BrokerConfig config, Path output, Return when, PrintStream out, PrintStream err) {
+        this.config = config;
+        this.output = output;
+        this.when = when;
+        this.out = out;
+        this.err = err;
+    }
+
+    /**
+     * Returns the exit status of the command.
+     *
+     * @throws CliFailure if a port is taken, or the broker stops making progress
+     */
+    int run(BrokerArguments arguments) throws IOException, InterruptedException {
+        checkPorts();
+        long position = Files.exists(output) ? Files.size(output) : 0;
+        Process process = BrokerLauncher.start(arguments.withoutDaemon(), output, Set.of());
+        return await(process, position, STANDSTILL_MAX, arguments.isJson());
+    }
+
+    /** A process that listens there would be asked in place of the new broker whether it is ready. */
+    private void checkPorts() {
+        for (HostPort listener :
+                List.of(config.network().grpc(), config.network().http())) {
+            if (ReadyProbe.isTaken(local(listener))) {
+                throw new CliFailure(
+                        "PORT_TAKEN", "listener " + listener + " is in use by another program; set listeners");
+            }
+        }
+    }
+
+    /** As {@link #run}, for a process that was started when the output file ended at this position. The timeout counts from the broker's last progress. */
+    int await(Process process, long position, Duration timeout, boolean isJson)
+            throws IOException, InterruptedException {
+        Patience patience = new Patience(timeout);
+        Patience nextLook = new Patience(PROGRESS_LOOK);
+        StartProgress progress = new StartProgress();
+        while (!ReadyProbe.isReady(local(config.network().http()))) {
+            if (process.waitFor(POLL_MS, TimeUnit.MILLISECONDS)) {
+                err.println(firstError(position)
+                        .orElse("error: UNAVAILABLE: the broker exited during startup; its output is in " + output));
+                return 1;
+            }
+            if (when == Return.ONCE_OTHERS_ARE_NEEDED
+                    && ReadyProbe.isTaken(local(config.network().grpc()))) {
+                String silent = silentVoters(config, ReadyProbe::isTaken);
+                if (!silent.isEmpty()) {
+                    err.println("note: the broker (process " + process.pid() + ", output in " + output + ") waits for "
+                            + silent);
+                    return 0;
+                }
+            }
+            if (nextLook.isOver()) {
+                look(process, progress, patience);
+                nextLook.renew();
+            }
+            if (patience.isOver()) {
+                throw notReady(process, timeout);
+            }
+        }
+        printReady(process, isJson);
+        return 0;
+    }
+
+    private void look(Process process, StartProgress progress, Patience patience) {
+        String state = ReadyProbe.state(local(config.network().http()));
+        if (progress.observe(state, StartProgress.cpuOf(process.toHandle()))) {
+            patience.renew();
+        }
+        String news = news(state, silentVoters(config, ReadyProbe::isTaken));
+        if (when == Return.ONCE_READY && !news.equals(lastNews)) {
+            lastNews = news;
+            err.println(news);
+        }
+    }
+
+    /** Only a quorum that is being formed needs all its voters; a restored or an existing one does not. */
+    static String news(String state, String silentVoters) {
+        return state.contains(QuorumFormation.FORMING) && !silentVoters.isEmpty()
+                ? "waiting for " + silentVoters + "; the voters of a new cluster start together"
+                : "the broker is still starting: " + state;
+    }
+
+    private CliFailure notReady(Process process, Duration timeout) {
+        String state = ReadyProbe.state(local(config.network().http()));
+        String silent = silentVoters(config, ReadyProbe::isTaken);
+        return new CliFailure(
+                "UNAVAILABLE",
+                "the broker (process " + process.pid() + ") is not ready, and has made no progress for "
+                        + timeout.toSeconds() + " s (" + state
+                        + "); " + (silent.isEmpty() ? "" : "it keeps running; not up: " + silent + "; ")
+                        + "its output is in " + output);
+    }
+
+    private void printReady(Process process, boolean isJson) {
+        int brokerId = config.brokerId().value();
+        String address = config.network().advertised().toString();
+        long pid = process.pid();
+        out.println(
+                isJson
+                        ? Json.write(Json.object(
+                                "brokerId", brokerId, "address", address, "pid", pid, "output", output.toString()))
+                        : "broker " + brokerId + " is ready at " + address + " (process " + pid + ", output in "
+                                + output + ")");
+    }
+
+    /**
+     * The other voters of the configuration that take no connections, for a message; empty for none. They are asked at
+     * their gRPC ports, as the Raft ports of all are closed until the quorum forms.
+     */
+    static String silentVoters(BrokerConfig config, Predicate<InetSocketAddress> isTaken) {
+        return config.metadata().voters().stream()
+                .filter(voter -> !voter.broker().equals(config.brokerId()))
+                .filter(voter -> !isTaken.test(new InetSocketAddress(AddressText.bare(voter.host()), voter.grpcPort())))
+                .map(voter ->
+                        (voter.broker().equals(MetadataConfig.UNKNOWN_VOTER) ? "a broker" : "voter " + voter.broker())
+                                + " at " + AddressText.of(voter.host(), voter.grpcPort()))
+                .collect(Collectors.joining(" and "));
+    }
+
+    /** The line by which the broker said why it ended, in what it wrote behind a position. */
+    private Optional<String> firstError(long position) throws IOException {
+        try (InputStream in = Files.newInputStream(output)) {
+            in.skip(position); // to the end where the file is shorter
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> line.startsWith("error: "))
+                    .findFirst();
+        }
+    }
+
+    /** Where a listener is reached from this machine. */
+    private static InetSocketAddress local(HostPort listener) {
+        return listener.isAllInterfaces()
+                ? new InetSocketAddress(InetAddress.getLoopbackAddress(), listener.port())
+                : new InetSocketAddress(listener.host(), listener.port());
+    }
+}

@@ -1,0 +1,325 @@
+package io.lograft.cli.broker;
+
+import io.lograft.broker.app.BrokerNode;
+import io.lograft.broker.app.config.BrokerConfig;
+import io.lograft.broker.app.config.ConfigException;
+import io.lograft.broker.app.config.ConfigLoader;
+import io.lograft.broker.app.config.ConfigReading;
+import io.lograft.broker.app.config.KafkaServerFile;
+import io.lograft.broker.app.config.OwnMachine;
+import io.lograft.broker.app.disk.DirectoryLayout;
+import io.lograft.broker.app.disk.StartFailure;
+import io.lograft.broker.app.listeners.OpenListeners;
+import io.lograft.broker.app.listeners.PortTakenException;
+import io.lograft.broker.app.logging.LoggingSettings;
+import io.lograft.broker.app.logging.LoggingSetup;
+import io.lograft.broker.app.member.BrokerRefusedException;
+import io.lograft.broker.app.process.ProcessState;
+import io.lograft.broker.app.process.Resources;
+import io.lograft.broker.host.LastDirectoryException;
+import io.lograft.broker.report.Json;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.ResultStream;
+import io.lograft.cli.broker.BackgroundStart.Return;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.record.Compression;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The process of a broker: {@code start} runs one until it is told to stop (SIGTERM, an orderly stop), {@code stop}
+ * tells one that was started with the same configuration. Exit status 0 done, 1 failed, 2 wrong usage; a failure is one
+ * line on standard error.
+ */
+public final class BrokerMain {
+    private static final Duration STOP_MAX = Duration.ofSeconds(60);
+    private static final long POLL_MS = 20;
+
+    /** Starts a broker, which runs until it is closed. */
+    interface NodeFactory {
+        /** Returns once the broker has started; whether it is ready it says on its HTTP port. */
+        AutoCloseable start(ConfigReading reading) throws Exception;
+    }
+
+    private final Map<String, String> environment;
+    private final NodeFactory nodes;
+    private final PrintStream out;
+    private final PrintStream err;
+
+    BrokerMain(Map<String, String> environment, NodeFactory nodes, PrintStream out, PrintStream err) {
+        this.environment = environment;
+        this.nodes = nodes;
+        this.out = out;
+        this.err = err;
+    }
+
+    public static void main(String[] args) {
+        becomeBroker(main -> main.run(Arrays.asList(args)));
+    }
+
+    /** For a command line that {@code Main} has read. Ends the JVM. */
+    static void takeOver(BrokerArguments arguments) {
+        becomeBroker(main -> main.reporting(() -> main.runOwn(arguments)));
+    }
+
+    private static void becomeBroker(ToIntFunction<BrokerMain> command) {
+        LoggingSetup.forBroker();
+        NodeFactory nodes = reading -> BrokerNode.start(reading, BrokerMain::die);
+        ResultStream out = ResultStream.standard();
+        int status = command.applyAsInt(new BrokerMain(System.getenv(), nodes, out, System.err));
+        Runtime.getRuntime().exit(delivered(out, status, System.err));
+    }
+
+    /** The exit status, once all is written that the command has to tell. */
+    static int delivered(ResultStream out, int status, PrintStream err) {
+        try {
+            out.deliver();
+            return status;
+        } catch (CliFailure unwritten) {
+            err.println("error: " + unwritten.code() + ": " + unwritten.getMessage());
+            return Math.max(1, status);
+        }
+    }
+
+    /** A broken invariant, a failed disk, a refusal: the process ends at once, its peers take over. */
+    private static void die(Throwable broken) {
+        Runtime.getRuntime().halt(lastWords(broken, System.err));
+    }
+
+    /** Says why the process ends, and returns the exit status. */
+    static int lastWords(Throwable broken, PrintStream err) {
+        if (broken instanceof BrokerRefusedException refused) {
+            err.println("error: " + oneLine(refused.getMessage()));
+            return 1;
+        }
+        if (broken instanceof LastDirectoryException failed) {
+            err.println("error: STORAGE_ERROR: " + oneLine(failed.getMessage()));
+            return 1;
+        }
+        log().error("this broker is exiting", broken);
+        err.println("error: " + StartFailure.code(broken) + ": this broker is exiting: "
+                + oneLine(StartFailure.describe(broken)));
+        return 3;
+    }
+
+    /** Runs one command and returns its exit status; a broker in the foreground returns only by the end of the JVM. */
+    int run(List<String> args) {
+        String command = args.isEmpty() ? "" : args.get(0);
+        return reporting(() -> switch (command) {
+            case "kafka-server-start.sh" -> startKafkas(args.subList(1, args.size()));
+            case "kafka-server-stop.sh" ->
+                new KafkaServerStop(System.getProperty("lograft.home", ""), out, err).run(args.subList(1, args.size()));
+            default -> runOwn(args);
+        });
+    }
+
+    /** Work that returns an exit status. */
+    private interface Work {
+        int run() throws ConfigException, IOException, InterruptedException;
+    }
+
+    private int reporting(Work work) {
+        try {
+            return work.run();
+        } catch (ConfigException e) {
+            return refuse(e);
+        } catch (CliFailure e) {
+            return fail(e.code(), e.getMessage());
+        } catch (IOException e) {
+            return fail("STORAGE_ERROR", StartFailure.describe(e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return fail("UNAVAILABLE", "interrupted");
+        }
+    }
+
+    private int runOwn(List<String> args) throws ConfigException, IOException, InterruptedException {
+        BrokerArguments arguments;
+        try {
+            arguments = BrokerArguments.parse(args);
+        } catch (IllegalArgumentException e) {
+            err.println("error: USAGE: " + e.getMessage());
+            err.println("Try 'lograft broker start --help'.");
+            return 2;
+        }
+        return runOwn(arguments);
+    }
+
+    private int runOwn(BrokerArguments arguments) throws ConfigException, IOException, InterruptedException {
+        if (arguments.verb() == BrokerArguments.Verb.VERSION) {
+            out.println("lograft " + BrokerNode.version());
+            return 0;
+        }
+        ConfigReading reading = ConfigLoader.read(arguments.configFile(), environment, arguments.sets());
+        return arguments.verb() == BrokerArguments.Verb.STOP
+                ? stop(arguments, reading.config(), new DirectoryLayout(reading.config()))
+                : start(arguments, reading, Return.ONCE_READY);
+    }
+
+    /** With the file of a Kafka broker. A process in the background is told what was read there. */
+    private int startKafkas(List<String> args) throws ConfigException, IOException, InterruptedException {
+        KafkaServerArguments kafka;
+        try {
+            kafka = KafkaServerArguments.parse(args);
+        } catch (IllegalArgumentException e) {
+            err.println("error: USAGE: " + e.getMessage());
+            return 1;
+        }
+        KafkaServerFile file = KafkaServerFile.read(kafka.file(), kafka.overrides(), OwnMachine.real());
+        ConfigReading reading = ConfigLoader.read(file, environment);
+        Map<String, String> read = new TreeMap<>(reading.changes());
+        // The process in the background sees no listener that says PLAINTEXT; this one checks whether that is enough.
+        read.putIfAbsent(
+                SettingTable.SECURITY_MODE.key(),
+                reading.config().security().mode().word());
+        List<String> sets = read.entrySet().stream()
+                .map(setting -> setting.getKey() + "=" + setting.getValue())
+                .toList();
+        return start(
+                new BrokerArguments(BrokerArguments.Verb.START, Optional.empty(), sets, kafka.isDaemon(), false),
+                reading,
+                Return.ONCE_OTHERS_ARE_NEEDED);
+    }
+
+    private int start(BrokerArguments arguments, ConfigReading reading, Return when)
+            throws ConfigException, IOException, InterruptedException {
+        BrokerConfig config = reading.config();
+        DirectoryLayout directories = new DirectoryLayout(config);
+        OpenListeners listeners = new OpenListeners(config);
+        directories.prepare();
+        listeners.check();
+        Optional<ProcessHandle> other = directories.runningProcess();
+        if (other.isPresent()) {
+            return fail(
+                    "ALREADY_RUNNING",
+                    "process " + other.get().pid() + " is a broker with log.dirs="
+                            + config.storage().directories().get(0));
+        }
+        if (arguments.isDaemon()) {
+            reading.notes().forEach(note -> err.println("note: " + note));
+            return new BackgroundStart(config, directories.outputFile(), when, out, err).run(arguments);
+        }
+        LoggingSettings.OF_PROCESS.use(
+                config.operations().loggingLevel(), config.operations().loggingFormat());
+        tell(reading);
+        listeners.markAndTell();
+        return startHere(reading, directories);
+    }
+
+    /** Logs the facts that an operator looks for first. */
+    private static void tell(ConfigReading reading) {
+        BrokerConfig config = reading.config();
+        String changes = reading.changes().entrySet().stream()
+                .map(change -> change.getKey() + "=" + change.getValue())
+                .collect(Collectors.joining(", "));
+        Logger log = log();
+        log.info(
+                "lograft {} starts as broker {}; settings that differ from their defaults: {}",
+                BrokerNode.version(),
+                config.brokerId(),
+                changes.isEmpty() ? "none" : changes);
+        log.info("{}", Resources.ofThisProcess().describe());
+        reading.notes().forEach(log::warn);
+    }
+
+    /** Not a field: how a broker logs is settled in {@link #main}, after this class is there. */
+    private static Logger log() {
+        return LoggerFactory.getLogger(BrokerMain.class);
+    }
+
+    private int startHere(ConfigReading reading, DirectoryLayout directories) throws IOException, InterruptedException {
+        // Any client may send any codec, and one that failed only then would end the partition's leaders one by one.
+        Optional<String> unusable = Arrays.stream(Compression.values())
+                .flatMap(codec -> codec.whyUnusable().stream())
+                .findFirst();
+        if (unusable.isPresent()) {
+            return cannotStart(reading.config(), unusable.get());
+        }
+        AutoCloseable node;
+        try {
+            node = nodes.start(reading);
+        } catch (ConfigException e) {
+            return refuse(e);
+        } catch (PortTakenException e) {
+            return fail("PORT_TAKEN", e.getMessage());
+        } catch (InterruptedException e) {
+            throw e;
+        } catch (Exception e) { // The top frame: whatever kept the broker from starting ends the process in one line.
+            return cannotStart(reading.config(), StartFailure.describe(e));
+        }
+        directories.markRunning();
+        CountDownLatch stopped = new CountDownLatch(1);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stopHere(node, directories, stopped), "shutdown"));
+        stopped.await();
+        return 0;
+    }
+
+    private void stopHere(AutoCloseable node, DirectoryLayout directories, CountDownLatch stopped) {
+        try {
+            node.close();
+            directories.unmark();
+        } catch (Exception e) { // The top frame of the hook: nobody else is left to hear of it.
+            err.println("error: UNAVAILABLE: the shutdown was not clean: " + StartFailure.describe(e));
+        }
+        stopped.countDown();
+    }
+
+    private int stop(BrokerArguments arguments, BrokerConfig config, DirectoryLayout directories)
+            throws IOException, InterruptedException {
+        Optional<ProcessHandle> found = directories.runningProcess();
+        if (found.isEmpty()) {
+            return fail(
+                    "UNAVAILABLE",
+                    "no broker runs with log.dirs="
+                            + config.storage().directories().get(0));
+        }
+        ProcessHandle process = found.get();
+        process.destroy();
+        long deadline = System.nanoTime() + STOP_MAX.toNanos();
+        while (ProcessState.of(process) != ProcessState.ENDED) {
+            if (System.nanoTime() > deadline) {
+                return fail(
+                        "REQUEST_TIMED_OUT",
+                        "process " + process.pid() + " still runs after " + STOP_MAX.toSeconds()
+                                + " s; it is still shutting down");
+            }
+            Thread.sleep(POLL_MS);
+        }
+        int brokerId = config.brokerId().value();
+        out.println(
+                arguments.isJson()
+                        ? Json.write(Json.object("brokerId", brokerId, "pid", process.pid(), "stopped", true))
+                        : "broker " + brokerId + " has stopped (process " + process.pid() + ")");
+        return 0;
+    }
+
+    private int cannotStart(BrokerConfig config, String why) {
+        return fail("UNAVAILABLE", "broker " + config.brokerId() + " cannot start: " + why);
+    }
+
+    /** Several faults have a line each. */
+    private int refuse(ConfigException refused) {
+        err.println("error: INVALID_CONFIG: " + refused.getMessage());
+        return 1;
+    }
+
+    private int fail(String code, String message) {
+        err.println("error: " + code + ": " + oneLine(message));
+        return 1;
+    }
+
+    private static String oneLine(String message) {
+        return message.replaceAll("\\s*\\R\\s*", " ");
+    }
+}

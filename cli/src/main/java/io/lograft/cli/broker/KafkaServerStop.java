@@ -1,0 +1,68 @@
+package io.lograft.cli.broker;
+
+import io.lograft.broker.app.process.ProcessState;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.local.Signals;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * {@code kafka-server-stop.sh}: stops all brokers that {@code kafka-server-start.sh} of the same installation has
+ * started, as it is told of none by name. They carry a mark in their command line, which {@code bin/lograft} writes
+ * there.
+ */
+final class KafkaServerStop {
+    private static final Duration STOP_MAX = Duration.ofSeconds(60);
+    private static final long POLL_MS = 20;
+
+    private final String mark;
+    private final PrintStream out;
+    private final PrintStream err;
+
+    /**
+     * Stops nothing yet.
+     *
+     * @param home directory of the installation
+     */
+    KafkaServerStop(String home, PrintStream out, PrintStream err) {
+        this.mark = "-Dlograft.kafka.server=" + home + " ";
+        this.out = out;
+        this.err = err;
+    }
+
+    /** Returns the exit status once they have stopped. */
+    int run(List<String> arguments) throws InterruptedException {
+        if (!arguments.isEmpty()) {
+            err.println(
+                    "error: USAGE: kafka-server-stop.sh stops all brokers that kafka-server-start.sh has started, and takes"
+                            + " no " + arguments.get(0) + "; \"lograft broker stop --set log.dirs=DIR\" stops one");
+            return 1;
+        }
+        List<ProcessHandle> brokers = ProcessHandle.allProcesses()
+                .filter(process -> process.info().commandLine().orElse("").contains(mark))
+                .toList();
+        if (brokers.isEmpty()) {
+            out.println("No kafka server to stop");
+            return 1;
+        }
+        try {
+            brokers.forEach(Signals::end);
+        } catch (CliFailure foreign) {
+            err.println("error: " + foreign.code() + ": " + foreign.getMessage());
+            return 1;
+        }
+        long deadlineNs = System.nanoTime() + STOP_MAX.toNanos();
+        for (ProcessHandle broker : brokers) {
+            while (ProcessState.of(broker) != ProcessState.ENDED) {
+                if (System.nanoTime() - deadlineNs > 0) {
+                    err.println("error: REQUEST_TIMED_OUT: process " + broker.pid() + " still runs after "
+                            + STOP_MAX.toSeconds() + " s; it is still shutting down");
+                    return 1;
+                }
+                Thread.sleep(POLL_MS);
+            }
+        }
+        return 0;
+    }
+}

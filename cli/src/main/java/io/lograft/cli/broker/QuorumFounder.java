@@ -1,0 +1,139 @@
+package io.lograft.cli.broker;
+
+import io.lograft.access.AccessEntry;
+import io.lograft.access.AccessRule;
+import io.lograft.access.BlockedUser;
+import io.lograft.access.Quota;
+import io.lograft.access.StoredPassword;
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.app.config.BrokerConfig;
+import io.lograft.broker.app.config.ConfigException;
+import io.lograft.broker.app.config.ConfigLoader;
+import io.lograft.broker.app.disk.DirectoryLayout;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.local.ReadyProbe;
+import io.lograft.metadata.control.Restoration;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.ratis.MetadataBackup;
+import io.lograft.metadata.ratis.QuorumConfig;
+import io.lograft.metadata.ratis.QuorumRestore;
+import io.lograft.model.AddressText;
+import io.lograft.model.BrokerId;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Founds a new metadata quorum in the directory of a stopped broker, for {@code metadata restore} and {@code recover}.
+ */
+public final class QuorumFounder {
+    /**
+     * The arguments of the command.
+     *
+     * @param backup empty: start from the broker's own metadata directory
+     * @param sets {@code KEY=VALUE}, as the broker is started with
+     */
+    public record Request(Optional<Path> backup, Optional<Path> configFile, List<String> sets, boolean isDryRun) {}
+
+    /**
+     * The metadata that were taken, and the broker that is the only voter now.
+     *
+     * @param access empty for an open cluster without users and ACLs
+     */
+    public record Founded(
+            String clusterId,
+            long index,
+            Instant time,
+            int topicCount,
+            int brokerId,
+            Optional<RestoredAccess> access) {}
+
+    /** The users and ACLs that the metadata hold. */
+    public record RestoredAccess(List<String> passwordUsers, List<String> blockedUsers, long aclCount) {}
+
+    private QuorumFounder() {}
+
+    /** Throws {@link CliFailure} for a wrong configuration, and while brokers of the cluster run. */
+    public static Founded found(Request request, Map<String, String> environment) throws IOException {
+        BrokerConfig config = configOf(request, environment);
+        if (new DirectoryLayout(config).runningProcess().isPresent()) {
+            throw stillRuns(config.brokerId());
+        }
+        QuorumConfig quorum = DirectoryLayout.quorum(config);
+        MetadataBackup source = request.backup().isPresent()
+                ? MetadataBackup.read(request.backup().get())
+                : QuorumRestore.salvage(quorum);
+        ClusterImage image = source.image();
+        if (!request.isDryRun()) {
+            // A broker that ran on would vouch for its replicas, and lead with them however few records they have.
+            for (BrokerImage broker : image.brokers().values()) {
+                if (ReadyProbe.isTaken(new InetSocketAddress(
+                        AddressText.bare(broker.address().host()),
+                        broker.address().port()))) {
+                    throw stillRuns(broker.id());
+                }
+            }
+            long wallMs = System.currentTimeMillis();
+            if (wallMs < source.timeMs()) {
+                throw new CliFailure(
+                        "UNSAFE_CHANGE",
+                        "this machine's clock is behind the time of the metadata, "
+                                + Instant.ofEpochMilli(source.timeMs()) + "; set it");
+            }
+            QuorumRestore.found(quorum, Restoration.of(image, wallMs));
+        }
+        return new Founded(
+                image.clusterId(),
+                image.index(),
+                Instant.ofEpochMilli(source.timeMs()),
+                image.topicCount(),
+                config.brokerId().value(),
+                accessIn(image.access().values(), config.security().mode()));
+    }
+
+    /** A secure cluster without entries is reported too: a user with a certificate may have been blocked since. */
+    static Optional<RestoredAccess> accessIn(Collection<AccessEntry> entries, SecurityMode mode) {
+        if (mode == SecurityMode.OPEN && entries.stream().allMatch(Quota.class::isInstance)) {
+            return Optional.empty();
+        }
+        return Optional.of(new RestoredAccess(
+                users(entries, StoredPassword.class, StoredPassword::user),
+                users(entries, BlockedUser.class, BlockedUser::user),
+                entries.stream().filter(AccessRule.class::isInstance).count()));
+    }
+
+    private static <E> List<String> users(Collection<AccessEntry> entries, Class<E> kind, Function<E, String> user) {
+        return entries.stream()
+                .filter(kind::isInstance)
+                .map(kind::cast)
+                .map(user)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private static BrokerConfig configOf(Request request, Map<String, String> environment) {
+        try {
+            BrokerConfig config = ConfigLoader.load(request.configFile(), environment, request.sets());
+            if (!config.isVoter()) {
+                throw new ConfigException("metadata.voters does not name broker " + config.brokerId()
+                        + ", so the others would not find it");
+            }
+            return config;
+        } catch (ConfigException wrong) {
+            throw new CliFailure("INVALID_CONFIG", wrong.getMessage());
+        }
+    }
+
+    private static CliFailure stillRuns(BrokerId broker) {
+        return new CliFailure(
+                "UNSAFE_CHANGE", "broker " + broker + " still runs; stop all brokers of the cluster first");
+    }
+}

@@ -1,0 +1,265 @@
+package io.lograft.cli.kafka;
+
+import io.lograft.broker.app.logging.LoggingSetup;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.FileTrouble;
+import io.lograft.cli.Main;
+import io.lograft.cli.ResultStream;
+import io.lograft.cli.TextStream;
+import io.lograft.cli.kafka.Translation.Shape;
+import io.lograft.cli.kafka.Translation.Step;
+import io.lograft.client.Admin;
+import io.lograft.client.Credentials;
+import io.lograft.client.LograftException;
+import io.lograft.client.TopicListing;
+import io.lograft.model.TextEncoding;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.UnknownServerException;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Runs a command line of one of Kafka's tools by our own commands. Exit status 0 or 1, as Kafka has it; a failure is
+ * one line on standard error.
+ */
+public final class KafkaTools {
+    private static final int FILE_BYTES_MAX = 16 << 20;
+    private static final int DONE = 0;
+    private static final int FAILED = 1;
+
+    private static final SortedMap<String, BiFunction<List<String>, ToolLookups, Translation>> TOOLS =
+            new TreeMap<>(Map.ofEntries(
+                    Map.entry("kafka-topics", TopicTools::topics),
+                    Map.entry("kafka-configs", ConfigTool::configs),
+                    Map.entry("kafka-acls", AclTool::acls),
+                    Map.entry("kafka-cluster", ClusterTools::cluster),
+                    Map.entry("kafka-broker-api-versions", ClusterTools::versions),
+                    Map.entry("kafka-get-offsets", OffsetTool::offsets),
+                    Map.entry("kafka-leader-election", PartitionTools::elections),
+                    Map.entry("kafka-delete-records", PartitionTools::deletions),
+                    Map.entry("kafka-consumer-groups", GroupTools::groups),
+                    Map.entry("kafka-reassign-partitions", ReplicaTools::reassign),
+                    Map.entry("kafka-console-producer", RecordTools::produce),
+                    Map.entry("kafka-console-consumer", RecordTools::consume),
+                    Map.entry("kafka-producer-perf-test", RecordTools::measureProducer),
+                    Map.entry("kafka-consumer-perf-test", RecordTools::measureConsumer)));
+
+    /** {@code kafka-run-class.sh} names a tool by its class, of whatever package it was in that release. */
+    private static final Map<String, String> CLASSES = Map.of(
+            "GetOffsetShell", "kafka-get-offsets",
+            "TopicCommand", "kafka-topics",
+            "ConfigCommand", "kafka-configs",
+            "ConsumerGroupCommand", "kafka-consumer-groups",
+            "ConsoleProducer", "kafka-console-producer",
+            "ConsoleConsumer", "kafka-console-consumer",
+            "ReassignPartitionsCommand", "kafka-reassign-partitions",
+            "ProducerPerformance", "kafka-producer-perf-test",
+            "ConsumerPerformance", "kafka-consumer-perf-test");
+
+    private final Map<String, String> environment;
+    private final ResultStream out;
+    private final PrintStream err;
+
+    private KafkaTools(Map<String, String> environment, ResultStream out, PrintStream err) {
+        this.environment = environment;
+        this.out = out;
+        this.err = err;
+    }
+
+    /** The first argument is the name of the tool, as {@code kafka-topics.sh}. */
+    public static void main(String[] args) {
+        System.setProperty(LoggingSetup.KAFKA_TOOL_PROPERTY, "true");
+        PrintStream err = new PrintStream(System.err, true, StandardCharsets.UTF_8);
+        System.exit(run(Arrays.asList(args), System.getenv(), ResultStream.standard(), err));
+    }
+
+    /** Runs one command line and returns its exit status; never exits the JVM. */
+    public static int run(List<String> args, Map<String, String> environment, ResultStream out, PrintStream err) {
+        String tool = args.get(0).replaceFirst("\\.sh$", "");
+        return new KafkaTools(environment, out, new TextStream(err)).run(tool, args.subList(1, args.size()));
+    }
+
+    /** Names of all tools, without {@code .sh}. */
+    static Set<String> names() {
+        return TOOLS.keySet();
+    }
+
+    /** Translates a command line; throws {@link WrongToolUsageException}. */
+    static Translation translate(String tool, List<String> arguments, ToolLookups surroundings) {
+        if (tool.equals("kafka-run-class") && !arguments.isEmpty()) {
+            String className = arguments.get(0);
+            String named = CLASSES.getOrDefault(className.substring(className.lastIndexOf('.') + 1), className);
+            return translate(named, arguments.subList(1, arguments.size()), surroundings);
+        }
+        if (!TOOLS.containsKey(tool)) {
+            throw new WrongToolUsageException(
+                    "there is no " + tool + " here, but " + String.join(", ", TOOLS.keySet()));
+        }
+        return TOOLS.get(tool).apply(arguments, surroundings);
+    }
+
+    private int run(String tool, List<String> arguments) {
+        if (arguments.contains("--version")) {
+            return status(Main.run(new String[] {"--version"}, environment, out, err));
+        }
+        int status = DONE;
+        try {
+            Translation translation = translate(tool, arguments, new Lookups());
+            translation.line().notes().forEach(note -> err.println("note: " + note));
+            status = run(translation);
+            out.deliver();
+        } catch (WrongToolUsageException e) {
+            if (e.isHelp()) {
+                out.print(e.getMessage() + "\n");
+            } else {
+                err.println("error: USAGE: " + e.getMessage());
+                status = FAILED;
+            }
+        } catch (CliFailure e) {
+            err.println("error: " + e.code() + ": " + e.getMessage());
+            status = FAILED;
+        } catch (LograftException e) {
+            err.println("error: " + e.getMessage());
+            status = FAILED;
+        } catch (KafkaException e) {
+            err.println("error: " + describe(e));
+            status = FAILED;
+        }
+        err.flush();
+        return status;
+    }
+
+    /** A broker's refusal goes by the name of Kafka's error code; all else is about the client's settings. */
+    private static String describe(KafkaException failure) {
+        Errors error = Errors.forException(failure);
+        boolean isKnown = error != Errors.UNKNOWN_SERVER_ERROR || failure instanceof UnknownServerException;
+        String reasons = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                .map(cause -> cause instanceof NoSuchFileException ? "there is no such file" : cause.getMessage())
+                .filter(Objects::nonNull)
+                .distinct()
+                .limit(3)
+                .collect(Collectors.joining(": "));
+        return (isKnown ? error.name() : "INVALID_CONFIG") + ": " + reasons;
+    }
+
+    private int run(Translation translation) {
+        Credentials credentials;
+        try (ToolClients clients = new ToolClients(translation.line(), environment)) {
+            translation.work().run(clients, out);
+            if (translation.steps().isEmpty()) {
+                return DONE;
+            }
+            credentials = clients.credentials();
+        }
+        int status = DONE;
+        for (Step step : translation.steps()) {
+            status = Math.max(status, run(step, credentials));
+        }
+        return status;
+    }
+
+    private int run(Step step, Credentials credentials) {
+        if (step.shape() instanceof Shape.Whole whole) {
+            return run(step, whole, credentials);
+        }
+        if (step.shape() instanceof Shape.Records records) {
+            RecordLinesOut lines = new RecordLinesOut(out, records.format());
+            int status = status(Main.run(words(step), environment, credentials, lines, err));
+            err.println("Processed a total of " + lines.count() + " messages");
+            return status;
+        }
+        return status(Main.run(words(step), environment, credentials, out, err));
+    }
+
+    private int run(Step step, Shape.Whole shape, Credentials credentials) {
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        ByteArrayOutputStream captured = new ByteArrayOutputStream();
+        PrintStream notes =
+                step.isHarmless().isPresent() ? new PrintStream(captured, true, StandardCharsets.UTF_8) : err;
+        int status = status(Main.run(words(step), environment, credentials, printed, notes));
+        String output = Documents.withEscapedTexts(printed.toString(StandardCharsets.UTF_8));
+        boolean isShown = !output.isEmpty() || status == DONE;
+        if (isShown) {
+            out.print(shape.print().apply(output));
+            err.print(shape.aside().apply(output));
+        }
+        if (status == DONE
+                || (isShown
+                        && step.isHarmless().filter(test -> test.test(output)).isPresent())) {
+            return DONE;
+        }
+        err.print(captured.toString(StandardCharsets.UTF_8));
+        return FAILED;
+    }
+
+    private static String[] words(Step step) {
+        return step.command().toArray(String[]::new);
+    }
+
+    /** Kafka's tools know no status of their own for wrong usage. */
+    private static int status(int ofCommand) {
+        return ofCommand == DONE ? DONE : FAILED;
+    }
+
+    /** Asks the cluster, and reads files. */
+    private final class Lookups implements ToolLookups {
+        @Override
+        public List<String> topics(ToolLine line) {
+            return names(line, admin -> admin.listTopics().stream().map(TopicListing::name));
+        }
+
+        @Override
+        public List<String> groups(ToolLine line) {
+            return names(line, admin -> admin.groups().list().stream().map(group -> group.groupId()));
+        }
+
+        private List<String> names(ToolLine line, Function<Admin, Stream<String>> question) {
+            try (ToolClients clients = new ToolClients(line, environment)) {
+                return question.apply(clients.lograft().admin()).sorted().toList();
+            }
+        }
+
+        @Override
+        public String read(String file) {
+            try (InputStream in = Files.newInputStream(Path.of(file))) {
+                byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
+                if (bytes.length > FILE_BYTES_MAX) {
+                    throw new WrongToolUsageException(file + " is larger than " + FILE_BYTES_MAX + " bytes");
+                }
+                return text(bytes);
+            } catch (NoSuchFileException e) {
+                throw new WrongToolUsageException("there is no file " + file);
+            } catch (IOException e) {
+                throw new WrongToolUsageException("file " + file + " cannot be read: " + FileTrouble.text(e));
+            }
+        }
+
+        /** Kafka reads its properties files as ISO 8859-1. */
+        private static String text(byte[] bytes) {
+            try {
+                return TextEncoding.decode(bytes);
+            } catch (CharacterCodingException notUnicode) {
+                return new String(bytes, StandardCharsets.ISO_8859_1);
+            }
+        }
+    }
+}

@@ -1,0 +1,426 @@
+package io.lograft.cli.local;
+
+import io.lograft.broker.app.process.ProcessMark;
+import io.lograft.broker.app.process.ProcessState;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.Patience;
+import io.lograft.cli.broker.BrokerLauncher;
+import io.lograft.cli.security.SecurityDirectory;
+import io.lograft.client.Credentials;
+import io.lograft.model.Amount;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Properties;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * An N-broker cluster on this machine, a process for each broker. Later commands find the processes through the files
+ * in its directory. Not for use by several threads.
+ */
+public final class LocalCluster {
+    private static final String STATE_FILE = "cluster.properties";
+    private static final String KAFKA_PORT = "kafka.port";
+    private static final long POLL_MS = 20;
+    private static final long READY_POLL_MS = 50;
+    private static final Duration PROGRESS_LOOK = Duration.ofSeconds(5);
+    private static final int LAST_WORDS = 5;
+    private static final int TRACE_LINES = 300;
+
+    private static final String CAUSE = "Caused by: ";
+
+    /** The state of a broker's process. */
+    public enum BrokerState {
+        READY,
+        STARTING,
+        STOPPED
+    }
+
+    /**
+     * One broker of the cluster, as {@code local status} shows it.
+     *
+     * @param pid number of its process, -1 for none
+     * @param address where clients reach it
+     * @param memoryBytes resident memory, -1 where not known
+     */
+    public record BrokerStatus(int brokerId, BrokerState state, long pid, String address, long memoryBytes) {}
+
+    private final LocalLayout layout;
+
+    private LocalCluster(LocalLayout layout) {
+        this.layout = layout;
+    }
+
+    /**
+     * The cluster in a directory, as it was created; where there is none, a new one, which is on disk once it was
+     * started.
+     *
+     * @param brokerCount number of brokers, 0 for the present number or, where there is no cluster yet, 3
+     * @param port gRPC port of broker 1, 0 for the present one or 7400
+     */
+    public static LocalCluster openOrCreate(Path directory, int brokerCount, int port) throws IOException {
+        return openOrCreate(directory, brokerCount, port, OptionalInt.empty());
+    }
+
+    /** As the other, with the port of broker 1 for Kafka's protocol: 0 for none, empty for the present or usual one. */
+    public static LocalCluster openOrCreate(Path directory, int brokerCount, int port, OptionalInt kafkaPort)
+            throws IOException {
+        Optional<LocalCluster> existing = find(directory);
+        if (existing.isPresent()) {
+            existing.get().checkIs(brokerCount, port);
+            LocalLayout present = existing.get().layout;
+            return kafkaPort.isEmpty()
+                    ? existing.get()
+                    : new LocalCluster(layout(
+                            directory, present.brokerCount(), present.ports().base(), kafkaPort.getAsInt()));
+        }
+        return new LocalCluster(layout(
+                directory,
+                brokerCount == 0 ? 3 : brokerCount,
+                port == 0 ? 7400 : port,
+                kafkaPort.orElse(PortLayout.USUAL)));
+    }
+
+    /** The cluster in a directory; fails where there is none, or one at another port. */
+    public static LocalCluster open(Path directory, int port) throws IOException {
+        LocalCluster cluster = find(directory)
+                .orElseThrow(() -> new CliFailure(
+                        "UNKNOWN_CLUSTER",
+                        directory + " holds no local cluster; \"lograft local start --dir " + directory
+                                + "\" creates one"));
+        cluster.checkIs(0, port);
+        return cluster;
+    }
+
+    private static Optional<LocalCluster> find(Path directory) throws IOException {
+        Path file = directory.resolve(STATE_FILE);
+        Properties properties = new Properties();
+        try (var reader = Files.newBufferedReader(file)) {
+            properties.load(reader);
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new LocalCluster(layout(
+                    directory,
+                    Integer.parseInt(properties.getProperty("brokers", "")),
+                    Integer.parseInt(properties.getProperty("port", "")),
+                    Integer.parseInt(properties.getProperty(KAFKA_PORT, Integer.toString(PortLayout.USUAL))))));
+        } catch (NumberFormatException e) {
+            throw new CliFailure("STORAGE_ERROR", file + " is damaged: " + e.getMessage());
+        }
+    }
+
+    private static LocalLayout layout(Path directory, int brokerCount, int port, int kafkaPort) {
+        try {
+            return new LocalLayout(
+                    directory.toAbsolutePath().normalize(), new PortLayout(port, kafkaPort), brokerCount);
+        } catch (IllegalArgumentException e) {
+            throw new CliFailure("INVALID_CONFIG", e.getMessage());
+        }
+    }
+
+    private void checkIs(int brokerCount, int port) {
+        if (brokerCount != 0 && brokerCount != layout.brokerCount()) {
+            throw new CliFailure(
+                    "INVALID_CONFIG",
+                    "the cluster in " + layout.directory() + " has " + Amount.of(layout.brokerCount(), "broker")
+                            + ", not " + brokerCount + "; use another --dir, or delete the directory");
+        }
+        if (port != 0 && port != layout.ports().base()) {
+            throw new CliFailure(
+                    "INVALID_CONFIG",
+                    "the cluster in " + layout.directory() + " has port "
+                            + layout.ports().base() + ", not " + port + "; use another --dir, or delete the directory");
+        }
+    }
+
+    public int brokerCount() {
+        return layout.brokerCount();
+    }
+
+    /** Addresses of all brokers, for {@code --bootstrap}. */
+    public String bootstrap() {
+        return layout.bootstrap();
+    }
+
+    /** Where clients reach one broker. */
+    public String address(int brokerId) {
+        return layout.address(brokerId);
+    }
+
+    /**
+     * Where clients that speak Kafka's protocol reach the brokers, for {@code bootstrap.servers}; empty for nowhere.
+     */
+    public Optional<String> kafkaBootstrap() throws IOException {
+        List<String> addresses = new ArrayList<>();
+        for (int id : layout.brokerIds()) {
+            Optional<String> address = layout.kafkaAddress(id);
+            if (address.isPresent() && Files.readString(layout.configFile(id)).contains("kafka://" + address.get())) {
+                addresses.add(address.get());
+            }
+        }
+        return addresses.isEmpty() ? Optional.empty() : Optional.of(String.join(",", addresses));
+    }
+
+    /**
+     * Starts the brokers that do not run, and returns once all brokers are ready; says which of them it started.
+     *
+     * @param timeout how long to wait while no broker makes progress
+     */
+    public List<Integer> start(Duration timeout) throws IOException, InterruptedException {
+        List<Integer> started = new ArrayList<>();
+        for (int id : layout.brokerIds()) {
+            if (process(id).isEmpty()) {
+                checkPorts(id);
+                started.add(id);
+            }
+        }
+        // A start that was refused leaves nothing behind that another --port would not fit to.
+        Files.createDirectories(layout.directory());
+        Files.writeString(
+                layout.directory().resolve(STATE_FILE),
+                "brokers=" + layout.brokerCount() + "\nport=" + layout.ports().base() + "\n" + KAFKA_PORT + "="
+                        + layout.ports().kafkaBase() + "\n");
+        for (int id : started) {
+            launch(id);
+        }
+        awaitReady(layout.brokerIds(), timeout);
+        return started;
+    }
+
+    /** Stops the brokers in an orderly way, and kills those that have not stopped in time. */
+    public List<Integer> stop(Duration timeout) throws IOException, InterruptedException {
+        List<Integer> running = new ArrayList<>();
+        for (int id : layout.brokerIds()) {
+            Optional<ProcessHandle> process = process(id);
+            process.ifPresent(Signals::end);
+            process.ifPresent(found -> running.add(id));
+        }
+        long deadline = System.nanoTime() + timeout.toNanos();
+        for (int id : running) {
+            awaitEnd(id, Math.max(0, deadline - System.nanoTime()));
+        }
+        return running;
+    }
+
+    /** Kills a broker at once, as {@code kill -9} does; says the number of the process that was. */
+    public long kill(int brokerId) throws IOException, InterruptedException {
+        ProcessHandle process = process(checked(brokerId))
+                .orElseThrow(() -> new CliFailure("UNAVAILABLE", "broker " + brokerId + " does not run"));
+        Signals.kill(process);
+        awaitEnd(brokerId, TimeUnit.SECONDS.toNanos(10));
+        return process.pid();
+    }
+
+    /** Stops a broker in an orderly way, if it runs, and kills it if it has not stopped in time. */
+    public void stop(int brokerId, Duration timeout) throws IOException, InterruptedException {
+        process(checked(brokerId)).ifPresent(Signals::end);
+        awaitEnd(brokerId, timeout.toNanos());
+    }
+
+    /** Stops a broker in an orderly way, if it runs, starts it, and returns once it is ready. */
+    public void restart(int brokerId, Duration timeout) throws IOException, InterruptedException {
+        stop(brokerId, timeout);
+        launch(brokerId);
+        awaitReady(List.of(brokerId), timeout);
+    }
+
+    /** The current state of each broker. */
+    public List<BrokerStatus> status() throws IOException {
+        List<BrokerStatus> all = new ArrayList<>();
+        for (int id : layout.brokerIds()) {
+            long pid = process(id).map(ProcessHandle::pid).orElse(-1L);
+            BrokerState state = BrokerState.STOPPED;
+            if (pid >= 0) {
+                state = ReadyProbe.isReady(layout.ports().http(id)) ? BrokerState.READY : BrokerState.STARTING;
+            }
+            all.add(new BrokerStatus(
+                    id, state, pid, layout.address(id), pid < 0 ? -1 : ProcessMemory.residentBytes(pid)));
+        }
+        return all;
+    }
+
+    /** Makes the certificates that brokers start with from now on, unless there are some. */
+    void secure() throws IOException {
+        if (security().isPresent()) {
+            return;
+        }
+        if (status().stream().anyMatch(broker -> broker.state() != BrokerState.STOPPED)) {
+            throw new CliFailure(
+                    "INVALID_CONFIG",
+                    "the cluster in " + layout.directory()
+                            + " is running without security; run \"lograft local stop\" first");
+        }
+        layout.security()
+                .create(
+                        layout.brokerIds().stream().collect(Collectors.toMap(id -> id, id -> List.of())),
+                        SecurityDirectory.LIFE);
+    }
+
+    /** The administrator's files; empty for an open cluster. */
+    Optional<Path> security() {
+        return Optional.of(layout.security()).filter(SecurityDirectory::exists).map(SecurityDirectory::root);
+    }
+
+    /** With which a client may do everything here. */
+    public Credentials credentials() {
+        return security().map(Credentials::of).orElseGet(Credentials::none);
+    }
+
+    private int checked(int brokerId) {
+        if (brokerId < 1 || brokerId > layout.brokerCount()) {
+            throw new CliFailure(
+                    "UNKNOWN_BROKER",
+                    "there is no broker " + brokerId + "; the cluster in " + layout.directory() + " has brokers 1 to "
+                            + layout.brokerCount());
+        }
+        return brokerId;
+    }
+
+    private Optional<ProcessHandle> process(int brokerId) throws IOException {
+        try {
+            return ProcessMark.parse(Files.readString(layout.processFile(brokerId)))
+                    .flatMap(ProcessMark::find);
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        }
+    }
+
+    private void checkPorts(int brokerId) {
+        PortLayout ports = layout.ports();
+        for (int port : new int[] {ports.grpc(brokerId), ports.raft(brokerId), ports.http(brokerId)}) {
+            if (ReadyProbe.isTaken(port)) {
+                throw new CliFailure(
+                        "PORT_TAKEN",
+                        "port " + port + " of broker " + brokerId
+                                + " is in use by another program; choose other ports with --port (and another --dir)");
+            }
+        }
+    }
+
+    private void launch(int brokerId) throws IOException {
+        checkPorts(brokerId);
+        Files.createDirectories(layout.home(brokerId));
+        // A default port that is taken does not keep a broker from starting.
+        OptionalInt kafkaPort = layout.ports().kafka(brokerId);
+        boolean speaksKafka = kafkaPort.isPresent()
+                && (layout.ports().kafkaBase() != PortLayout.USUAL || !ReadyProbe.isTaken(kafkaPort.getAsInt()));
+        Files.writeString(layout.configFile(brokerId), layout.configText(brokerId, speaksKafka));
+        Process process = BrokerLauncher.start(
+                List.of("-c", layout.configFile(brokerId).toString()),
+                layout.outputFile(brokerId),
+                layout.config(brokerId, speaksKafka).keySet());
+        Files.writeString(
+                layout.processFile(brokerId), ProcessMark.of(process.toHandle()).text());
+    }
+
+    private void awaitReady(List<Integer> brokerIds, Duration timeout) throws IOException, InterruptedException {
+        Patience patience = new Patience(timeout);
+        Patience nextLook = new Patience(PROGRESS_LOOK);
+        Map<Integer, StartProgress> starts = new HashMap<>();
+        Queue<Integer> waiting = new ArrayDeque<>(brokerIds);
+        while (true) {
+            // Each probe takes CPU time from the starting brokers, so only the first that is not ready gets one.
+            while (!waiting.isEmpty() && ReadyProbe.isReady(layout.ports().http(waiting.element()))) {
+                waiting.remove();
+            }
+            if (waiting.isEmpty()) {
+                return;
+            }
+            for (int id : waiting) {
+                if (process(id).isEmpty()) {
+                    throw new CliFailure("UNAVAILABLE", "broker " + id + " exited during startup: " + lastOutput(id));
+                }
+            }
+            if (nextLook.isOver()) {
+                if (observe(waiting, starts)) {
+                    patience.renew();
+                }
+                nextLook.renew();
+            }
+            if (patience.isOver()) {
+                int late = waiting.element();
+                String state =
+                        ReadyProbe.state(ReadyProbe.loopback(layout.ports().http(late)));
+                throw new CliFailure(
+                        "UNAVAILABLE",
+                        "broker " + late + " is not ready, and has made no progress for " + timeout.toSeconds() + " s ("
+                                + state + "); its output is in " + layout.outputFile(late));
+            }
+            Thread.sleep(READY_POLL_MS);
+        }
+    }
+
+    /** True if any of the brokers has made progress, for which the others may be waiting. */
+    private boolean observe(Queue<Integer> waiting, Map<Integer, StartProgress> starts) throws IOException {
+        boolean isProgress = false;
+        for (int id : waiting) {
+            String state = ReadyProbe.state(ReadyProbe.loopback(layout.ports().http(id)));
+            Duration cpu = process(id).map(StartProgress::cpuOf).orElse(Duration.ZERO);
+            isProgress |=
+                    starts.computeIfAbsent(id, first -> new StartProgress()).observe(state, cpu);
+        }
+        return isProgress;
+    }
+
+    /** Waits until the broker's process has ended, and kills it when the time is over. */
+    private void awaitEnd(int brokerId, long timeoutNs) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + timeoutNs;
+        boolean isKilled = false;
+        Optional<ProcessHandle> process = process(brokerId);
+        while (process.isPresent() && ProcessState.of(process.get()) != ProcessState.ENDED) {
+            if (!isKilled && System.nanoTime() > deadline) {
+                Signals.kill(process.get());
+                isKilled = true;
+            }
+            Thread.sleep(POLL_MS);
+        }
+        Files.deleteIfExists(layout.processFile(brokerId));
+    }
+
+    private String lastOutput(int brokerId) throws IOException {
+        List<String> lines = Files.readAllLines(layout.outputFile(brokerId), StandardCharsets.ISO_8859_1);
+        String reason = reason(lines);
+        return reason.startsWith("error:") ? reason : reason + " (more in " + layout.outputFile(brokerId) + ")";
+    }
+
+    /**
+     * The line of a broker's output that says why it ended: its last words, or the innermost cause of a stack trace.
+     */
+    static String reason(List<String> output) {
+        Optional<String> error = last(LAST_WORDS, output).stream()
+                .filter(line -> line.startsWith("error:"))
+                .findFirst();
+        if (error.isPresent()) {
+            return error.get();
+        }
+        String cause = null;
+        String message = "it printed nothing";
+        for (String line : last(TRACE_LINES, output)) {
+            if (line.startsWith(CAUSE)) {
+                cause = line.substring(CAUSE.length());
+            } else if (!line.isBlank() && !Character.isWhitespace(line.charAt(0))) {
+                message = line;
+                cause = null;
+            }
+        }
+        return cause == null ? message : cause;
+    }
+
+    private static List<String> last(int count, List<String> lines) {
+        return lines.subList(Math.max(0, lines.size() - count), lines.size());
+    }
+}

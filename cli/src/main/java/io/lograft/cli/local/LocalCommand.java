@@ -1,0 +1,236 @@
+package io.lograft.cli.local;
+
+import io.lograft.broker.report.Json;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.Table;
+import io.lograft.cli.local.LocalCluster.BrokerStatus;
+import io.lograft.cli.security.HolderFiles;
+import io.lograft.client.Credentials;
+import io.lograft.model.Amount;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalInt;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code local …}: a cluster on this machine, a process for each broker, for development. */
+@Command(name = "local", description = "Run a cluster on this machine, a process for each broker, for development.")
+public final class LocalCommand implements Callable<Integer> {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    @Spec
+    private CommandSpec spec;
+
+    /** The options that every verb takes. */
+    static final class Place {
+        @Option(
+                names = "--dir",
+                paramLabel = "DIR",
+                defaultValue = "data/local",
+                description = "Directory of the cluster. Default: ./data/local.")
+        private Path directory;
+
+        @Option(names = "--port", paramLabel = "P", description = "gRPC port of broker 1. Default: 7400.")
+        private Integer port;
+
+        /** 0 where none was given. */
+        private int port() {
+            if (port != null && port == 0) {
+                throw new CliFailure("INVALID_CONFIG", "port 0 is not in 1..65535");
+            }
+            return port == null ? 0 : port;
+        }
+    }
+
+    @Override
+    public Integer call() {
+        throw new ParameterException(spec.commandLine(), "a verb is missing");
+    }
+
+    @Command(
+            description = "Start the brokers that are not running, and return once all are ready.",
+            footer = {"", "Example:", "  lograft local start --brokers 3"})
+    int start(
+            @Mixin Place place,
+            @Option(
+                            names = {"--brokers", "-n"},
+                            paramLabel = "N",
+                            description = "Number of brokers. Default: 3.")
+                    Integer brokers,
+            @Option(
+                            names = "--kafka-port",
+                            paramLabel = "K",
+                            description =
+                                    "Kafka port of broker 1. The other brokers use the following ports. With 0, there is no"
+                                            + " Kafka listener. Default: 9092. If you pass --port, each broker uses its gRPC port + 3.")
+                    Integer kafkaPort,
+            @Option(
+                            names = "--secure",
+                            description =
+                                    "Turn on TLS, users and ACLs permanently. The certificates are created in DIR/security.")
+                    boolean isSecure)
+            throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        if (brokers != null && brokers == 0) {
+            throw new CliFailure("INVALID_CONFIG", "0 brokers are not in 1.." + LocalLayout.BROKERS_MAX);
+        }
+        LocalCluster cluster = LocalCluster.openOrCreate(
+                place.directory,
+                brokers == null ? 0 : brokers,
+                place.port(),
+                kafkaPort == null ? OptionalInt.empty() : OptionalInt.of(kafkaPort));
+        if (isSecure) {
+            cluster.secure();
+        }
+        List<Integer> started = cluster.start(TIMEOUT);
+        double seconds = (System.nanoTime() - start) / 1e9;
+        CliContext context = CliContext.of(spec);
+        if (context.isJson()) {
+            context.printJson(Json.object(
+                    "brokers",
+                    cluster.brokerCount(),
+                    "started",
+                    started,
+                    "readyAfterMs",
+                    Math.round(seconds * 1000),
+                    "bootstrap",
+                    cluster.bootstrap(),
+                    "kafkaBootstrap",
+                    cluster.kafkaBootstrap().orElse(null),
+                    "security",
+                    cluster.security().map(Path::toString).orElse(null)));
+            return 0;
+        }
+        context.out()
+                .println(
+                        started.isEmpty()
+                                ? "All " + cluster.brokerCount() + " brokers were running already."
+                                : String.format(
+                                        Locale.ROOT,
+                                        cluster.brokerCount() == 1
+                                                ? "%d of %d broker started, a cluster of its own, ready after %.1f s."
+                                                : "%d of %d brokers started, all ready after %.1f s.",
+                                        started.size(),
+                                        cluster.brokerCount(),
+                                        seconds));
+        context.out().println("Address: " + cluster.bootstrap());
+        cluster.kafkaBootstrap()
+                .ifPresent(address -> context.out().println("For Kafka clients: bootstrap.servers=" + address));
+        if (!cluster.address(1).endsWith(":7400")) {
+            context.out().println("For the next commands: export LOGRAFT_BOOTSTRAP=" + cluster.address(1));
+        }
+        cluster.security().ifPresent(files -> {
+            context.out().println("Settings of Kafka clients: " + files.resolve(HolderFiles.KAFKA_SETTINGS));
+            context.out().println("For the next commands: export " + Credentials.VARIABLE + "=" + files);
+            context.out().println("Then: lograft security user add alice");
+        });
+        return 0;
+    }
+
+    @Command(
+            description = "Shut the brokers down cleanly. Their data is kept.",
+            footer = {"", "Example:", "  lograft local stop"})
+    int stop(@Mixin Place place) throws IOException, InterruptedException {
+        List<Integer> stopped = LocalCluster.open(place.directory, place.port()).stop(TIMEOUT);
+        CliContext context = CliContext.of(spec);
+        if (context.isJson()) {
+            context.printJson(Json.object("stopped", stopped));
+        } else {
+            context.out()
+                    .println(
+                            stopped.isEmpty()
+                                    ? "No broker was running."
+                                    : Amount.of(stopped.size(), "broker") + " stopped.");
+        }
+        return 0;
+    }
+
+    @Command(
+            description = "Show the state of each broker.",
+            footer = {"", "Example:", "  lograft local status"})
+    int status(@Mixin Place place) throws IOException {
+        List<BrokerStatus> brokers =
+                LocalCluster.open(place.directory, place.port()).status();
+        CliContext context = CliContext.of(spec);
+        if (context.isJson()) {
+            context.printJson(Json.object(
+                    "brokers",
+                    brokers.stream()
+                            .map(broker -> Json.object(
+                                    "brokerId",
+                                    broker.brokerId(),
+                                    "state",
+                                    word(broker),
+                                    "pid",
+                                    broker.pid() < 0 ? null : broker.pid(),
+                                    "address",
+                                    broker.address(),
+                                    "memoryBytes",
+                                    broker.memoryBytes() < 0 ? null : broker.memoryBytes()))
+                            .toList()));
+            return 0;
+        }
+        Table table = new Table("BROKER", "STATE", "PROCESS", "ADDRESS", "MEMORY MB");
+        brokers.forEach(broker -> table.row(
+                broker.brokerId(),
+                word(broker),
+                broker.pid() < 0 ? "-" : broker.pid(),
+                broker.address(),
+                broker.memoryBytes() < 0 ? "-" : broker.memoryBytes() >> 20));
+        context.printTable(table);
+        return 0;
+    }
+
+    @Command(
+            description = "Kill a broker at once, as kill -9 does.",
+            footer = {"", "Example:", "  lograft local kill 2"})
+    int kill(@Mixin Place place, @Parameters(paramLabel = "ID", description = "The broker.") int brokerId)
+            throws IOException, InterruptedException {
+        long pid = LocalCluster.open(place.directory, place.port()).kill(brokerId);
+        CliContext context = CliContext.of(spec);
+        if (context.isJson()) {
+            context.printJson(Json.object("brokerId", brokerId, "pid", pid));
+        } else {
+            context.out().println("Broker " + brokerId + " killed (process " + pid + ").");
+        }
+        return 0;
+    }
+
+    @Command(
+            description = "Shut a broker down cleanly if it is running, and start it.",
+            footer = {"", "Example:", "  lograft local restart 2"})
+    int restart(@Mixin Place place, @Parameters(paramLabel = "ID", description = "The broker.") int brokerId)
+            throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        LocalCluster cluster = LocalCluster.open(place.directory, place.port());
+        cluster.restart(brokerId, TIMEOUT);
+        long tookMs = (System.nanoTime() - start) / 1_000_000;
+        CliContext context = CliContext.of(spec);
+        if (context.isJson()) {
+            context.printJson(Json.object("brokerId", brokerId, "readyAfterMs", tookMs));
+        } else {
+            context.out()
+                    .println(String.format(
+                            Locale.ROOT,
+                            "Broker %d is ready again at %s after %.1f s.",
+                            brokerId,
+                            cluster.address(brokerId),
+                            tookMs / 1e3));
+        }
+        return 0;
+    }
+
+    private static String word(BrokerStatus broker) {
+        return broker.state().name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,39 @@
+package io.lograft.cli.local;
+
+import io.lograft.broker.app.member.BrokerReadiness;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Tells whether a starting broker makes progress. It does if it reports a state for the first time, or if it uses CPU
+ * time for work of its own, such as loading classes or recovering logs. CPU time counts for nothing while it waits for
+ * other brokers, as asking them again and again takes some, too. Pure; for one thread.
+ */
+public final class StartProgress {
+    private static final Duration WORK_STEP = Duration.ofSeconds(1);
+
+    private final Set<String> seen = new HashSet<>();
+    private Duration countedCpu = Duration.ZERO;
+
+    /**
+     * True if the broker has made progress since this last returned true.
+     *
+     * @param state from {@link ReadyProbe#state}
+     * @param cpu all CPU time of its process so far
+     */
+    public boolean observe(String state, Duration cpu) {
+        boolean isOwnWork = state.startsWith(ReadyProbe.NO_ANSWER) || state.startsWith(BrokerReadiness.RECOVERING);
+        boolean isProgress =
+                seen.add(state) || (isOwnWork && cpu.minus(countedCpu).compareTo(WORK_STEP) >= 0);
+        if (isProgress) {
+            countedCpu = cpu;
+        }
+        return isProgress;
+    }
+
+    /** The CPU time of a process; zero if the system does not tell. */
+    public static Duration cpuOf(ProcessHandle process) {
+        return process.info().totalCpuDuration().orElse(Duration.ZERO);
+    }
+}

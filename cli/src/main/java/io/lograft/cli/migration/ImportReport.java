@@ -1,0 +1,164 @@
+package io.lograft.cli.migration;
+
+import io.lograft.broker.report.Json;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.Table;
+import io.lograft.cli.migration.files.GroupOffsetsLog;
+import io.lograft.model.Amount;
+import io.lograft.model.TopicPartition;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Collects the results of an import, and prints them. For the thread of the command. */
+final class ImportReport {
+    private final CliContext context;
+    private final List<PartitionImport.Result> partitions = new ArrayList<>();
+    private final List<GroupImport.Result> groups = new ArrayList<>();
+    private final Map<String, ImportRetention> retentions = new TreeMap<>();
+    private final List<String> notes = new ArrayList<>();
+    private final List<String> gaps = new ArrayList<>();
+
+    ImportReport(CliContext context) {
+        this.context = context;
+    }
+
+    /** For progress. */
+    PrintStream err() {
+        return context.err();
+    }
+
+    /** Something to know. */
+    void note(String text) {
+        notes.add(text);
+        context.err().println("note: " + text);
+    }
+
+    /** Something that was not taken over, or cannot be. */
+    void gap(String text) {
+        gaps.add(text);
+        context.err().println("missing: " + text);
+    }
+
+    void partition(PartitionImport.Result result) {
+        partitions.add(result);
+        if (result.failure().isEmpty()) {
+            result.damages().forEach(this::note);
+        } else {
+            gap("the rest of " + result.partition() + ": " + result.failure());
+        }
+    }
+
+    void retention(String topic, ImportRetention retention) {
+        retentions.put(topic, retention);
+    }
+
+    void group(GroupImport.Result result) {
+        groups.add(result);
+        if (result.withoutOffset() > 0) {
+            note("group " + result.group() + " has a negative offset in Kafka, which means none, for "
+                    + Amount.of(result.withoutOffset(), "partition"));
+        }
+        if (!result.failure().isEmpty()) {
+            gap("offsets of group " + result.group() + ": " + result.failure());
+        }
+    }
+
+    /** True where nothing is missing. */
+    boolean isWhole() {
+        return gaps.isEmpty();
+    }
+
+    /** Prints the topics and groups that an import would take. */
+    void plan(List<TopicImport> topics, Map<String, Map<TopicPartition, GroupOffsetsLog.Commit>> committed) {
+        for (TopicImport topic : topics) {
+            topic.source()
+                    .partitions()
+                    .forEach((number, source) -> partitions.add(new PartitionImport.Result(
+                            new TopicPartition(topic.source().name(), number),
+                            source,
+                            source.best().recordCount(),
+                            List.of(),
+                            "")));
+        }
+        committed.forEach((group, offsets) -> group(GroupImport.plan(group, offsets)));
+        print();
+    }
+
+    void print() {
+        partitions.sort(Comparator.comparing(PartitionImport.Result::partition));
+        if (context.isJson()) {
+            context.printJson(Json.object(
+                    "partitions",
+                    partitions.stream().map(ImportReport::json).toList(),
+                    "groups",
+                    groups.stream()
+                            .map(group -> Json.object(
+                                    "group", group.group(),
+                                    "committed", group.committed(),
+                                    "present", group.present(),
+                                    "failure", group.failure()))
+                            .toList(),
+                    "topics",
+                    retentions.entrySet().stream()
+                            .map(topic -> json(topic.getKey(), topic.getValue()))
+                            .toList(),
+                    "notes",
+                    notes,
+                    "missing",
+                    gaps));
+            return;
+        }
+        Table table = new Table("PARTITION", "LOG-START", "LOG-END", "RECORDS", "FROM");
+        partitions.forEach(result -> table.row(
+                result.partition(),
+                result.source().firstOffset(),
+                result.source().endOffset(),
+                result.written(),
+                result.source().best().copy().directory()));
+        context.printTable(table);
+        if (!retentions.isEmpty()) {
+            Table kept = new Table("TOPIC", "CLEANUP.POLICY", "RETENTION.MS", "RETENTION.BYTES");
+            retentions.forEach((topic, retention) ->
+                    kept.row(topic, cell(retention.policy()), cell(retention.time()), cell(retention.size())));
+            context.printTable(kept);
+        }
+        if (!groups.isEmpty()) {
+            Table offsets = new Table("GROUP", "COMMITTED", "WERE-HERE");
+            groups.forEach(group -> offsets.row(group.group(), group.committed(), group.present()));
+            context.printTable(offsets);
+        }
+    }
+
+    private static Object json(PartitionImport.Result result) {
+        return Json.object(
+                "topic", result.partition().topic(),
+                "partition", result.partition().partition(),
+                "logStart", result.source().firstOffset(),
+                "logEnd", result.source().endOffset(),
+                "records", result.written(),
+                "from", result.source().best().copy().directory().toString(),
+                "failure", result.failure());
+    }
+
+    private static String cell(ImportRetention.Value value) {
+        return value.text() + " (" + value.origin() + ")";
+    }
+
+    private static Object json(String topic, ImportRetention retention) {
+        return Json.object(
+                "topic",
+                topic,
+                "retention",
+                Stream.of(retention.policy(), retention.time(), retention.size())
+                        .map(value -> Json.object(
+                                "name", value.key(),
+                                "value", value.text(),
+                                "source", value.origin().toString()))
+                        .toList());
+    }
+}

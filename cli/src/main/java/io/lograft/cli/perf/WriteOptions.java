@@ -1,0 +1,99 @@
+package io.lograft.cli.perf;
+
+import io.lograft.broker.report.Json;
+import io.lograft.client.Acks;
+import io.lograft.client.Admin;
+import io.lograft.client.NewTopic;
+import io.lograft.client.ProducerOptions;
+import io.lograft.record.Compression;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** The options for producer and topic that {@code perf produce} and {@code perf latency} share. */
+final class WriteOptions {
+    @Option(names = "--acks", paramLabel = "all|leader|none", defaultValue = "all", description = "Default: all.")
+    private Acks acks;
+
+    @Option(
+            names = "--compression",
+            paramLabel = "none|gzip|snappy|lz4|zstd",
+            defaultValue = "none",
+            description = "Default: none.")
+    private Compression compression;
+
+    @Option(names = "--batch-bytes", paramLabel = "B", description = "Size of a batch. Default: the SDK's.")
+    private Integer batchBytes;
+
+    @Option(
+            names = "--linger-min-ms",
+            paramLabel = "MS",
+            description = "The minimum time that a batch waits unless it is full. Default: 0.")
+    private int lingerMinMs;
+
+    @Option(names = "--create", description = "Create the topic first.")
+    private boolean isCreating;
+
+    @Option(
+            names = {"-p", "--partitions"},
+            paramLabel = "P",
+            description = "Partitions of a topic to be created.")
+    private int partitions;
+
+    @Option(
+            names = {"-r", "--replicas"},
+            paramLabel = "R",
+            description = "Replicas of a topic to be created.")
+    private int replicas;
+
+    @Option(
+            names = {"-c", "--config"},
+            paramLabel = "K=V",
+            description = "Setting of a topic to be created.")
+    private Map<String, String> configs = Map.of();
+
+    /** Makes the topic where that was asked for, and reads its guarantees. */
+    TopicGuarantees prepare(Admin admin, String topic) {
+        if (isCreating) {
+            admin.createTopic(new NewTopic(topic, partitions, replicas, configs));
+        }
+        return TopicGuarantees.of(admin.describeTopic(topic));
+    }
+
+    /** The options of a producer; wrong usage of the command where they make no sense. */
+    ProducerOptions producer(CommandSpec spec) {
+        ProducerOptions.Builder options =
+                ProducerOptions.builder().acks(acks).compression(compression).lingerMin(Duration.ofMillis(lingerMinMs));
+        try {
+            return (batchBytes == null ? options : options.batchBytes(batchBytes)).build();
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+        }
+    }
+
+    Acks acks() {
+        return acks;
+    }
+
+    String text(TopicGuarantees settings) {
+        return settings.text() + "; acks " + acksWord() + ", compression " + compression.label();
+    }
+
+    Map<String, Object> json(TopicGuarantees settings, CommandSpec spec) {
+        Map<String, Object> all = new LinkedHashMap<>(Json.object("acks", acksWord()));
+        all.putAll(settings.json());
+        all.put("idempotent", acks != Acks.NONE);
+        all.put("compression", compression.label());
+        all.put("batchBytes", producer(spec).batchBytes());
+        all.put("lingerMinMs", lingerMinMs);
+        return all;
+    }
+
+    private String acksWord() {
+        return acks.name().toLowerCase(Locale.ROOT);
+    }
+}

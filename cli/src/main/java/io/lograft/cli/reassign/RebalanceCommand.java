@@ -1,0 +1,215 @@
+package io.lograft.cli.reassign;
+
+import io.lograft.broker.report.Json;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.Table;
+import io.lograft.client.Admin;
+import io.lograft.client.ClusterDescription;
+import io.lograft.client.Lograft;
+import io.lograft.client.Operations;
+import io.lograft.client.TopicDescription;
+import io.lograft.client.reassign.ReassignmentOptions;
+import io.lograft.model.Amount;
+import io.lograft.model.TopicPartition;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code cluster rebalance}. */
+@Command(
+        name = "rebalance",
+        description = {
+            "Even out bytes, traffic, replicas and leaders over the live brokers, and spread replicas over racks.",
+            "If this command ends early, the moves continue: partition reassign status shows them."
+        },
+        footer = {"", "Example:", "  lograft cluster rebalance --dry-run"})
+public final class RebalanceCommand extends ReassignVerb {
+    private static final long COPY_BYTES_PER_SECOND = 50_000_000;
+
+    @Option(names = "--dry-run", description = "Show what would move, and change nothing.")
+    private boolean isDryRun;
+
+    @Option(
+            names = "--throttle",
+            paramLabel = "BYTES_PER_SECOND",
+            description = "The total rate at which each leader sends to new replicas. Default: the rate at which"
+                    + " clients write to those partitions, plus 50 MB a second.")
+    private Long throttle;
+
+    /** The replicas, leaderships and load of a broker. */
+    private record Holding(int replicas, int leaders, Operations.Load load) {
+        static Holding of(int broker, List<BalancePlan.Part> parts, Map<TopicPartition, List<Integer>> targets) {
+            Holding sum = new Holding(0, 0, Operations.Load.NONE);
+            for (BalancePlan.Part part : parts) {
+                int place = targets.getOrDefault(part.name(), part.replicas()).indexOf(broker);
+                if (place >= 0) {
+                    sum = new Holding(sum.replicas + 1, sum.leaders + (place == 0 ? 1 : 0), sum.load.plus(part.load()));
+                }
+            }
+            return sum;
+        }
+
+        Map<String, Object> json() {
+            return Json.object(
+                    "replicas",
+                    replicas,
+                    "leaders",
+                    leaders,
+                    "bytes",
+                    load.sizeBytes(),
+                    "writtenBytesPerSecond",
+                    Math.round(load.producedBytesRate()));
+        }
+    }
+
+    @Override
+    int run(CliContext context, Lograft cluster) throws InterruptedException {
+        long asked = throttle(throttle);
+        Admin admin = cluster.admin();
+        ClusterDescription described = admin.describeCluster();
+        SortedMap<Integer, String> racks = racks(described);
+        Set<Integer> full = described.brokers().stream()
+                .filter(broker -> broker.fullDirectories() > 0)
+                .map(ClusterDescription.Broker::id)
+                .collect(Collectors.toSet());
+        List<BalancePlan.Part> parts = parts(admin, racks.keySet());
+        Map<TopicPartition, List<Integer>> targets = BalancePlan.of(parts, racks, full);
+        Operations.Load copied = parts.stream()
+                .flatMap(part -> targets.getOrDefault(part.name(), List.of()).stream()
+                        .filter(broker -> !part.replicas().contains(broker))
+                        .map(broker -> part.load()))
+                .reduce(Operations.Load.NONE, Operations.Load::plus);
+        // A replica that gets less than clients write never catches up.
+        long limit = asked > 0 ? asked : COPY_BYTES_PER_SECOND + Math.round(copied.producedBytesRate());
+        if (context.isJson()) {
+            List<Map<String, Object>> brokers = racks.keySet().stream()
+                    .map(id -> Json.object(
+                            "brokerId",
+                            id,
+                            "before",
+                            Holding.of(id, parts, Map.of()).json(),
+                            "after",
+                            Holding.of(id, parts, targets).json()))
+                    .toList();
+            context.printJson(Json.object(
+                    "dryRun",
+                    isDryRun,
+                    "bytesToCopy",
+                    copied.sizeBytes(),
+                    "throttleBytesPerSecond",
+                    limit,
+                    "brokers",
+                    brokers,
+                    "plan",
+                    ReassignmentFile.json(targets)));
+        } else {
+            print(context, racks.keySet(), parts, targets);
+            context.out()
+                    .println(
+                            targets.isEmpty()
+                                    ? "the cluster is balanced"
+                                    : Amount.of(targets.size(), "partition") + " to change, "
+                                            + megabytes((double) copied.sizeBytes()) + " MB to copy at up to "
+                                            + megabytes((double) limit) + " MB/s from each leader"
+                                            + (isDryRun ? "; nothing was changed" : ""));
+        }
+        if (!isDryRun && !targets.isEmpty()) {
+            context.out().flush();
+            ReassignmentOptions options = ReassignmentOptions.unlimited().withThrottle(limit);
+            ExecuteCommand.failOnRefusal(admin.reassignPartitions(targets, options.validateOnly()), false);
+            ExecuteCommand.failOnRefusal(admin.reassignPartitions(targets, options), true);
+            ExecuteCommand.await(context, cluster, targets);
+            context.err().println("done; preferred leaders take over within the next minutes");
+        }
+        return DONE;
+    }
+
+    private static SortedMap<Integer, String> racks(ClusterDescription cluster) {
+        SortedMap<Integer, String> racks = new TreeMap<>();
+        cluster.brokers().stream()
+                .filter(broker -> !broker.isFenced() && !broker.isDraining() && !broker.isControllerOnly())
+                .forEach(broker -> racks.put(broker.id(), broker.rack()));
+        return racks;
+    }
+
+    /** Refuses a cluster that is not at rest, as a plan for it would be wrong a moment later. */
+    private static List<BalancePlan.Part> parts(Admin admin, Set<Integer> brokers) {
+        Operations.ClusterLoad load = admin.operations().load();
+        if (!load.silentBrokers().isEmpty()) {
+            throw new CliFailure(
+                    "UNAVAILABLE",
+                    "broker " + Table.numbers(load.silentBrokers()) + " did not report its load; try again");
+        }
+        List<BalancePlan.Part> parts = new ArrayList<>();
+        for (TopicDescription topic : Moves.topics(admin)) {
+            for (TopicDescription.Partition partition : topic.partitions()) {
+                TopicPartition name = new TopicPartition(topic.name(), partition.number());
+                List<Integer> away = partition.replicas().stream()
+                        .filter(id -> !brokers.contains(id))
+                        .toList();
+                if (partition.reassignment().isPresent()) {
+                    throw new CliFailure(
+                            "UNSAFE_CHANGE", name + " is still moving: lograft partition reassign status --wait");
+                }
+                if (!away.isEmpty()) {
+                    throw new CliFailure(
+                            "UNSAFE_CHANGE",
+                            name + " has a replica on broker " + away.get(0)
+                                    + ", which is down or drained: start it, or lograft broker decommission "
+                                    + away.get(0));
+                }
+                parts.add(new BalancePlan.Part(
+                        name, partition.replicas(), load.partitions().getOrDefault(name, Operations.Load.NONE)));
+            }
+        }
+        return parts;
+    }
+
+    private static void print(
+            CliContext context,
+            Set<Integer> brokers,
+            List<BalancePlan.Part> parts,
+            Map<TopicPartition, List<Integer>> targets) {
+        if (!targets.isEmpty()) {
+            Table moves = new Table("TOPIC", "PARTITION", "FROM", "TO", "MB");
+            parts.stream()
+                    .filter(part -> targets.containsKey(part.name()))
+                    .sorted(Comparator.comparing(BalancePlan.Part::name))
+                    .forEach(part -> moves.row(
+                            part.name().topic(),
+                            part.name().partition(),
+                            Table.numbers(part.replicas()),
+                            Table.numbers(targets.get(part.name())),
+                            megabytes((double) part.load().sizeBytes())));
+            context.printTable(moves);
+            context.out().println();
+        }
+        Table table = new Table("BROKER", "REPLICAS", "LEADERS", "MB", "WRITTEN-MB/S");
+        for (int broker : brokers) {
+            Holding before = Holding.of(broker, parts, Map.of());
+            Holding after = Holding.of(broker, parts, targets);
+            table.row(
+                    broker,
+                    before.replicas() + " -> " + after.replicas(),
+                    before.leaders() + " -> " + after.leaders(),
+                    megabytes((double) before.load().sizeBytes()) + " -> "
+                            + megabytes((double) after.load().sizeBytes()),
+                    megabytes(before.load().producedBytesRate()) + " -> "
+                            + megabytes(after.load().producedBytesRate()));
+        }
+        context.printTable(table);
+    }
+
+    private static String megabytes(double bytes) {
+        return String.format(Locale.ROOT, "%.1f", bytes / 1e6);
+    }
+}

@@ -1,0 +1,187 @@
+package io.lograft.cli.security;
+
+import io.lograft.broker.report.Json;
+import io.lograft.cli.CliContext;
+import io.lograft.client.Credentials;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The verbs of {@code security} about certificates. */
+final class CertificateCommands {
+    /** Ports are passed over, so that the value of metadata.voters can be pasted. */
+    private static final Pattern BROKER =
+            Pattern.compile("([0-9]{1,9})@(?:\\[([0-9a-fA-F:.]+)]|((?:\\*\\.)?[\\w.-]+))(?::[0-9/]+)?");
+
+    private CertificateCommands() {}
+
+    static Map<Integer, List<String>> hostsByBroker(List<String> written) {
+        Map<Integer, List<String>> hosts = new TreeMap<>();
+        for (String each : written) {
+            Matcher broker = BROKER.matcher(each.strip());
+            if (!broker.matches()) {
+                throw new IllegalArgumentException(
+                        "'" + each + "' is not ID@HOST, such as 1@host1, 1@10.0.0.1 or 1@[fd00::1]");
+            }
+            hosts.computeIfAbsent(Integer.valueOf(broker.group(1)), id -> new ArrayList<>())
+                    .add(Objects.requireNonNullElse(broker.group(2), broker.group(3)));
+        }
+        return hosts;
+    }
+
+    @Command(
+            name = "init",
+            description = "Create a CA, and the certificates and settings of brokers and of the user admin.",
+            footer = {"", "Example:", "  lograft security init --brokers 1@host1,2@host2,3@host3"})
+    static final class Init extends SecurityVerb {
+        @Mixin
+        private IssueOptions issue;
+
+        @Option(
+                names = "--brokers",
+                paramLabel = "ID@HOST",
+                split = ",",
+                defaultValue = "1@localhost,2@localhost,3@localhost",
+                description =
+                        "Each name or address that a broker is reached by; an id may be repeated. Default: 1 to 3 on this machine.")
+        private List<String> brokers;
+
+        @Override
+        void run(CliContext context) throws IOException {
+            SecurityDirectory directory = issue.directory(context);
+            Map<Integer, List<String>> hosts = hostsByBroker(brokers);
+            directory.create(hosts, issue.validity().orElse(SecurityDirectory.LIFE));
+            Path root = directory.root().toAbsolutePath().normalize();
+            tell(
+                    "written",
+                    Stream.concat(
+                                    Stream.of(directory.root()),
+                                    hosts.keySet().stream().map(directory::broker))
+                            .toList(),
+                    "Give each broker its own directory, and set security.dir to it. Do not copy ca.key to the brokers.",
+                    "For Kafka clients: " + root.resolve(HolderFiles.KAFKA_SETTINGS),
+                    "For the next commands: export " + Credentials.VARIABLE + "=" + root);
+        }
+    }
+
+    @Command(
+            name = "add-broker",
+            description =
+                    "Issue a certificate for a new broker, or for an existing broker whose hosts have" + " changed.",
+            footer = {"", "Example:", "  lograft security add-broker 4@host4"})
+    static final class AddBroker extends SecurityVerb {
+        @Mixin
+        private IssueOptions issue;
+
+        @Parameters(
+                paramLabel = "ID@HOST",
+                arity = "1..*",
+                split = ",",
+                description = "Each name or address that the broker is reached by.")
+        private List<String> brokers;
+
+        @Override
+        void run(CliContext context) throws IOException {
+            SecurityDirectory directory = issue.directory(context);
+            Map<Integer, List<String>> hosts = hostsByBroker(brokers);
+            for (Map.Entry<Integer, List<String>> broker : hosts.entrySet()) {
+                directory.addBroker(
+                        broker.getKey(), broker.getValue(), issue.validity().orElse(SecurityDirectory.LIFE));
+            }
+            tell(
+                    "written",
+                    hosts.keySet().stream().map(directory::broker).toList(),
+                    "Give the broker its directory, and set security.dir to it.");
+        }
+    }
+
+    @Command(
+            name = "renew",
+            description =
+                    "Reissue all certificates in the directory. Brokers and the SDK reload the copied files without a restart.",
+            footer = {"", "Examples:", "  lograft security renew", "  lograft security renew --ca begin"})
+    static final class Renew extends SecurityVerb {
+        private static final String COPY = "Copy the directories to their brokers and users";
+
+        enum Step {
+            BEGIN,
+            SWITCH,
+            FINISH
+        }
+
+        @Mixin
+        private IssueOptions issue;
+
+        @Option(names = "--keep-keys", description = "Sign the existing keys again.")
+        private boolean keepsKeys;
+
+        @Option(
+                names = "--ca",
+                paramLabel = "begin|switch|finish",
+                description = "Rotate the CA in three steps: trust the new CA, sign with it, remove the old CA.")
+        private Step step;
+
+        @Override
+        void run(CliContext context) throws IOException {
+            SecurityDirectory directory = issue.directory(context);
+            if (step == null) {
+                tell("written", directory.renew(issue.validity(), keepsKeys), COPY + ".");
+                return;
+            }
+            switch (step) {
+                case BEGIN ->
+                    tell("written", directory.addAuthority(), COPY + ", then: lograft security renew --ca switch");
+                case SWITCH ->
+                    tell(
+                            "written",
+                            directory.switchAuthority(issue.validity(), keepsKeys),
+                            COPY + ", then: lograft security renew --ca finish");
+                case FINISH -> tell("written", directory.dropAuthority(), COPY + ".");
+            }
+        }
+    }
+
+    @Command(
+            name = "status",
+            description =
+                    "Show each broker's mode, when its certificate expires, and who still calls it without an identity.",
+            footer = {"", "Example:", "  lograft security status"})
+    static final class Status extends SecurityVerb {
+        @Override
+        void run(CliContext context) {
+            list(
+                    access().protection().stream()
+                            .map(broker -> Json.object(
+                                    "brokerId",
+                                    broker.brokerId(),
+                                    "mode",
+                                    broker.mode(),
+                                    "certificateExpires",
+                                    broker.certificateExpiry()
+                                            .map(Instant::toString)
+                                            .orElse(null),
+                                    "anonymousHosts",
+                                    broker.anonymousHosts(),
+                                    "note",
+                                    broker.note()))
+                            .toList(),
+                    "BROKER",
+                    "MODE",
+                    "CERTIFICATE EXPIRES",
+                    "ANONYMOUS CLIENTS",
+                    "NOTE");
+        }
+    }
+}

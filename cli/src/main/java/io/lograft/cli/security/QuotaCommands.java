@@ -1,0 +1,115 @@
+package io.lograft.cli.security;
+
+import io.lograft.access.Names;
+import io.lograft.access.Quota;
+import io.lograft.broker.report.Json;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.NounCommand;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The verbs of {@code security} about quotas. */
+@Command(
+        name = "quota",
+        description = "Slow down users or clients that take more than their share of a broker.",
+        subcommands = {QuotaCommands.Put.class, QuotaCommands.Remove.class, QuotaCommands.Listing.class})
+final class QuotaCommands extends NounCommand {
+    static final class Whose {
+        @Option(names = "--user", paramLabel = "NAME", defaultValue = "", description = "A user, or '*' for each user.")
+        private String user;
+
+        @Option(
+                names = "--client-id",
+                paramLabel = "NAME",
+                defaultValue = "",
+                description = "A client id, or '*' for each.")
+        private String clientId;
+
+        Quota.Owner owner() {
+            if (user.isEmpty() && clientId.isEmpty()) {
+                throw new IllegalArgumentException("give --user, --client-id or both");
+            }
+            return new Quota.Owner(part(Names.user(user)), part(clientId));
+        }
+
+        private static String part(String written) {
+            return written.equals(Names.ANY) ? Quota.Owner.EACH : written;
+        }
+    }
+
+    @Command(
+            name = "set",
+            description = "Set quotas. They apply per second, on each broker.",
+            footer = {"", "Example:", "  lograft security quota set --user alice producer_byte_rate=1000000"})
+    static final class Put extends SecurityVerb {
+        @Mixin
+        private Whose whose;
+
+        @Parameters(
+                paramLabel = "QUOTA=NUMBER",
+                arity = "1..*",
+                description = "producer_byte_rate, consumer_byte_rate, request_percentage or controller_mutation_rate.")
+        private Map<String, Double> values;
+
+        @Override
+        void run(CliContext context) {
+            add(values.entrySet().stream()
+                    .map(value -> new Quota(whose.owner(), Quota.Kind.parse(value.getKey()), value.getValue()))
+                    .toList());
+        }
+    }
+
+    @Command(
+            name = "remove",
+            description = "Remove quotas.",
+            footer = {"", "Example:", "  lograft security quota remove --user alice producer_byte_rate"})
+    static final class Remove extends SecurityVerb {
+        @Mixin
+        private Whose whose;
+
+        @Parameters(paramLabel = "QUOTA", arity = "1..*", description = "As for set.")
+        private List<String> kinds;
+
+        @Override
+        void run(CliContext context) {
+            remove(
+                    kinds.stream()
+                            .map(kind -> Quota.ofAnySize(whose.owner(), Quota.Kind.parse(kind)))
+                            .toList(),
+                    "quota list");
+        }
+    }
+
+    @Command(
+            name = "list",
+            description = "List the quotas.",
+            footer = {"", "Example:", "  lograft security quota list"})
+    static final class Listing extends SecurityVerb {
+        @Override
+        void run(CliContext context) {
+            list(
+                    stored(Quota.class).stream()
+                            .map(quota -> Json.object(
+                                    "user",
+                                    quota.owner().user(),
+                                    "clientId",
+                                    quota.owner().clientId(),
+                                    "quota",
+                                    quota.kind().word(),
+                                    "value",
+                                    new BigDecimal(BigDecimal.valueOf(quota.value())
+                                            .stripTrailingZeros()
+                                            .toPlainString())))
+                            .toList(),
+                    "USER",
+                    "CLIENT ID",
+                    "QUOTA",
+                    "VALUE");
+        }
+    }
+}

@@ -1,0 +1,182 @@
+package io.lograft.cli.security;
+
+import io.lograft.access.AccessRule;
+import io.lograft.access.Names;
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.broker.report.Json;
+import io.lograft.cli.CliContext;
+import io.lograft.client.Access;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The verbs of {@code security} about rules. */
+final class RightCommands {
+    private RightCommands() {}
+
+    /** Rules as grant and revoke name them. */
+    static final class Rules {
+        @Parameters(index = "0", paramLabel = "USER", description = "A name, Role:NAME, or '*' for every user.")
+        private String who;
+
+        @Parameters(
+                index = "1",
+                paramLabel = "OPERATION",
+                description =
+                        "read, write, create, delete, alter, describe, describe-configs, alter-configs or all; several with commas.")
+        private String operations;
+
+        @Parameters(
+                index = "2",
+                paramLabel = "RESOURCE[:NAME]",
+                description = "topic:NAME, group:NAME, transactional-id:NAME or cluster. A name may end with *.")
+        private String resources;
+
+        @Option(
+                names = "--group",
+                paramLabel = "NAME",
+                description = "Also allow read on this group, which consumers need.")
+        private List<String> groups = new ArrayList<>();
+
+        @Option(
+                names = "--host",
+                paramLabel = "ADDRESS",
+                defaultValue = Names.ANY,
+                description = "Only for clients at this IP address.")
+        private String host;
+
+        @Option(names = "--deny", description = "Deny instead of allow. A deny ACL overrides all allow ACLs.")
+        private boolean isDeny;
+
+        List<AccessRule> named() {
+            return Stream.concat(
+                            Stream.of(operations.split(",", -1))
+                                    .map(word -> AccessRule.allow(who, Operation.parse(word.strip()), resources)),
+                            groups.stream().map(group -> AccessRule.allow(who, Operation.READ, "group:" + group)))
+                    .map(rule -> (isDeny ? rule.denying() : rule).from(host))
+                    .toList();
+        }
+    }
+
+    @Command(
+            name = "grant",
+            description = "Add an ACL.",
+            footer = {
+                "",
+                "Examples:",
+                "  lograft security grant alice read topic:orders --group billing",
+                "  lograft security grant Role:shop write,create 'topic:shop-*'"
+            })
+    static final class Grant extends SecurityVerb {
+        @Mixin
+        private Rules rules;
+
+        @Override
+        void run(CliContext context) {
+            add(rules.named());
+        }
+    }
+
+    @Command(
+            name = "revoke",
+            description = "Remove an ACL. Pass the same arguments as to grant. The change applies to open streams"
+                    + " within a second.",
+            footer = {"", "Example:", "  lograft security revoke alice read topic:orders"})
+    static final class Revoke extends SecurityVerb {
+        @Mixin
+        private Rules rules;
+
+        @Override
+        void run(CliContext context) {
+            remove(rules.named(), "rules");
+        }
+    }
+
+    @Command(
+            name = "rules",
+            description = "List the ACLs.",
+            footer = {"", "Example:", "  lograft security rules alice"})
+    static final class Listing extends SecurityVerb {
+        @Parameters(
+                paramLabel = "USER",
+                arity = "0..1",
+                description = "Only the ACLs that name this user or Role:NAME.")
+        private String who;
+
+        @Override
+        void run(CliContext context) {
+            list(
+                    stored(AccessRule.class).stream()
+                            .filter(rule -> who == null || rule.principal().equals(Names.principal(who)))
+                            .map(rule -> Json.object(
+                                    "principal",
+                                    rule.principal(),
+                                    "permission",
+                                    rule.isDeny() ? "deny" : "allow",
+                                    "operation",
+                                    rule.operation().word(),
+                                    "resource",
+                                    rule.resources(),
+                                    "host",
+                                    rule.host()))
+                            .toList(),
+                    "PRINCIPAL",
+                    "PERMISSION",
+                    "OPERATION",
+                    "RESOURCE",
+                    "HOST");
+        }
+    }
+
+    @Command(
+            name = "explain",
+            description =
+                    "Explain whether a user may do something, which ACL decides that, and which ACLs nearly apply.",
+            footer = {"", "Example:", "  lograft security explain alice write topic:orders"})
+    static final class Explain extends SecurityVerb {
+        @Parameters(index = "0", paramLabel = "USER", description = "The user's name.")
+        private String name;
+
+        @Parameters(index = "1", paramLabel = "OPERATION", description = "As for grant.")
+        private String operation;
+
+        @Parameters(index = "2", paramLabel = "RESOURCE:NAME", description = "As for grant, without *.")
+        private String resource;
+
+        @Option(
+                names = "--host",
+                paramLabel = "ADDRESS",
+                defaultValue = "",
+                description = "The user's IP address. Default: yours.")
+        private String host;
+
+        @Override
+        void run(CliContext context) {
+            Access.Explanation found =
+                    access().explain(Names.user(name), Operation.parse(operation), Resource.parse(resource), host);
+            if (context.isJson()) {
+                context.printJson(Json.object(
+                        "allowed",
+                        found.isAllowed(),
+                        "enforced",
+                        found.isEnforced(),
+                        "reason",
+                        found.reason(),
+                        "nearMisses",
+                        found.nearMisses()));
+                return;
+            }
+            context.out().println((found.isAllowed() ? "allowed: " : "denied: ") + found.reason());
+            found.nearMisses().forEach(miss -> context.out().println("nearly: " + miss));
+            if (!found.isEnforced()) {
+                context.out()
+                        .println("note: ACLs take effect with security.mode=required; this broker allows all clients");
+            }
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.lograft.cli.security;
+
+import io.lograft.access.AccessEntry;
+import io.lograft.broker.report.Json;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.Table;
+import io.lograft.client.Access;
+import io.lograft.client.Lograft;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** A verb of {@code security}. A name that no entry can have is wrong usage. */
+abstract class SecurityVerb implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    private Lograft cluster;
+
+    @Override
+    public final Integer call() throws IOException {
+        try {
+            run(CliContext.of(spec));
+            return 0;
+        } catch (IllegalArgumentException wrong) {
+            throw new CliFailure(CliFailure.USAGE, wrong.getMessage());
+        } finally {
+            if (cluster != null) {
+                cluster.close();
+            }
+        }
+    }
+
+    abstract void run(CliContext context) throws IOException;
+
+    /** Connects at the first use, as some verbs need no cluster. */
+    final Access access() {
+        if (cluster == null) {
+            cluster = CliContext.of(spec).connect();
+        }
+        return cluster.admin().access();
+    }
+
+    final <E extends AccessEntry> List<E> stored(Class<E> kind) {
+        return access().entries().stream()
+                .filter(kind::isInstance)
+                .map(kind::cast)
+                .toList();
+    }
+
+    final void add(List<? extends AccessEntry> entries) {
+        access().alter(entries, List.of());
+        tell("added", entries);
+    }
+
+    /** Fails for an entry that is not there: an operator who mistypes a name must not believe that a right is gone. */
+    final void remove(List<? extends AccessEntry> entries, String listedBy) {
+        Set<String> present = access().entries().stream().map(AccessEntry::key).collect(Collectors.toSet());
+        for (AccessEntry entry : entries) {
+            if (!present.contains(entry.key())) {
+                throw new CliFailure(
+                        "INVALID_REQUEST",
+                        "nothing was changed, as there is no \"" + entry + "\"; see lograft security " + listedBy);
+            }
+        }
+        access().alter(List.of(), entries);
+        tell("removed", entries);
+    }
+
+    /** Prints the action for each item, and for people the next steps. */
+    final void tell(String done, List<?> things, String... next) {
+        CliContext context = CliContext.of(spec);
+        if (context.isJson()) {
+            context.printJson(
+                    Json.object(done, things.stream().map(Object::toString).toList()));
+        } else {
+            things.forEach(thing -> context.out().println(done + ": " + thing));
+            Stream.of(next).forEach(context.out()::println);
+        }
+    }
+
+    /** Prints objects as JSON, or their values under these headings. */
+    final void list(List<Map<String, Object>> rows, String... headings) {
+        CliContext context = CliContext.of(spec);
+        if (context.isJson()) {
+            context.printJson(rows);
+            return;
+        }
+        Table table = new Table(headings);
+        rows.forEach(
+                row -> table.row(row.values().stream().map(SecurityVerb::cell).toArray()));
+        context.printTable(table);
+    }
+
+    private static String cell(Object value) {
+        String text = value instanceof List<?> several
+                ? several.stream().map(Object::toString).collect(Collectors.joining(","))
+                : Objects.toString(value, "");
+        return text.isEmpty() ? "-" : text;
+    }
+}

@@ -1,0 +1,241 @@
+package io.lograft.cli.security;
+
+import io.lograft.access.AccessEntry;
+import io.lograft.access.AccessRule;
+import io.lograft.access.BlockedUser;
+import io.lograft.access.Names;
+import io.lograft.access.Quota;
+import io.lograft.access.RoleMember;
+import io.lograft.access.StoredPassword;
+import io.lograft.broker.report.Json;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.NounCommand;
+import io.lograft.client.tls.SecretFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The verbs of {@code security} about users. */
+@Command(
+        name = "user",
+        description = "Add, remove and list users.",
+        subcommands = {UserCommands.Add.class, UserCommands.Remove.class, UserCommands.Listing.class})
+final class UserCommands extends NounCommand {
+    /** The one user whom an entry is about, if any. */
+    private static Optional<String> userOf(AccessEntry entry) {
+        String user = switch (entry) {
+            case AccessRule rule -> rule.principal().startsWith(Names.USER) ? Names.user(rule.principal()) : "";
+            case StoredPassword password -> password.user();
+            case RoleMember member -> member.user();
+            case Quota quota -> quota.owner().user();
+            case BlockedUser blocked -> blocked.user();
+        };
+        return Set.of("", Names.ANY, Quota.Owner.EACH).contains(user) ? Optional.empty() : Optional.of(user);
+    }
+
+    @Command(
+            name = "add",
+            description = {
+                "Set or change a user's password, or issue a certificate.",
+                "The password is asked for, or read from standard input."
+            },
+            footer = {
+                "",
+                "Examples:",
+                "  lograft security user add alice",
+                "  lograft security user add billing --generate",
+                "  lograft security user add shop --certificate"
+            })
+    static final class Add extends SecurityVerb {
+        @Parameters(index = "0", paramLabel = "USER", description = "The user's name.")
+        private String name;
+
+        @Mixin
+        private IssueOptions issue;
+
+        @Option(names = "--password-file", paramLabel = "FILE", description = "Its first line is the password.")
+        private Path passwordFile;
+
+        @Option(names = "--generate", description = "Generate a password, and write the user's files with it.")
+        private boolean generates;
+
+        @Option(
+                names = "--certificate",
+                description = "Issue a certificate, and write the user's files with it. This needs ca.key, but no"
+                        + " running cluster.")
+        private boolean certifies;
+
+        @Option(
+                names = "--out",
+                paramLabel = "DIR",
+                description = "The directory for the user's files. Default: users/USER in --dir, or no files if you"
+                        + " choose the password. 'security renew' updates only files in the default place.")
+        private Path out;
+
+        @Override
+        void run(CliContext context) throws IOException {
+            String user = Names.checkUser(Names.user(name));
+            if (Stream.of(passwordFile != null, generates, certifies)
+                            .filter(isGiven -> isGiven)
+                            .count()
+                    > 1) {
+                throw new IllegalArgumentException("choose one of --password-file, --generate and --certificate");
+            }
+            if (user.contains(":") && !certifies) {
+                throw new IllegalArgumentException("the name of a user with a password must not contain a colon");
+            }
+            String next = "To add ACLs: lograft security grant " + user + " read topic:NAME --group NAME";
+            if (generates || certifies || out != null) {
+                tell(
+                        "added",
+                        List.of(user),
+                        "Their files, for --security and for Kafka clients: "
+                                + addWithFiles(user, issue.directory(context)),
+                        next);
+            } else {
+                access().setPassword(user, password(user));
+                tell("added", List.of(user), next);
+            }
+        }
+
+        private Path addWithFiles(String user, SecurityDirectory directory) throws IOException {
+            HolderFiles files = new HolderFiles(out != null ? out : directory.user(user));
+            if (Files.exists(files.directory().resolve("ca.key"))) {
+                throw new IllegalArgumentException(
+                        files.directory() + " has the CA's key; a user needs a directory of their own");
+            }
+            if (certifies) {
+                files.hold(directory
+                        .issuer()
+                        .user(
+                                user,
+                                Issuer.newKeys(),
+                                Issuer.Validity.lasting(issue.validity().orElse(SecurityDirectory.USER_LIFE))));
+                files.trust(directory.trusted());
+                // A password would count before the certificate.
+                Files.deleteIfExists(files.directory().resolve(SecretFile.PASSWORD));
+            } else {
+                String password = password(user);
+                // The directory proves to be writable before the former password is lost.
+                files.trust(directory.trusted());
+                access().setPassword(user, password);
+                files.holdPassword(user, password);
+            }
+            files.writeClientSettings();
+            return files.directory();
+        }
+
+        private String password(String user) throws IOException {
+            if (generates) {
+                return Passwords.generate();
+            }
+            return passwordFile == null || passwordFile.toString().equals("-")
+                    ? Passwords.ask(user)
+                    : SecretFile.read(passwordFile);
+        }
+    }
+
+    @Command(
+            name = "remove",
+            description =
+                    "Remove a user's password, ACLs, roles and quotas. A certificate or token stays valid until the user is blocked.",
+            footer = {"", "Example:", "  lograft security user remove alice"})
+    static final class Remove extends SecurityVerb {
+        @Parameters(index = "0", paramLabel = "USER", description = "The user's name.")
+        private String name;
+
+        @Override
+        void run(CliContext context) {
+            List<AccessEntry> theirs = access().entries().stream()
+                    .filter(entry -> userOf(entry).equals(Optional.of(Names.user(name))) && !isRestriction(entry))
+                    .toList();
+            if (theirs.isEmpty()) {
+                throw new CliFailure(
+                        "INVALID_REQUEST",
+                        "nothing is stored that '" + name + "' could lose; see lograft security user list");
+            }
+            access().alter(List.of(), theirs);
+            tell("removed", theirs);
+        }
+
+        /** Restrictions stay, or a removed user with a certificate could do more than before. */
+        private static boolean isRestriction(AccessEntry entry) {
+            return entry instanceof BlockedUser || (entry instanceof AccessRule rule && rule.isDeny());
+        }
+    }
+
+    @Command(
+            name = "list",
+            description = "List the users who have a password, a role, an ACL, a quota or a block.",
+            footer = {"", "Example:", "  lograft security user list"})
+    static final class Listing extends SecurityVerb {
+        @Override
+        void run(CliContext context) {
+            Map<String, List<AccessEntry>> byUser = new TreeMap<>();
+            for (AccessEntry entry : access().entries()) {
+                userOf(entry)
+                        .ifPresent(user -> byUser.computeIfAbsent(user, none -> new ArrayList<>())
+                                .add(entry));
+            }
+            List<Map<String, Object>> rows = new ArrayList<>();
+            byUser.forEach((user, theirs) -> rows.add(Json.object(
+                    "user",
+                    user,
+                    "mechanisms",
+                    only(StoredPassword.class, theirs)
+                            .map(password -> password.scram().mechanism())
+                            .toList(),
+                    "roles",
+                    only(RoleMember.class, theirs).map(RoleMember::role).toList(),
+                    "ruleCount",
+                    only(AccessRule.class, theirs).count(),
+                    "blocked",
+                    only(BlockedUser.class, theirs).findAny().isPresent())));
+            list(rows, "USER", "PASSWORD", "ROLES", "RULES", "BLOCKED");
+        }
+
+        private static <E> Stream<E> only(Class<E> kind, List<AccessEntry> entries) {
+            return entries.stream().filter(kind::isInstance).map(kind::cast);
+        }
+    }
+
+    @Command(
+            name = "block",
+            description = "Block a user at once, whatever certificate, password or token they have.",
+            footer = {"", "Example:", "  lograft security block alice"})
+    static final class Block extends SecurityVerb {
+        @Parameters(index = "0", paramLabel = "USER", description = "The user's name.")
+        private String name;
+
+        @Override
+        void run(CliContext context) {
+            add(List.of(new BlockedUser(Names.user(name))));
+        }
+    }
+
+    @Command(
+            name = "unblock",
+            description = "Unblock a user.",
+            footer = {"", "Example:", "  lograft security unblock alice"})
+    static final class Unblock extends SecurityVerb {
+        @Parameters(index = "0", paramLabel = "USER", description = "The user's name.")
+        private String name;
+
+        @Override
+        void run(CliContext context) {
+            remove(List.of(new BlockedUser(Names.user(name))), "user list");
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package io.lograft.cli;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+import java.util.ServiceLoader;
+
+/** What the packages of the command line may use: {@code cli → broker-node → client → proto}. */
+@AnalyzeClasses(
+        packages = {"io.lograft.cli", "io.lograft.broker", "io.lograft.client"},
+        importOptions = ImportOption.DoNotIncludeTests.class)
+final class CliArchitectureTest {
+    private static final String REPORT = "io.lograft.broker.report";
+
+    @ArchTest
+    static final ArchRule NOTHING_ELSE_USES_THE_COMMAND_LINE = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.lograft.cli..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.lograft.cli..", "picocli..", "me.tongfei..");
+
+    @ArchTest
+    static final ArchRule NO_CLASS_IS_FOUND_BY_ITS_NAME = noClasses()
+            .should()
+            .callMethod(Class.class, "forName", String.class)
+            .orShould()
+            .callMethod(ServiceLoader.class, "load", Class.class);
+
+    /** The others work on brokers, files and processes of this machine. */
+    @ArchTest
+    static final ArchRule MOST_COMMANDS_DO_NOT_KNOW_THE_BROKER = noClasses()
+            .that()
+            .resideInAPackage("io.lograft.cli..")
+            .and()
+            .resideOutsideOfPackages("io.lograft.cli.broker", "io.lograft.cli.local", "io.lograft.cli.log")
+            .should()
+            .dependOnClassesThat(JavaClass.Predicates.resideInAPackage("io.lograft.broker..")
+                    .and(JavaClass.Predicates.resideOutsideOfPackages(REPORT, "io.lograft.broker.app.logging")));
+
+    @ArchTest
+    static final ArchRule COMMANDS_USE_THE_PUBLIC_API = classes()
+            .that()
+            .resideInAnyPackage("io.lograft.cli", "io.lograft.cli.group", "io.lograft.cli.reassign")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(
+                    "io.lograft.cli..",
+                    REPORT,
+                    "io.lograft.client",
+                    "io.lograft.client.group",
+                    "io.lograft.client.reassign",
+                    "io.lograft.client.storage",
+                    "io.lograft.model",
+                    "io.lograft.record",
+                    "picocli",
+                    "io.netty..", // To watch the process's own output.
+                    "me.tongfei.progressbar",
+                    "com.google.gson.stream",
+                    "java..");
+
+    @ArchTest
+    static final ArchRule TOOLS_OF_KAFKA_STAND_ON_THE_COMMANDS = classes()
+            .that()
+            .resideInAPackage("io.lograft.cli.kafka")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(
+                    "io.lograft.cli",
+                    "io.lograft.cli.kafka",
+                    "io.lograft.cli.security",
+                    "io.lograft.broker.app.logging",
+                    REPORT,
+                    "io.lograft.client",
+                    "io.lograft.client.group",
+                    "io.lograft.model",
+                    "org.apache.kafka..",
+                    "com.google.gson",
+                    "javax.net.ssl",
+                    "java..");
+
+    @ArchTest
+    static final ArchRule ONLY_KAFKAS_TOOLS_USE_ITS_LIBRARY = noClasses()
+            .that()
+            .resideInAPackage("io.lograft.cli..")
+            .and()
+            .resideOutsideOfPackage("io.lograft.cli.kafka")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("org.apache.kafka..");
+
+    @ArchTest
+    static final ArchRule KAFKA_FILES_KNOW_NO_CLUSTER = classes()
+            .that()
+            .resideInAPackage("io.lograft.cli.migration.files")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(
+                    "io.lograft.cli.migration.files",
+                    "io.lograft.model",
+                    "io.lograft.record",
+                    "io.lograft.record.legacy",
+                    "java..");
+
+    @ArchTest
+    static final ArchRule THE_IMPORT_USES_THE_PUBLIC_API = classes()
+            .that()
+            .resideInAPackage("io.lograft.cli.migration")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(
+                    "io.lograft.cli",
+                    "io.lograft.cli.migration..",
+                    "io.lograft.cli.perf",
+                    REPORT,
+                    "io.lograft.client",
+                    "io.lograft.client.group",
+                    "io.lograft.model",
+                    "io.lograft.record",
+                    "picocli",
+                    "java..");
+
+    @ArchTest
+    static final ArchRule ONLY_THE_ISSUER_USES_BOUNCY_CASTLE = noClasses()
+            .that()
+            .resideInAPackage("io.lograft.cli..")
+            .and()
+            .doNotHaveSimpleName("Issuer")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("org.bouncycastle..");
+}

@@ -1,0 +1,57 @@
+package io.lograft.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lograft.broker.app.member.BrokerReadiness;
+import io.lograft.cli.local.StartProgress;
+import io.lograft.client.LograftException;
+import io.lograft.model.ErrorCode;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import org.junit.jupiter.api.Test;
+
+class PatienceTest {
+    private long nowNs;
+
+    @Test
+    void progressStartsTheTimeAgain() {
+        Patience patience = new Patience(Duration.ofNanos(60), () -> nowNs);
+        nowNs = 59;
+        patience.renew();
+        nowNs = 118;
+        assertThat(patience.isOver()).isFalse();
+        nowNs = 119;
+        assertThat(patience.isOver()).isTrue();
+        assertThat(patience.left()).isPositive();
+    }
+
+    @Test
+    void anOutageIsWaitedOutButARefusalIsNot() {
+        Queue<ErrorCode> answers = new ArrayDeque<>(List.of(ErrorCode.UNAVAILABLE, ErrorCode.BROKER_FENCED));
+        assertThatThrownBy(() -> Patience.throughOutage(() -> {
+                    throw new LograftException(answers.remove(), "no");
+                }))
+                .hasMessageContaining("BROKER_FENCED");
+    }
+
+    @Test
+    void aStartingBrokerMakesProgressByNewStatesAndByWorkOfItsOwn() {
+        StartProgress start = new StartProgress();
+        assertThat(start.observe(BrokerReadiness.RECOVERING, Duration.ofSeconds(1)))
+                .isTrue();
+        assertThat(start.observe(BrokerReadiness.RECOVERING, Duration.ofMillis(1_500)))
+                .isFalse();
+        assertThat(start.observe(BrokerReadiness.RECOVERING, Duration.ofSeconds(2)))
+                .isTrue();
+        assertThat(start.observe("no session with the controller", Duration.ofSeconds(2)))
+                .isTrue();
+        assertThat(start.observe("fenced by the controller", Duration.ofSeconds(2)))
+                .isTrue();
+        assertThat(start.observe("no session with the controller", Duration.ofSeconds(90)))
+                .as("it goes round in circles")
+                .isFalse();
+    }
+}

@@ -1,0 +1,316 @@
+package io.lograft.cli.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lograft.broker.app.config.BrokerConfig;
+import io.lograft.broker.app.config.ConfigLoader;
+import io.lograft.broker.app.disk.DirectoryLayout;
+import io.lograft.broker.app.disk.OwnFiles;
+import io.lograft.broker.app.disk.StartFailure;
+import io.lograft.broker.app.member.BrokerRefusedException;
+import io.lograft.broker.app.process.ProcessMark;
+import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.io.NioFileStore;
+import io.lograft.cli.ResultStream;
+import io.lograft.model.ErrorCode;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class BrokerMainTest {
+    @TempDir
+    Path directory;
+
+    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+
+    @Test
+    void argumentsAreReadInBothForms() {
+        BrokerArguments arguments =
+                BrokerArguments.parse(List.of("start", "-c", "f", "--set", "a=b=c", "--set=d=e", "--daemon"));
+        assertThat(arguments)
+                .isEqualTo(new BrokerArguments(
+                        BrokerArguments.Verb.START, Optional.of(Path.of("f")), List.of("a=b=c", "d=e"), true, false));
+        assertThat(arguments.withoutDaemon()).containsExactly("-c", "f", "--set", "a=b=c", "--set", "d=e");
+        assertThat(BrokerArguments.parse(List.of("start", "-cf", "-ojson", "--set", "a=1")))
+                .isEqualTo(new BrokerArguments(
+                        BrokerArguments.Verb.START, Optional.of(Path.of("f")), List.of("a=1"), false, true));
+        assertThat(BrokerArguments.parse(List.of("stop")).verb()).isEqualTo(BrokerArguments.Verb.STOP);
+        assertThat(BrokerArguments.parse(List.of("stop", "--output", "json", "-b", "a:1"))
+                        .isJson())
+                .as("options of all commands")
+                .isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', broker needs a verb",
+        "begin, broker needs a verb",
+        "start -c, -c needs a value",
+        "start --set, --set needs a value",
+        "start --fast, unknown argument --fast",
+        "start extra, unknown argument extra",
+        "start -o xml, --output xml is neither table nor json",
+        "stop --daemon, --daemon is only for start",
+        "start -daemon, did you mean --daemon?",
+        "start server.properties, configuration file with -c server.properties",
+        "start --override a=b, --set KEY=VALUE",
+        "stop 3, lograft broker drain 3",
+    })
+    void wrongUsageIsStatus2(String line, String message) {
+        assertThat(run(line.isEmpty() ? new String[0] : line.split(" ", -1))).isEqualTo(2);
+        assertThat(errors()).startsWith("error: USAGE: ").contains(message).hasLineCount(2);
+    }
+
+    @Test
+    void theVersionIsToldWithoutAStart() {
+        assertThat(run("start", "-V")).isEqualTo(0);
+        assertThat(errors()).startsWith("lograft ").hasLineCount(1);
+    }
+
+    @Test
+    void whatCannotBeToldIsAnError() {
+        OutputStream full = new OutputStream() {
+            @Override
+            public void write(int b) throws IOException {
+                throw new IOException("No space left on device");
+            }
+        };
+        PrintStream print = new PrintStream(err, true, StandardCharsets.UTF_8);
+        ResultStream out = ResultStream.to(full);
+        int status = new BrokerMain(Map.of(), config -> () -> {}, out, print).run(List.of("start", "-V"));
+        assertThat(BrokerMain.delivered(out, status, print)).isEqualTo(1);
+        assertThat(errors()).isEqualTo("error: OUTPUT: cannot write the output: No space left on device\n");
+    }
+
+    @Test
+    void severalFaultsOfAConfigurationAreToldAtOnce() {
+        assertThat(run("start", "--set", "flush.mode=never", "--set", "node.id=4", "--set", "x=geheim"))
+                .isEqualTo(1);
+        assertThat(errors()).isEqualTo("""
+            error: INVALID_CONFIG: 3 settings cannot be used: node.id, x, flush.mode
+              node.id: write broker.id=4, a different number for each broker
+              x: unknown; config/broker.properties lists all keys
+              flush.mode: "never" is not allowed; allowed: commit or os
+            """);
+    }
+
+    @ParameterizedTest
+    @MethodSource("fileFailures")
+    void aFileThatFailsIsNamedWithTheReason(Exception failure, String text) {
+        assertThat(StartFailure.describe(failure)).isEqualTo(text);
+    }
+
+    static List<Arguments> fileFailures() {
+        AccessDeniedException denied = new AccessDeniedException("/no/such/raft");
+        return List.of(
+                Arguments.of(denied, "permission denied: /no/such/raft"),
+                Arguments.of(
+                        new IllegalStateException("x", new UncheckedIOException(denied)),
+                        "permission denied: /no/such/raft"),
+                Arguments.of(new NoSuchFileException("/a"), "no such file or directory: /a"),
+                Arguments.of(new FileSystemException("/a", null, "File name too long"), "file name too long: /a"),
+                Arguments.of(new IOException("the disk is tired"), "the disk is tired"),
+                Arguments.of(new IOException(), "java.io.IOException"));
+    }
+
+    @Test
+    void aBadConfigurationIsStatus1() {
+        assertThat(run("start", "--set", "flush.mode=never")).isEqualTo(1);
+        assertThat(errors())
+                .startsWith("error: INVALID_CONFIG: flush.mode=never")
+                .hasLineCount(1);
+    }
+
+    @Test
+    void aDirectoryThatCannotBeUsedIsNamed() throws IOException {
+        Path file = Files.createFile(directory.resolve("file"));
+        assertThat(run("start", "--set", "log.dirs=" + file)).isEqualTo(1);
+        assertThat(errors())
+                .startsWith("error: INVALID_CONFIG: log.dirs=" + file + " cannot be used (it is not a directory)")
+                .hasLineCount(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"#\nversion=0\nbroker.id=0\n", "version=1\ncluster.id=a\nnode.id=1\ndirectory.id=b\n"})
+    void theDirectoryOfAKafkaBrokerIsLeftAlone(String meta) throws IOException {
+        Path logs = Files.createDirectories(directory.resolve("log"));
+        Files.writeString(logs.resolve("meta.properties"), meta);
+        assertThat(run(withDirectories("start"))).isEqualTo(1);
+        assertThat(errors())
+                .startsWith("error: INVALID_CONFIG: log.dirs=" + logs + " is the directory of a Kafka broker")
+                .hasLineCount(1);
+        assertThat(logs).isDirectoryContaining("glob:**meta.properties").isDirectoryNotContaining("glob:**.reserve");
+    }
+
+    @Test
+    void aBrokerThatCannotStartSaysWhyInOneLine() {
+        assertThat(run(withDirectories("start"))).isEqualTo(1);
+        assertThat(errors()).isEqualTo("error: UNAVAILABLE: broker 1 cannot start: refused by the test\n");
+    }
+
+    @Test
+    void aSecondBrokerInTheSameDirectoriesIsRefused() throws IOException {
+        Path logs = Files.createDirectories(directory.resolve("log"));
+        Files.writeString(
+                logs.resolve("broker.pid"),
+                ProcessMark.of(ProcessHandle.current()).text());
+        try (LogDirectory running = LogDirectory.open(new NioFileStore(logs), "boot")) {
+            assertThat(run(withDirectories("start"))).isEqualTo(1);
+            assertThat(errors())
+                    .as("%s", running)
+                    .startsWith("error: ALREADY_RUNNING: process "
+                            + ProcessHandle.current().pid());
+        }
+    }
+
+    @Test
+    void aCopyOfARunningBrokersDirectoryIsNobodys() throws IOException {
+        Path logs = Files.createDirectories(directory.resolve("log"));
+        Files.writeString(
+                logs.resolve("broker.pid"),
+                ProcessMark.of(ProcessHandle.current()).text());
+        Files.createFile(logs.resolve(".lock"));
+        assertThat(run(withDirectories("stop")))
+                .as("the process that has the original is left alone")
+                .isEqualTo(1);
+        assertThat(errors()).startsWith("error: UNAVAILABLE: no broker runs with");
+        err.reset();
+        assertThat(run(withDirectories("start"))).isEqualTo(1);
+        assertThat(errors()).startsWith("error: UNAVAILABLE: broker 1 cannot start: refused by the test");
+    }
+
+    @Test
+    void aBrokerInTheBackgroundIsNotTakenForAnotherOneAtItsPort() throws IOException {
+        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.2"))) {
+            String taken = "http://127.0.0.2:" + other.getLocalPort();
+            List<String> arguments = new ArrayList<>(List.of(withDirectories("start")));
+            arguments.addAll(List.of("--daemon", "--set", "listeners=grpc://127.0.0.2:1,raft://127.0.0.2:1," + taken));
+            assertThat(run(arguments.toArray(String[]::new))).isEqualTo(1);
+            assertThat(errors())
+                    .startsWith("error: PORT_TAKEN: listener 127.0.0.2:" + other.getLocalPort())
+                    .hasLineCount(1);
+        }
+    }
+
+    @Test
+    void aFileOfAnotherUserIsFoundBeforeItIsNeeded() throws IOException {
+        Path store = Files.createDirectories(directory.resolve("store"));
+        Path current = Files.createFile(store.resolve("CURRENT"));
+        Files.createDirectories(directory.resolve("lost+found"));
+        Path partition = Files.createDirectories(directory.resolve("orders-0"));
+        List<Path> looked = new ArrayList<>();
+        new OwnFiles((file, modes) -> looked.add(file)).check(directory);
+        assertThat(looked).containsExactly(directory, store, current);
+
+        OwnFiles.Access denied = (file, modes) -> {
+            if (file.equals(current) || file.equals(partition)) {
+                throw new AccessDeniedException(file.toString());
+            }
+        };
+        assertThatThrownBy(() -> new OwnFiles(denied).check(directory))
+                .isInstanceOf(AccessDeniedException.class)
+                .hasMessage(current.toString());
+    }
+
+    @Test
+    void aBrokerThatTheClusterRefusesEndsWithThatLine() throws IOException {
+        PrintStream print = new PrintStream(err, true, StandardCharsets.UTF_8);
+        BrokerRefusedException refused =
+                new BrokerRefusedException(ErrorCode.DUPLICATE_BROKER_ID, "id 4 is that of a:1;\nb:1 needs another");
+        assertThat(BrokerMain.lastWords(refused, print)).isEqualTo(1);
+        assertThat(errors()).isEqualTo("error: DUPLICATE_BROKER_ID: id 4 is that of a:1; b:1 needs another\n");
+
+        err.reset();
+        assertThat(BrokerMain.lastWords(new IllegalStateException("x", new AccessDeniedException("/no/file")), print))
+                .isEqualTo(3);
+        assertThat(errors()).isEqualTo("error: STORAGE_ERROR: this broker is exiting: permission denied: /no/file\n");
+    }
+
+    @Test
+    void aFileWithoutAProcessInItKeepsNoBrokerFromStarting() throws IOException {
+        Path logs = Files.createDirectories(directory.resolve("log"));
+        Files.write(logs.resolve("broker.pid"), new byte[] {'1', ' ', (byte) 0xA5, (byte) 0xFF, 0});
+        assertThat(run(withDirectories("start"))).isEqualTo(1);
+        assertThat(errors()).startsWith("error: UNAVAILABLE: broker 1 cannot start: refused by the test");
+    }
+
+    @Test
+    void stoppingWhatDoesNotRunFails() throws IOException {
+        assertThat(run(withDirectories("stop"))).isEqualTo(1);
+        assertThat(errors()).startsWith("error: UNAVAILABLE: no broker runs with log.dirs=");
+        Path logs = Files.createDirectories(directory.resolve("log"));
+        ProcessMark self = ProcessMark.of(ProcessHandle.current());
+        Files.writeString(logs.resolve("broker.pid"), new ProcessMark(self.pid(), self.startedAtMs() - 1).text());
+        assertThat(run(withDirectories("stop")))
+                .as("another process has the number")
+                .isEqualTo(1);
+    }
+
+    @Test
+    void directoriesAreMadeAndMarked() throws Exception {
+        BrokerConfig config = ConfigLoader.load(
+                Optional.empty(),
+                Map.of(),
+                List.of("log.dirs=" + directory.resolve("a/log"), "metadata.dir=" + directory.resolve("a/meta")));
+        DirectoryLayout directories = new DirectoryLayout(config);
+        directories.prepare();
+        assertThat(directory.resolve("a/log")).isDirectory();
+        assertThat(directory.resolve("a/meta")).isDirectory();
+        assertThat(directories.runningProcess()).isEmpty();
+        directories.markRunning();
+        try (LogDirectory running = LogDirectory.open(new NioFileStore(directory.resolve("a/log")), "boot")) {
+            assertThat(directories.runningProcess()).as("%s", running).contains(ProcessHandle.current());
+        }
+        directories.unmark();
+        assertThat(directories.runningProcess()).isEmpty();
+        assertThatThrownBy(() -> BrokerArguments.parse(List.of())).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    private String[] withDirectories(String verb) {
+        return new String[] {
+            verb,
+            "--set",
+            "log.dirs=" + directory.resolve("log"),
+            "--set",
+            "metadata.dir=" + directory.resolve("metadata")
+        };
+    }
+
+    private String errors() {
+        return err.toString(StandardCharsets.UTF_8);
+    }
+
+    private int run(String... args) {
+        PrintStream print = new PrintStream(err, true, StandardCharsets.UTF_8);
+        BrokerMain main = new BrokerMain(
+                Map.of(),
+                config -> {
+                    throw new IOException("refused by the test");
+                },
+                print,
+                print);
+        return main.run(List.of(args));
+    }
+}

@@ -1,0 +1,259 @@
+package io.lograft.cli.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.access.TestAccess;
+import io.lograft.broker.access.login.BrokerCertificates;
+import io.lograft.broker.access.login.SubjectNames;
+import io.lograft.broker.kafka.security.PrincipalRules;
+import io.lograft.client.tls.PublicFiles;
+import io.lograft.client.tls.TlsFiles;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.KeyPair;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Date;
+import java.util.List;
+import java.util.Map;
+import javax.net.ssl.SSLSession;
+import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BrokerCertificatesTest {
+    private static final Issuer.Validity YEAR = Issuer.Validity.lasting(Duration.ofDays(365));
+
+    private final TestAccess clock = new TestAccess(SecurityMode.REQUIRED);
+    private SecurityDirectory files;
+    private BrokerCertificates certificates;
+
+    @BeforeEach
+    void issue(@TempDir Path root) throws IOException {
+        files = new SecurityDirectory(root);
+        files.create(Map.of(1, List.of(), 2, List.of()), Duration.ofDays(40));
+        certificates = read(SubjectNames.WHOLE_SUBJECT);
+    }
+
+    private BrokerCertificates read(SubjectNames names) throws IOException {
+        return new BrokerCertificates(
+                new TlsFiles(files.broker(1), BrokerCertificates.demandOf(new BrokerId(1))),
+                new PublicFiles(files.broker(1)),
+                names,
+                clock.gatekeeper::image,
+                clock);
+    }
+
+    @Test
+    void onlyLograftsOwnAuthorityNamesUsersByTheirCommonName() throws Exception {
+        TlsFiles.Own company = trustCompany();
+        certificates = read(SubjectNames.WHOLE_SUBJECT);
+
+        assertThat(userOf(files.issuer().user("admin", Issuer.newKeys(), YEAR))).isEqualTo("admin");
+        assertThat(userOf(new Issuer(company).user("admin", Issuer.newKeys(), YEAR)))
+                .isEqualTo("CN=admin");
+        assertThat(userOf(signed("CN=admin,OU=Wiki,O=Shop", company))).isEqualTo("CN=admin,OU=Wiki,O=Shop");
+        assertThat(certificates.adviceOnNames().orElseThrow())
+                .contains("CN=Root,O=Shop", "ssl.principal.mapping.rules");
+    }
+
+    @Test
+    void aClusterOfTheFormerVersionKeepsCommonNamesAndMustChooseBeforeItIsUpgraded() throws Exception {
+        TlsFiles.Own alice = signed("CN=alice,O=Shop", trustCompany());
+        TlsFiles.Own partner = signed("CN=Root,O=Partner", null);
+        new HolderFiles(files.broker(1), "clients-ca").hold(partner);
+        certificates = read(SubjectNames.WHOLE_SUBJECT);
+
+        clock.raiseMetadataVersion(MetadataVersion.ACCESS);
+        assertThat(userOf(alice)).isEqualTo("alice");
+        assertThat(userOf(signed("CN=admin,O=Partner", partner))).isEqualTo("CN=admin,O=Partner");
+        assertThat(certificates.upgradeObstacle().orElseThrow())
+                .contains("CN=Root,O=Shop", "ssl.principal.mapping.rules");
+
+        BrokerCertificates chosen = read(new PrincipalRules("DEFAULT"));
+        assertThat(chosen.identify(alice.chain(), "").name()).isEqualTo("CN=alice,O=Shop");
+        assertThat(chosen.upgradeObstacle()).isEmpty();
+
+        clock.raiseMetadataVersion(MetadataVersion.KAFKA_PARITY);
+        assertThat(userOf(alice)).isEqualTo("CN=alice,O=Shop");
+        assertThat(certificates.upgradeObstacle()).isEmpty();
+    }
+
+    @Test
+    void lograftsOwnAuthorityIsNoObstacleToAnUpgrade() {
+        clock.raiseMetadataVersion(MetadataVersion.ACCESS);
+        assertThat(certificates.upgradeObstacle()).isEmpty();
+    }
+
+    @Test
+    void aConnectionGetsNoNameThatTheFirstMetadataCouldChange() throws Exception {
+        SSLSession alice = sessionOf(signed("CN=alice,O=Shop", trustCompany()));
+        SSLSession admin = sessionOf(files.issuer().user("admin", Issuer.newKeys(), YEAR));
+        certificates = read(SubjectNames.WHOLE_SUBJECT);
+
+        assertThat(certificates.identify(admin, "").name()).isEqualTo("admin");
+        assertThatThrownBy(() -> certificates.identify(alice, ""))
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal().code()).isEqualTo(ErrorCode.UNAVAILABLE));
+
+        clock.raiseMetadataVersion(MetadataVersion.ACCESS);
+        assertThat(certificates.identify(alice, "").name()).isEqualTo("alice");
+    }
+
+    /** A session that knows only its peer's certificates. */
+    private static SSLSession sessionOf(TlsFiles.Own peer) {
+        return (SSLSession) Proxy.newProxyInstance(
+                BrokerCertificatesTest.class.getClassLoader(),
+                new Class<?>[] {SSLSession.class},
+                (session, method, arguments) -> peer.chain().toArray(X509Certificate[]::new));
+    }
+
+    @Test
+    void anIntermediateAuthorityWithTheNameOfLograftsMakesNoAdmin() throws Exception {
+        String name = files.trusted().getFirst().getSubjectX500Principal().getName();
+        TlsFiles.Own impostor = signed(name, trustCompany());
+        X509Certificate admin =
+                new Issuer(impostor).user("admin", Issuer.newKeys(), YEAR).certificate();
+
+        assertThat(read(SubjectNames.WHOLE_SUBJECT)
+                        .identify(List.of(admin, impostor.certificate()), "")
+                        .name())
+                .isEqualTo("CN=admin");
+    }
+
+    @Test
+    void kafkasRulesNameTheUsersOfOtherAuthorities() throws Exception {
+        TlsFiles.Own company = trustCompany();
+        certificates = read(new PrincipalRules("RULE:^CN=([^,]+),OU=Prod,O=Shop$/$1/L"));
+
+        assertThat(userOf(signed("CN=App,OU=Prod,O=Shop", company))).isEqualTo("app");
+        assertThat(userOf(files.issuer().user("admin", Issuer.newKeys(), YEAR))).isEqualTo("admin");
+        assertThatThrownBy(() -> userOf(signed("CN=App,OU=Test,O=Shop", company)))
+                .hasMessageContaining("no rule");
+        assertThatThrownBy(() -> userOf(signed("CN=broker-1,OU=Prod,O=Shop", company)))
+                .hasMessageContaining("reserved");
+        assertThat(certificates.adviceOnNames()).isEmpty();
+    }
+
+    @Test
+    void thePublicCertificateIsReloadedAndWatchedLikeTheBrokersOwn() throws Exception {
+        HolderFiles shown = new HolderFiles(files.broker(1), "public");
+        TlsFiles.Own pair = Issuer.create()
+                .broker(9, List.of("log.example.com"), Issuer.newKeys(), Issuer.Validity.lasting(Duration.ofDays(5)));
+        shown.hold(pair);
+        certificates.look();
+        assertThat(certificates.note()).startsWith("the public certificate expires within 5 days");
+        assertThat(certificates.expiry())
+                .isEqualTo(pair.certificate().getNotAfter().toInstant());
+
+        shown.hold(new TlsFiles.Own(pair.chain(), Issuer.newKeys().getPrivate()));
+        certificates.look();
+        certificates.look();
+        assertThat(certificates.note()).contains("the new public certificate is not used");
+        assertThat(certificates.publicPair().orElseThrow().certificate()).isEqualTo(pair.certificate());
+
+        Files.delete(files.broker(1).resolve(PublicFiles.CERTIFICATE));
+        Files.delete(files.broker(1).resolve(PublicFiles.KEY));
+        certificates.look();
+        assertThat(certificates.publicPair()).isEmpty();
+    }
+
+    private String userOf(TlsFiles.Own holder) throws CertificateException {
+        return certificates.identify(holder.chain(), "").name();
+    }
+
+    /** Adds a company's authority to the broker's {@code ca.crt}. */
+    private TlsFiles.Own trustCompany() throws Exception {
+        TlsFiles.Own company = signed("CN=Root,O=Shop", null);
+        new HolderFiles(files.broker(1)).trust(List.of(files.trusted().getFirst(), company.certificate()));
+        return company;
+    }
+
+    /** A certificate that may sign others; it signs itself if the issuer is null. */
+    private static TlsFiles.Own signed(String subject, TlsFiles.Own issuer) throws Exception {
+        KeyPair keys = Issuer.newKeys();
+        X500Principal name = new X500Principal(subject);
+        X509CertificateHolder made = new JcaX509v3CertificateBuilder(
+                        issuer == null ? name : issuer.certificate().getSubjectX500Principal(),
+                        BigInteger.ONE,
+                        Date.from(YEAR.from()),
+                        Date.from(YEAR.until()),
+                        name,
+                        keys.getPublic())
+                .addExtension(Extension.basicConstraints, true, new BasicConstraints(true))
+                .build(new JcaContentSignerBuilder("SHA256withECDSA")
+                        .build(issuer == null ? keys.getPrivate() : issuer.key()));
+        return new TlsFiles.Own(List.of(new JcaX509CertificateConverter().getCertificate(made)), keys.getPrivate());
+    }
+
+    @Test
+    void anotherAuthorityMakesNeitherBrokersNorAdmins() throws Exception {
+        Issuer company = Issuer.create();
+        new HolderFiles(files.broker(1), "clients-ca").hold(company.authority());
+        certificates.look();
+
+        assertThat(certificates
+                        .identify(company.user("admin", Issuer.newKeys(), YEAR).chain(), "")
+                        .name())
+                .isEqualTo("CN=admin");
+        assertThat(certificates
+                        .identify(
+                                company.broker(2, List.of(), Issuer.newKeys(), YEAR)
+                                        .chain(),
+                                "")
+                        .isBroker())
+                .isFalse();
+    }
+
+    @Test
+    void aUserCannotSignCertificates() throws Exception {
+        TlsFiles.Own alice = files.issuer().user("alice", Issuer.newKeys(), YEAR);
+        List<X509Certificate> chain =
+                List.of(new Issuer(alice).user("admin", Issuer.newKeys(), YEAR).certificate(), alice.certificate());
+        assertThatThrownBy(() -> certificates.identify(chain, "")).isInstanceOf(CertificateException.class);
+    }
+
+    @Test
+    void filesThatDoNotFitLeaveTheFormerInUseAndSaySo() throws Exception {
+        TlsFiles.Content before = certificates.content();
+        Files.copy(
+                files.broker(2).resolve("tls.key"),
+                files.broker(1).resolve("tls.key"),
+                StandardCopyOption.REPLACE_EXISTING);
+        certificates.look();
+        assertThat(certificates.note()).isEmpty();
+        certificates.look();
+        assertThat(certificates.note()).contains("is not the EC or RSA key of");
+        assertThat(certificates.reloadFailures()).isOne();
+        assertThat(certificates.content()).isSameAs(before);
+        assertThatThrownBy(() -> new TlsFiles(files.broker(2), BrokerCertificates.demandOf(new BrokerId(1))))
+                .hasMessageContaining("no tls.crt of broker 1");
+    }
+
+    @Test
+    void expiryIsNotedThirtyDaysAhead() {
+        clock.pass(Duration.ofDays(11).toMillis());
+        assertThat(certificates.note()).contains("expires within 29 days");
+        clock.pass(Duration.ofDays(30).toMillis());
+        assertThat(certificates.note()).contains("has expired");
+    }
+}
