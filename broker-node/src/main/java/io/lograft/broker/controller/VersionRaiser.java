@@ -5,7 +5,10 @@ import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.InternalTopic;
+import java.util.EnumSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +23,7 @@ final class VersionRaiser {
 
     private final ControllerRuntime controller;
     private volatile boolean isFounder;
+    private final Set<InternalTopic> takenNames = EnumSet.noneOf(InternalTopic.class);
     private boolean isOffered;
 
     VersionRaiser(ControllerRuntime controller) {
@@ -37,6 +41,7 @@ final class VersionRaiser {
 
     /** Where all brokers know a later version, takes it in a new cluster, and tells the operator of any other once. */
     void raiseOrOffer() {
+        warnOfTakenNames();
         int present = controller.image().metadataVersion();
         if (!controller.isController()
                 || present >= MetadataVersion.LATEST
@@ -51,6 +56,20 @@ final class VersionRaiser {
                     "all brokers know metadata version {}, the cluster has {}; when you no longer need to roll back, run: lograft metadata upgrade",
                     MetadataVersion.LATEST,
                     present);
+        }
+    }
+
+    /** An older version let users create a topic under a name that is reserved now. Tells the operator once. */
+    private void warnOfTakenNames() {
+        for (InternalTopic topic : InternalTopic.values()) {
+            boolean isTaken = controller
+                    .image()
+                    .topic(topic.topicName())
+                    .filter(found -> found.internalTopic().isEmpty())
+                    .isPresent();
+            if (isTaken && takenNames.add(topic)) {
+                LOG.warn("{}", topic.nameTaken());
+            }
         }
     }
 

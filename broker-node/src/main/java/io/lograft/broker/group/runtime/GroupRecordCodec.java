@@ -32,7 +32,7 @@ import java.util.Optional;
 public final class GroupRecordCodec {
     private GroupRecordCodec() {}
 
-    static ShardRecord encode(GroupRecord record) {
+    public static ShardRecord encode(GroupRecord record) {
         GroupLogKey.Builder key = GroupLogKey.newBuilder().setGroupId(record.groupId());
         return switch (record) {
             case GroupRecord.ClassicGroup group ->

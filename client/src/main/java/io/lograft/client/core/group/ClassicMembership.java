@@ -5,7 +5,6 @@ import io.lograft.client.assign.MemberSubscription;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -270,7 +269,7 @@ public final class ClassicMembership extends MemberLifecycle {
         Set<String> topics = new TreeSet<>(subscription.topics());
         if (!subscription.pattern().isEmpty()) {
             view.topics().keySet().stream()
-                    .filter(name -> InternalTopic.named(name).isEmpty() && name.matches(subscription.pattern()))
+                    .filter(name -> !name.startsWith("__") && name.matches(subscription.pattern()))
                     .forEach(topics::add);
         }
         return topics;

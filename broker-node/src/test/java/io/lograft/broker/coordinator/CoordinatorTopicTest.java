@@ -1,0 +1,84 @@
+package io.lograft.broker.coordinator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.fuzz.FuzzedMetadata;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.InternalTopic;
+import io.lograft.model.TopicId;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** The topic of transactions, whose name users could take before metadata version 5. */
+final class CoordinatorTopicTest {
+    private static final String NAME = "__transaction_state";
+
+    private final FuzzedMetadata metadata = new FuzzedMetadata();
+    private final CoordinatorTopic topic = new CoordinatorTopic(
+            InternalTopic.TRANSACTIONS,
+            metadata::image,
+            metadata::submit,
+            new CoordinatorTopic.Settings(4, 3, 1 << 20, TopicDefaults.STANDARD));
+
+    @Test
+    void beforeTheUpgradeItIsNotCreated() {
+        assertThat(refusal().message()).contains("lograft metadata upgrade");
+        assertThat(metadata.image().topic(NAME)).isEmpty();
+    }
+
+    @Test
+    void afterTheUpgradeOnlyBrokersCreateItAndUsersCannotDeleteOrExtendIt() {
+        upgrade();
+        assertThat(createAsUser(1).error()).isEqualTo(ErrorCode.INVALID_TOPIC_NAME);
+
+        assertThat(topic.find("payments").join()).isInstanceOf(CoordinatorLocation.Found.class);
+
+        assertThat(createAsUser(2).error()).isEqualTo(ErrorCode.INVALID_TOPIC_NAME);
+        assertThat(delete().error()).isEqualTo(ErrorCode.INVALID_REQUEST);
+        assertThat(submit(new MetadataCommand.AddPartitions(NAME, 9, 7)).message())
+                .contains("transactional ids would move");
+    }
+
+    @Test
+    void aUsersTopicOfThatNameStaysOrdinaryAndBlocksTransactionsUntilItIsDeleted() {
+        assertThat(createAsUser(1).isOk()).isTrue();
+        upgrade();
+
+        assertThat(CoordinatorTopic.in(metadata.image(), InternalTopic.TRANSACTIONS))
+                .isEmpty();
+        assertThat(createAsUser(2).error()).isEqualTo(ErrorCode.TOPIC_ALREADY_EXISTS);
+        assertThat(refusal().code()).isEqualTo(ErrorCode.INVALID_REQUEST);
+        assertThat(refusal().message()).contains("a user's topic is named '" + NAME + "'");
+
+        assertThat(delete().isOk()).isTrue();
+        assertThat(topic.find("payments").join()).isInstanceOf(CoordinatorLocation.Found.class);
+    }
+
+    private CoordinatorLocation.Missing refusal() {
+        return (CoordinatorLocation.Missing) topic.find("payments").join();
+    }
+
+    private void upgrade() {
+        assertThat(submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.KAFKA_PARITY))
+                        .isOk())
+                .isTrue();
+    }
+
+    private CommandReply createAsUser(long id) {
+        return submit(new MetadataCommand.CreateTopic(
+                new TopicId(id, id), NAME, 1, 1, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false));
+    }
+
+    private CommandReply submit(MetadataCommand command) {
+        return metadata.submit(command).join();
+    }
+
+    private CommandReply delete() {
+        return submit(new MetadataCommand.DeleteTopic(NAME, Optional.empty()));
+    }
+}
