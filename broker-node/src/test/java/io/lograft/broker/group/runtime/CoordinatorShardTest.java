@@ -50,6 +50,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A shard over a real replica that leads alone, on a disk in memory, with the broker's own threads. */
 @Timeout(60)
@@ -100,11 +102,15 @@ final class CoordinatorShardTest {
         assertThat(failures).isEmpty();
     }
 
-    private CoordinatorShard<GroupCore, GroupRequest, GroupReply> shard() throws Exception {
+    private PartitionRuntime opened(PartitionId partition) throws Exception {
         CompletableFuture<Void> passed = new CompletableFuture<>();
         storage.execute(() -> storage.execute(() -> passed.complete(null)));
         passed.get(20, TimeUnit.SECONDS);
-        PartitionRuntime partition = registry.find(OFFSETS).orElseThrow();
+        return registry.find(partition).orElseThrow();
+    }
+
+    private CoordinatorShard<GroupCore, GroupRequest, GroupReply> shard() throws Exception {
+        PartitionRuntime partition = opened(OFFSETS);
         CoordinatorShard<GroupCore, GroupRequest, GroupReply> shard = new CoordinatorShard<>(
                 GroupCore.KIND,
                 ShardPartition.of(partition),
@@ -366,6 +372,32 @@ final class CoordinatorShardTest {
         GroupRequest question = new GroupRequest.FetchOffsets("g");
         groups.execute(() -> shard.handleAsOf(leaderEpoch, question, new CompletableFuture<>(), reply::complete));
         return reply.get(20, TimeUnit.SECONDS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aReplicaWithTheNameOfTheTransactionsIsTheirsOnlyIfABrokerCreatedItsTopic(boolean isMarked) throws Exception {
+        BareHost.configure(
+                host,
+                new ReplicaSpec(
+                        ORDERS,
+                        new TopicPartition(InternalTopic.TRANSACTIONS.topicName(), ORDERS.partition()),
+                        LogConfig.DEFAULTS,
+                        ProduceRules.of(1 << 20),
+                        new PartitionConfiguration(
+                                SELF,
+                                7,
+                                Optional.of(SELF),
+                                0,
+                                0,
+                                List.of(new PartitionConfiguration.Member(SELF, 7, true, false, true)),
+                                1,
+                                FlushMode.COMMIT,
+                                -1),
+                        ReplicaSpec.Joining.NONE,
+                        isMarked));
+
+        assertThat(opened(ORDERS).internalTopic().isPresent()).isEqualTo(isMarked);
     }
 
     @Test
