@@ -32,6 +32,9 @@ final class FrontArchitectureTest {
             ROOT + "group",
             ROOT + "group.runtime",
             ROOT + "validation",
+            ROOT + "metrics",
+            ROOT + "log.state",
+            ROOT + "log",
             ROOT + "replica",
             ROOT + "replica.runtime",
             ROOT + "replica.transport",
@@ -39,6 +42,25 @@ final class FrontArchitectureTest {
             RECORD,
             LOCK_NOTES,
             LOGGER);
+
+    @ArchTest
+    static final ArchRule FRONTS_REACH_REPLICAS_THROUGH_SERVICES = noClasses()
+            .that()
+            .resideInAnyPackage(ROOT + "api..", ROOT + "kafka..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(ROOT + "log..", ROOT + "replica.runtime..");
+
+    @ArchTest
+    static final ArchRule READS = mayUseOnly(
+            "service.read",
+            ROOT + "log",
+            ROOT + "metrics",
+            ROOT + "replica",
+            ROOT + "replica.runtime",
+            ROOT + "service",
+            ROOT + "service.offset",
+            RECORD);
 
     @ArchTest
     static final ArchRule OFFSETS = mayUseOnly(
@@ -65,7 +87,6 @@ final class FrontArchitectureTest {
             ROOT + "api",
             ROOT + "concurrent",
             ROOT + "replica",
-            ROOT + "replica.runtime",
             ROOT + "replica.transport",
             ROOT + "service",
             METADATA,
@@ -84,11 +105,11 @@ final class FrontArchitectureTest {
             ROOT + "transport",
             ROOT + "api",
             ROOT + "concurrent",
-            ROOT + "log",
             ROOT + "metrics",
             ROOT + "replica",
-            ROOT + "replica.runtime",
             ROOT + "service",
+            ROOT + "replica.transport",
+            ROOT + "service.read",
             WIRE,
             MESSAGES,
             GRPC,
@@ -138,17 +159,7 @@ final class FrontArchitectureTest {
 
     @ArchTest
     static final ArchRule DELETION_OF_RECORDS = mayUseOnly(
-            "api.deletion",
-            ROOT + "api",
-            ROOT + "api.admin",
-            ROOT + "service",
-            ROOT + "replica",
-            ROOT + "replica.runtime",
-            METADATA,
-            WIRE,
-            MESSAGES,
-            GRPC,
-            LOGGER);
+            "api.deletion", ROOT + "api", ROOT + "api.admin", ROOT + "service", METADATA, WIRE, MESSAGES, GRPC, LOGGER);
 
     @ArchTest
     static final ArchRule OFFSET_ANSWERS = mayUseOnly(
@@ -157,8 +168,6 @@ final class FrontArchitectureTest {
             ROOT + "transport",
             ROOT + "api",
             ROOT + "api.metadata",
-            ROOT + "log",
-            ROOT + "replica.runtime",
             ROOT + "service",
             ROOT + "service.offset",
             WIRE,
@@ -201,8 +210,8 @@ final class FrontArchitectureTest {
             ROOT + "kafka.security",
             ROOT + "kafka.transaction",
             ROOT + "metrics",
-            ROOT + "replica.runtime",
             ROOT + "service",
+            ROOT + "service.read",
             ROOT + "service.offset",
             ROOT + "service.quorum",
             ROOT + "transport",
@@ -251,9 +260,7 @@ final class FrontArchitectureTest {
             ROOT + "kafka.mapping",
             ROOT + "kafka.security",
             ROOT + "kafka.transaction",
-            ROOT + "log.state",
             ROOT + "replica",
-            ROOT + "replica.runtime",
             ROOT + "service",
             "io.lograft.access",
             RECORD);
@@ -271,11 +278,10 @@ final class FrontArchitectureTest {
             ROOT + "kafka.connection",
             ROOT + "kafka.mapping",
             ROOT + "kafka.security",
-            ROOT + "log",
             ROOT + "metrics",
             ROOT + "replica",
-            ROOT + "replica.runtime",
             ROOT + "service",
+            ROOT + "service.read",
             ROOT + "service.offset",
             "io.lograft.access",
             RECORD);
@@ -294,11 +300,9 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule KAFKAS_ADMINISTRATION = kafkaMayUseOnly(
             "kafka.admin",
-            ROOT + "replica",
             ROOT + "access",
             ROOT + "kafka.connection",
             ROOT + "kafka.mapping",
-            ROOT + "replica.runtime",
             ROOT + "service",
             "io.lograft.access",
             LOGGER);
@@ -362,9 +366,7 @@ final class FrontArchitectureTest {
             "io.lograft.access",
             ROOT + "api.metadata",
             ROOT + "monitoring",
-            ROOT + "log",
             ROOT + "metrics",
-            ROOT + "replica.runtime",
             ROOT + "service",
             METADATA,
             WIRE,

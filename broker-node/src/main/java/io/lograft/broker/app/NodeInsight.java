@@ -61,9 +61,9 @@ final class NodeInsight implements AutoCloseable {
         worker = new Workers("operations", 1, fatal);
         PeerCalls peers = new PeerCalls(parts.peers()::channelTo);
         leaders = new LeaderQuestions(
-                shared.state(), new OffsetQueries(parts.registry(), parts.facts(), shared.offsets()), peers);
+                shared.state(), new OffsetQueries(shared.replicas(), parts.facts(), shared.offsets()), peers);
         service = new OperationsServiceApi(
-                new OperationsServiceApi.Knowledge(shared.state(), journal, settings, parts.registry()),
+                new OperationsServiceApi.Knowledge(shared.state(), journal, settings, shared.replicas()),
                 parts.session()::submit,
                 security::upgradeObstacle,
                 peers,

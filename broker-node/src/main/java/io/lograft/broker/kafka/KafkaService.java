@@ -48,24 +48,23 @@ import io.lograft.broker.kafka.security.RequestRules;
 import io.lograft.broker.kafka.security.ScramHandlers;
 import io.lograft.broker.kafka.transaction.NoTransactions;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.service.AccessChanges;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.DirectoryOperations;
 import io.lograft.broker.service.GroupCoordination;
-import io.lograft.broker.service.LeadershipBarrier;
-import io.lograft.broker.service.Leaderships;
+import io.lograft.broker.service.LeaderDeletions;
+import io.lograft.broker.service.LocalReplicas;
 import io.lograft.broker.service.PartitionChanges;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.ProduceLimits;
 import io.lograft.broker.service.ProducerIds;
-import io.lograft.broker.service.ReadJudge;
 import io.lograft.broker.service.RuntimeChanges;
 import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.service.TimedSubmitter;
 import io.lograft.broker.service.TopicChanges;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.quorum.QuorumReader;
+import io.lograft.broker.service.read.PartitionReader;
 import io.lograft.broker.transport.BrokerTls;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.image.BrokerImage;
@@ -105,15 +104,14 @@ public final class KafkaService {
     public record Parts(
             ClusterState state,
             Function<BrokerImage, List<BrokerAddress>> listeners,
-            Leaderships leaderships,
-            PartitionRegistry partitions,
+            LocalReplicas replicas,
             ProduceIntake.Environment intakes,
             ProduceLimits limits,
             Connections.Gather gather,
             ProducerIds producerIds,
-            ReadJudge judge,
+            PartitionReader reader,
             LeaderOffsets offsets,
-            LeadershipBarrier barrier,
+            LeaderDeletions deletions,
             GroupCoordination groups,
             PartitionChanges changes,
             QuorumReader quorum,
@@ -143,20 +141,13 @@ public final class KafkaService {
         handlers.put(ApiKeys.METADATA, new MetadataHandler(cluster, creation));
         handlers.put(ApiKeys.PRODUCE, new ProduceHandler(cluster, parts.intakes(), parts.limits()));
         handlers.put(ApiKeys.INIT_PRODUCER_ID, new ProducerIdHandler(parts.producerIds(), transactions));
-        handlers.put(
-                ApiKeys.DESCRIBE_PRODUCERS, new ProducersHandler(cluster, parts.partitions(), parts.leaderships()));
+        handlers.put(ApiKeys.DESCRIBE_PRODUCERS, new ProducersHandler(cluster, parts.replicas()));
         handlers.put(ApiKeys.LIST_TRANSACTIONS, call -> call.answer(new ListTransactionsResponseData()));
         handlers.put(
                 ApiKeys.FETCH,
                 new FetchHandler(
                         new FetchHandler.Environment(
-                                cluster,
-                                parts.partitions(),
-                                parts.leaderships(),
-                                parts.judge(),
-                                parts.offsets(),
-                                new FetchMemory(memoryBytes),
-                                parts.metrics()),
+                                cluster, parts.reader(), new FetchMemory(memoryBytes), parts.metrics()),
                         readers));
         handlers.put(ApiKeys.LIST_OFFSETS, new OffsetsHandler(cluster, parts.offsets()));
         handlers.put(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new EpochEndsHandler(cluster, parts.offsets()));
@@ -212,10 +203,7 @@ public final class KafkaService {
         handlers.put(ApiKeys.LIST_GROUPS, groups::list);
         handlers.put(ApiKeys.DESCRIBE_GROUPS, groups::describe);
         handlers.put(ApiKeys.DELETE_GROUPS, groups::delete);
-        handlers.put(
-                ApiKeys.DELETE_RECORDS,
-                new RecordDeletionHandler(
-                        cluster, parts.partitions(), parts.leaderships(), parts.barrier(), parts.limits()));
+        handlers.put(ApiKeys.DELETE_RECORDS, new RecordDeletionHandler(cluster, parts.deletions(), parts.limits()));
     }
 
     private void addSecurity() {

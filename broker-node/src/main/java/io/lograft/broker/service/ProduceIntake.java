@@ -63,6 +63,10 @@ public final class ProduceIntake {
         }
     }
 
+    /** Takes the outcome of a batch. Fronts know it by this name, as they know nothing of a replica's runtime. */
+    @FunctionalInterface
+    public interface Reply extends ProduceWork.Reply {}
+
     private final PartitionRegistry partitions;
     private final Leaderships leaderships;
     private final EventLoop codec;
@@ -87,7 +91,7 @@ public final class ProduceIntake {
     }
 
     /** Hands the batch to its partition, or refuses it; the reply comes once, on any thread. */
-    public void accept(Batch batch, ProduceWork.Reply reply) {
+    public void accept(Batch batch, Reply reply) {
         Optional<PartitionRuntime> found = partitions.find(batch.partition());
         if (found.isEmpty()) {
             rewinds.refusedUnread(batch.partition());
@@ -133,7 +137,7 @@ public final class ProduceIntake {
     }
 
     /** Refuses a batch for which its front has no room, in its place among the others. */
-    public void refuseAsBusy(PartitionId partition, String why, ProduceWork.Reply reply) {
+    public void refuseAsBusy(PartitionId partition, String why, Reply reply) {
         rewinds.refusedUnread(partition);
         partitions.find(partition).ifPresent(found -> found.countRefusal(ErrorCode.BUSY));
         refuse(reply, ErrorCode.BUSY, why);
@@ -150,8 +154,7 @@ public final class ProduceIntake {
     }
 
     /** Checks the records of a batch whose frame is sound, and hands it to its partition. */
-    private void finish(
-            Batch batch, PartitionRuntime partition, RecordBatch framed, long arrivedNs, ProduceWork.Reply reply) {
+    private void finish(Batch batch, PartitionRuntime partition, RecordBatch framed, long arrivedNs, Reply reply) {
         ProduceCheck check = partition.produceCheck();
         long wallMs = codec.clock().wallMs();
         BatchVerdict verdict = check.finish(framed, wallMs);
@@ -189,8 +192,7 @@ public final class ProduceIntake {
         return batch.sequences().sentAs(sentId);
     }
 
-    private void refuse(
-            ProduceWork.Reply reply, PartitionRuntime partition, BatchFault fault, List<RecordFault> records) {
+    private void refuse(Reply reply, PartitionRuntime partition, BatchFault fault, List<RecordFault> records) {
         BatchFault told = fault.code() == ErrorCode.INVALID_TIMESTAMP
                 ? ProduceCheck.withClock(
                         fault, leaderships.absence(partition.id()).leader(), clock())
@@ -205,7 +207,7 @@ public final class ProduceIntake {
         return Instant.ofEpochMilli(wallMs) + " (" + wallMs + ")";
     }
 
-    private static void refuse(ProduceWork.Reply reply, ErrorCode code, String message) {
+    private static void refuse(Reply reply, ErrorCode code, String message) {
         reply.complete(new ProduceOutcome.Refused(code, message), -1);
     }
 }

@@ -7,6 +7,7 @@ import io.lograft.broker.api.offsets.OffsetQueries;
 import io.lograft.broker.fuzz.FuzzChecks;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.fuzz.FuzzedService;
+import io.lograft.broker.service.LocalReplicas;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +31,7 @@ public final class MetadataRequestFuzz {
         cluster.topic("orders", 2);
         FuzzChecks.check(cluster.image().topic(FuzzedBroker.TOPIC).isPresent(), "a topic that the broker has a log of");
         OffsetQueries offsets = new OffsetQueries(
-                broker.registry(),
+                new LocalReplicas(broker.registry(), FuzzedBroker.facts()),
                 FuzzedBroker.facts(),
                 new LeaderOffsets(
                         broker.registry(),

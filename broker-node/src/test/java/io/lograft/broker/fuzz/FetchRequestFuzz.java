@@ -4,9 +4,8 @@ import io.lograft.broker.api.fetch.FetchBacklog;
 import io.lograft.broker.api.fetch.FetchServiceApi;
 import io.lograft.broker.api.fetch.FetchSession;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.service.ReadBuffers;
-import io.lograft.broker.service.ReadJudge;
-import java.util.concurrent.CompletableFuture;
+import io.lograft.broker.service.read.BatchSource;
+import io.lograft.broker.service.read.ReadBuffers;
 
 /** What consumers send, from the bytes to the log of a leader and back. See {@link FuzzedService}. */
 public final class FetchRequestFuzz {
@@ -19,9 +18,8 @@ public final class FetchRequestFuzz {
             try (FuzzedBroker broker = new FuzzedBroker()) {
                 FetchServiceApi service = new FetchServiceApi(
                         new FetchSession.Environment(
-                                broker.registry(),
+                                broker.reader(FuzzedBroker.facts(), BatchSource.LOCAL),
                                 FuzzedBroker.facts(),
-                                new ReadJudge(FuzzedBroker.facts(), () -> CompletableFuture.completedFuture(null)),
                                 BrokerMetrics.NONE,
                                 ReadBuffers.onHeap(),
                                 new FetchBacklog(1 << 30)),

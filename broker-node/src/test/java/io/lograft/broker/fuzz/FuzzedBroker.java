@@ -23,6 +23,12 @@ import io.lograft.broker.replica.runtime.ReplicaSpec;
 import io.lograft.broker.replica.runtime.UnansweredProposals;
 import io.lograft.broker.replica.transport.LeaderConnections;
 import io.lograft.broker.replica.transport.ReplicationServer;
+import io.lograft.broker.service.LeadershipBarrier;
+import io.lograft.broker.service.Leaderships;
+import io.lograft.broker.service.offset.LeaderOffsets;
+import io.lograft.broker.service.read.BatchSource;
+import io.lograft.broker.service.read.PartitionReader;
+import io.lograft.broker.service.read.ReadJudge;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.model.BrokerId;
@@ -41,6 +47,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Real replicas on a disk in memory: of the three partitions of a topic, with a few records each, broker 1, which this is,
@@ -185,6 +192,17 @@ public final class FuzzedBroker implements AutoCloseable {
     /** The replicas. */
     public PartitionRegistry registry() {
         return registry;
+    }
+
+    /** Reads the replicas from this source, and takes every leadership for confirmed. */
+    public PartitionReader reader(Leaderships leaderships, BatchSource source) {
+        LeadershipBarrier barrier = () -> CompletableFuture.completedFuture(null);
+        return new PartitionReader(
+                registry,
+                leaderships,
+                new ReadJudge(leaderships, barrier),
+                new LeaderOffsets(registry, leaderships, barrier, loop()),
+                source);
     }
 
     ReplicationServer followers() {

@@ -18,17 +18,19 @@ import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.service.AccessChanges;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.GroupCoordination;
+import io.lograft.broker.service.LeaderDeletions;
 import io.lograft.broker.service.LeadershipBarrier;
 import io.lograft.broker.service.Leaderships;
+import io.lograft.broker.service.LocalReplicas;
 import io.lograft.broker.service.PartitionChanges;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.ProduceLimits;
-import io.lograft.broker.service.ReadJudge;
 import io.lograft.broker.service.RuntimeChanges;
 import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.service.TopicChanges;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.quorum.QuorumReader;
+import io.lograft.broker.service.read.BatchSource;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.CommandReply;
@@ -73,14 +75,19 @@ public final class ServedBroker implements AutoCloseable {
 
     /** With so much memory for requests, and as much for fetched records. */
     public ServedBroker(long memoryBytes) {
-        service = service(memoryBytes);
+        this(memoryBytes, BatchSource.LOCAL);
+    }
+
+    /** Its fetches read from this source. */
+    public ServedBroker(long memoryBytes, BatchSource source) {
+        service = service(memoryBytes, source);
     }
 
     public FuzzedMetadata metadata() {
         return metadata;
     }
 
-    private KafkaService service(long memoryBytes) {
+    private KafkaService service(long memoryBytes, BatchSource source) {
         metadata.topic(FuzzedBroker.OFFSETS.topic(), InternalTopic.OFFSETS.topicName(), 1);
         metadata.topic(FuzzedBroker.TOPIC, TOPIC, 3);
         LeadershipBarrier barrier = () -> CompletableFuture.completedFuture(null);
@@ -106,15 +113,14 @@ public final class ServedBroker implements AutoCloseable {
                         known -> known.id().equals(state.self())
                                 ? List.of(new BrokerAddress("localhost", 9092, ""))
                                 : known.kafkaAddresses(),
-                        ServedBroker::leadership,
-                        broker.registry(),
+                        new LocalReplicas(broker.registry(), ServedBroker::leadership),
                         new ProduceIntake.Environment(broker.registry(), ServedBroker::leadership, broker.loops()),
                         new ProduceLimits(1 << 16, 1 << 20, 60_000, 60_000),
                         new Connections.Gather(Duration.ZERO, () -> false),
                         () -> CompletableFuture.completedFuture(7L),
-                        new ReadJudge(ServedBroker::leadership, barrier),
+                        broker.reader(ServedBroker::leadership, source),
                         new LeaderOffsets(broker.registry(), ServedBroker::leadership, barrier, broker.loop()),
-                        barrier,
+                        new LeaderDeletions(state, broker.registry(), ServedBroker::leadership, barrier),
                         new GroupCoordination(coordinators, offsetsTopic, barrier),
                         new PartitionChanges(state, metadata::submit),
                         new QuorumReader(new LoneVoter(), leader -> Optional.empty()),

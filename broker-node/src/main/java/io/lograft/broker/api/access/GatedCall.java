@@ -12,6 +12,7 @@ import io.grpc.SynchronizationContext;
 import io.lograft.access.Quota;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.Gatekeeper;
+import io.lograft.broker.access.QuotaHold;
 import io.lograft.broker.access.Refusal;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.concurrent.EventLoop;
@@ -22,7 +23,6 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -42,22 +42,19 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
     private static final int CALL_BYTES = 4 << 10;
 
     private final RpcRule<Q, R> rule;
-    private final EventLoop timers;
+    private final QuotaHold quotaHold;
     private final BooleanSupplier isWayOpen;
     private final Consumer<GatedCall<?, ?>> over;
     private final SynchronizationContext events = new SynchronizationContext((thread, failure) -> fail(failure));
     private final Queue<Q> waiting = new ArrayDeque<>();
-    private final AtomicBoolean isWakeSet = new AtomicBoolean();
     private Context context = Context.current();
     private ServerCall.Listener<Q> service;
     private boolean isHalfCloseWaiting;
     private boolean isGone;
-    private int heldBytes;
     private boolean hasSentHeaders;
     /** Steps of the service that wait until a request served on credit is paid for. */
     private final Queue<Runnable> deferred = new ArrayDeque<>();
 
-    private volatile boolean isOnCredit;
     /** The service has done all its work, though the end of the call may be deferred. */
     private volatile boolean isFinished;
 
@@ -75,7 +72,7 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
             Consumer<GatedCall<?, ?>> over) {
         super(call);
         this.rule = rule;
-        this.timers = timers;
+        this.quotaHold = new QuotaHold(timers::schedule, () -> !call.isCancelled(), () -> events.execute(this::resume));
         this.isWayOpen = isWayOpen;
         this.over = over;
     }
@@ -144,9 +141,8 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
                     hold();
                     return;
                 }
-                isOnCredit = true;
             }
-            releaseRoom();
+            quotaHold.releaseRoom();
             Q judged = rule.judge(judging, waiting.remove());
             tell(listener -> listener.onMessage(judged));
         }
@@ -162,10 +158,7 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
 
     private boolean takeRoom(Q request) {
         int bytes = CALL_BYTES + ((Message) request).getSerializedSize();
-        if (heldBytes == 0 && judging.caller().gatekeeper().heldBytes().tryAcquire(bytes)) {
-            heldBytes = bytes;
-        }
-        return heldBytes > 0;
+        return quotaHold.waits(judging.caller(), quota(), bytes);
     }
 
     /** A call whose own deadline comes first gets BUSY: unlike a timeout, that says that nothing was done. */
@@ -191,7 +184,7 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
     }
 
     private void whenPaid(Runnable step) {
-        if (isOnCredit) {
+        if (quotaHold.isOnCredit()) {
             events.execute(() -> {
                 deferred.add(step);
                 settleCredit();
@@ -202,11 +195,12 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
     }
 
     private void settleCredit() {
-        if (isOnCredit && !isDeadlineNear() && isHeldBack(quota())) {
+        if (isDeadlineNear()) {
+            quotaHold.endCredit();
+        } else if (!quotaHold.settle()) {
             sendNotice();
             return;
         }
-        isOnCredit = false;
         while (isServed() && !deferred.isEmpty()) {
             deferred.remove().run();
         }
@@ -215,13 +209,6 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
     @Override
     public void request(int messages) {
         whenPaid(() -> super.request(messages));
-    }
-
-    private void releaseRoom() {
-        if (heldBytes > 0) {
-            judging.caller().gatekeeper().heldBytes().release(heldBytes);
-            heldBytes = 0;
-        }
     }
 
     private void tell(Consumer<ServerCall.Listener<Q>> event) {
@@ -235,7 +222,7 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
     private void gone(Consumer<ServerCall.Listener<Q>> last) {
         isGone = true;
         waiting.clear();
-        releaseRoom();
+        quotaHold.releaseRoom();
         over.accept(this);
         if (service != null) {
             context.run(() -> last.accept(service));
@@ -250,18 +237,8 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
         }
     }
 
-    /** Waits in short steps, so that a raised quota counts at once. */
     private boolean isHeldBack(Quota.Kind kind) {
-        Caller caller = judging.caller();
-        long waitMs = Math.min(caller.delayMs(kind), Gatekeeper.LOOK_MS);
-        if (waitMs > 0 && !super.isCancelled() && isWakeSet.compareAndSet(false, true)) {
-            caller.gatekeeper().throttled(waitMs);
-            timers.schedule(waitMs, () -> {
-                isWakeSet.set(false);
-                events.execute(this::resume);
-            });
-        }
-        return waitMs > 0;
+        return quotaHold.isHeldBack(judging.caller(), kind);
     }
 
     /**

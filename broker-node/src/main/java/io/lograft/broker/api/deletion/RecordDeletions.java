@@ -5,11 +5,8 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.api.Failures;
 import io.lograft.broker.api.admin.AdminServiceApi;
-import io.lograft.broker.replica.ReplicaEffect;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.service.ClusterState;
-import io.lograft.broker.service.LeadershipBarrier;
+import io.lograft.broker.service.LeaderDeletions;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
@@ -33,15 +30,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the oldest records of partitions: of those that are led here, and by asking the other leaders, each of them
  * once. Safe for use by several threads.
  */
 public final class RecordDeletions implements AdminServiceApi.Deletion {
-    private static final Logger LOG = LoggerFactory.getLogger(RecordDeletions.class);
     private static final int DELETIONS_MAX = 10_000;
     private static final long TIMEOUT_MS = 30_000;
     private static final long TIMEOUT_MS_MAX = 300_000;
@@ -49,24 +43,14 @@ public final class RecordDeletions implements AdminServiceApi.Deletion {
     private static final long ANSWER_MS = 2_000;
 
     private final ClusterState state;
-    private final PartitionRegistry partitions;
-    private final LeadershipBarrier leadership;
+    private final LeaderDeletions here;
     private final Function<BrokerId, Optional<? extends Channel>> channels;
 
-    /**
-     * Deletes in these replicas, and asks other leaders over these channels.
-     *
-     * @param leadership passed before anything is refused or deleted here: a deposed leader that does not know yet may
-     *     have an outdated high watermark
-     */
+    /** Asks other leaders over these channels. */
     public RecordDeletions(
-            ClusterState state,
-            PartitionRegistry partitions,
-            LeadershipBarrier leadership,
-            Function<BrokerId, Optional<? extends Channel>> channels) {
+            ClusterState state, LeaderDeletions here, Function<BrokerId, Optional<? extends Channel>> channels) {
         this.state = state;
-        this.partitions = partitions;
-        this.leadership = leadership;
+        this.here = here;
         this.channels = channels;
     }
 
@@ -147,22 +131,15 @@ public final class RecordDeletions implements AdminServiceApi.Deletion {
                     "topic " + deletion.getTopic() + " has "
                             + Amount.of(topic.get().partitions().size(), "partition") + ", so there is no partition "
                             + deletion.getPartition());
-        } else if (topic.get().internal()) {
-            asked.refuse(
-                    ErrorCode.POLICY_VIOLATION, "'" + deletion.getTopic() + "' is an internal topic and is compacted");
+        } else if (partition.get().isLedBy(state.self()) || topic.get().internal()) {
+            // No leader deletes records of an internal topic, so this broker can refuse for all.
+            here.delete(
+                            new PartitionId(topic.get().id(), deletion.getPartition()),
+                            deletion.getBeforeOffset(),
+                            timeoutMs)
+                    .thenAccept(outcome -> completed(asked, outcome));
         } else if (!partition.get().hasLeader()) {
             asked.refuse(ErrorCode.LEADER_NOT_AVAILABLE, asked.name() + " has no leader now");
-        } else if (partition.get().isLedBy(state.self())) {
-            PartitionId id = new PartitionId(topic.get().id(), deletion.getPartition());
-            leadership.pass().whenComplete((passed, failure) -> {
-                if (failure == null) {
-                    deleteHere(id, asked, timeoutMs);
-                } else {
-                    asked.refuse(
-                            ErrorCode.OFFSET_NOT_AVAILABLE,
-                            "leadership could not be confirmed: " + failure.getMessage());
-                }
-            });
         } else if (isOwnOnly) {
             asked.refuse(
                     ErrorCode.NOT_LEADER,
@@ -173,22 +150,9 @@ public final class RecordDeletions implements AdminServiceApi.Deletion {
         }
     }
 
-    private void deleteHere(PartitionId id, Asked asked, long timeoutMs) {
-        Optional<PartitionRuntime> partition = partitions.find(id);
-        if (partition.isEmpty()) {
-            asked.refuse(ErrorCode.NOT_LEADER, asked.name() + " is not here yet");
-            return;
-        }
-        long before = asked.deletion().getBeforeOffset();
-        LOG.info("deleting the records of {} below {} on request", asked.name(), before < 0 ? "its end" : before);
-        if (!partition.get().deleteRecords(before, timeoutMs, done -> completed(asked, done))) {
-            asked.refuse(ErrorCode.BUSY, "the loop of " + asked.name() + " is overloaded");
-        }
-    }
-
-    private static void completed(Asked asked, ReplicaEffect.CompleteDeletion done) {
+    private static void completed(Asked asked, LeaderDeletions.Outcome done) {
         if (done.code() != ErrorCode.NONE) {
-            asked.refuse(done.code(), asked.name() + ": " + done.message());
+            asked.refuse(done.code(), done.message());
             return;
         }
         asked.result()

@@ -1,25 +1,19 @@
 package io.lograft.broker.api.fetch;
 
-import com.google.protobuf.ByteString;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.api.ClusterFacts;
 import io.lograft.broker.api.Failures;
-import io.lograft.broker.api.fetch.FetchPositionState.Phase;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.log.LogRead;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.FetchVerdict;
-import io.lograft.broker.replica.runtime.LogBytes;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.ReadView;
-import io.lograft.broker.service.Leaderships;
-import io.lograft.broker.service.ReadBuffers;
-import io.lograft.broker.service.ReadJudge;
+import io.lograft.broker.replica.transport.LogBytes;
+import io.lograft.broker.service.read.PartitionReader;
+import io.lograft.broker.service.read.ReadBuffers;
+import io.lograft.broker.service.read.ReadCursor;
+import io.lograft.broker.service.read.ReadStart;
 import io.lograft.broker.transport.Callers;
-import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.FetchPosition;
@@ -29,12 +23,12 @@ import io.lograft.proto.v1.FetchResponse;
 import io.lograft.proto.v1.FetchedPartition;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.WireBytes;
-import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -45,12 +39,15 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
     private static final int PARTITION_BYTES_DEFAULT = 1 << 20;
     private static final int PARTITION_BYTES_MAX = 8 << 20;
     private static final int POSITIONS_MAX = 100_000;
+    private static final long JUDGE_AGAIN_MS = 20;
+    /** The refusals that come with what this broker knows of the leader. */
+    private static final Set<ErrorCode> HINTED = Set.of(
+            ErrorCode.NOT_LEADER, ErrorCode.FENCED_LEADER_EPOCH, ErrorCode.UNKNOWN_TOPIC, ErrorCode.UNKNOWN_PARTITION);
 
     /** The parts that all sessions of a broker share. */
     public record Environment(
-            PartitionRegistry partitions,
+            PartitionReader reader,
             ClusterFacts facts,
-            ReadJudge judge,
             BrokerMetrics metrics,
             ReadBuffers buffers,
             FetchBacklog backlog) {}
@@ -156,7 +153,7 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
     private void remove(PartitionId id) {
         FetchPositionState old = positions.remove(id);
         if (old != null) {
-            old.end();
+            old.cursor().close();
             turns.remove(old);
         }
     }
@@ -164,91 +161,56 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
     private void assign(FetchPosition request) {
         PartitionId id = new PartitionId(WireBytes.topicId(request.getTopicId()), request.getPartition());
         remove(id);
-        Optional<PartitionRuntime> partition = environment.partitions().find(id);
-        if (partition.isEmpty()) {
-            Leaderships.Absence absence = environment.facts().absence(id);
-            send(failure(request, absence.code(), absence.message())
-                    .setLeaderHint(environment.facts().hint(absence.leader(), absence.leaderEpoch()))
-                    .build());
-            return;
-        }
-        if (request.getOffset() < 0) {
-            send(failure(
-                            request,
-                            ErrorCode.INVALID_REQUEST,
-                            partition.get().name() + ": offset " + request.getOffset() + " is negative")
-                    .build());
-            return;
-        }
-        FetchPositionState state = new FetchPositionState(request, partition.get());
-        state.watcher = this::wake;
-        positions.put(id, state);
-        // Watched before it is judged, so that no change in between is missed.
-        partition.get().watch(state.watcher);
-        judge(state);
-    }
-
-    private void judge(FetchPositionState state) {
-        state.phase = Phase.JUDGING;
-        FetchPosition request = state.request;
-        environment
-                .judge()
-                .judge(
-                        state.partition,
-                        new ReadJudge.Place(state.offset, request.getCurrentLeaderEpoch(), request.getLastReadEpoch()))
-                .thenAccept(verdict -> loop.execute(() -> judged(state, verdict)));
-    }
-
-    private void judged(FetchPositionState state, FetchVerdict verdict) {
-        if (isClosed || state.phase != Phase.JUDGING) {
-            return;
-        }
-        switch (verdict) {
-            case FetchVerdict.Committed committed -> {
-                state.phase = Phase.READING;
-                state.leaderEpoch = committed.leaderEpoch();
-                turns.addLast(state);
-                wake();
-            }
-            case FetchVerdict.Refused refused -> refused(state, refused);
+        ReadStart start = new ReadStart(
+                request.getOffset(),
+                request.getCurrentLeaderEpoch(),
+                request.getLastReadEpoch(),
+                ReadStart.Style.STREAM);
+        ReadCursor cursor = environment.reader().open(id, start, loop, this::wake);
+        if (cursor.refusal().isPresent()) {
+            tell(request, cursor.refusal().get());
+        } else if (request.getOffset() < 0) {
+            cursor.close();
+            String message = cursor.name() + ": offset " + request.getOffset() + " is negative";
+            send(failure(request, ErrorCode.INVALID_REQUEST, message).build());
+        } else {
+            FetchPositionState state = new FetchPositionState(id, request, cursor);
+            positions.put(id, state);
+            turns.addLast(state);
+            cursor.watch();
         }
     }
 
-    private void refused(FetchPositionState state, FetchVerdict.Refused refused) {
+    /** Takes a refused position out of the turns. False if it is not refused. */
+    private boolean endIfRefused(FetchPositionState state) {
+        if (state.cursor().refusal().isEmpty()) {
+            return false;
+        }
+        FetchVerdict.Refused refused = state.cursor().refusal().get();
+        turns.removeLastOccurrence(state);
         if (refused.code() == ErrorCode.OFFSET_NOT_AVAILABLE || refused.code() == ErrorCode.UNKNOWN_LEADER_EPOCH) {
-            state.phase = Phase.WAITING;
-            loop.schedule(20, () -> judgeAgain(state));
-            return;
+            // A new leader does not know yet whether the offset may be read.
+            loop.schedule(JUDGE_AGAIN_MS, () -> {
+                if (positions.remove(state.id(), state)) {
+                    assign(state.request());
+                }
+            });
+        } else {
+            positions.remove(state.id());
+            tell(state.request(), refused);
         }
-        end(state);
-        FetchedPartition.Builder told = failure(state.request, refused.code(), refused.message())
+        return true;
+    }
+
+    private void tell(FetchPosition request, FetchVerdict.Refused refused) {
+        FetchedPartition.Builder told = failure(request, refused.code(), refused.message())
                 .setLogStartOffset(refused.logStartOffset())
                 .setHighWatermark(refused.logEndOffset())
                 .setLeaderEpoch(refused.leaderEpoch());
-        if (refused.code() == ErrorCode.NOT_LEADER || refused.code() == ErrorCode.FENCED_LEADER_EPOCH) {
+        if (HINTED.contains(refused.code())) {
             told.setLeaderHint(environment.facts().hint(refused.leader(), refused.leaderEpoch()));
         }
         send(told.build());
-    }
-
-    private void judgeAgain(FetchPositionState state) {
-        if (!isClosed && state.phase == Phase.WAITING) {
-            judge(state);
-        }
-    }
-
-    private void fail(FetchPositionState state, ErrorCode code, String message) {
-        if (isClosed || state.phase == Phase.ENDED) {
-            return;
-        }
-        end(state);
-        send(failure(state.request, code, message).build());
-    }
-
-    private void end(FetchPositionState state) {
-        state.end();
-        turns.remove(state);
-        positions.remove(state.partition.id(), state);
     }
 
     private static FetchedPartition.Builder failure(FetchPosition request, ErrorCode code, String message) {
@@ -273,84 +235,47 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
         while (!isClosed && creditBytes > 0 && idle < turns.size() && observer.isReady()) {
             FetchPositionState state = turns.pollFirst();
             turns.addLast(state);
-            idle = push(state) ? 0 : idle + 1;
+            idle = push(state) || endIfRefused(state) ? 0 : idle + 1;
         }
         caller.ifPresent(reader -> reader.chargeTime(System.nanoTime() - startNs));
         share.backedUp(!isClosed && !observer.isReady());
         if (isClosed || creditBytes > 0) {
             return;
         }
-        // Without credit nothing is read, but a lost leadership is still to be told.
+        // Without credit nothing is read, but a refusal or a lost leadership is still to be told.
         for (FetchPositionState state : turns.toArray(FetchPositionState[]::new)) {
-            isStillLed(state, state.partition.view());
+            state.cursor().look();
+            endIfRefused(state);
         }
     }
 
-    private boolean isStillLed(FetchPositionState state, ReadView view) {
-        if (view.isLeader() && view.leaderEpoch() == state.leaderEpoch) {
-            return true;
-        }
-        Leaderships.Absence now = environment.facts().absence(state.partition.id());
-        end(state);
-        Optional<BrokerId> leader = now.leader();
-        send(failure(state.request, ErrorCode.NOT_LEADER, state.partition.name() + " is no longer led here")
-                .setLeaderHint(environment.facts().hint(leader, now.leaderEpoch()))
-                .build());
-        return false;
-    }
-
-    /** Pushes one piece of a partition; false where there is nothing to push. */
+    /** Pushes one piece of a partition; false if there is nothing to push. */
     private boolean push(FetchPositionState state) {
-        ReadView view = state.partition.view();
-        if (!isStillLed(state, view) || state.offset >= view.highWatermark()) {
+        ReadCursor cursor = state.cursor();
+        if (!cursor.look()) {
             return false;
         }
         // gRPC has copied a message by the time it is sent.
         try (ReadBuffers.Loan loan = environment.buffers().loan()) {
             int bytesMax = (int) Math.min(share.pieceBytesMax(partitionBytesMax), creditBytes);
-            return switch (state.partition.log().read(state.offset, bytesMax, view.highWatermark(), loan::buffer)) {
-                case LogRead.Batches batches -> push(state, view, batches);
-                case LogRead.OutOfRange outside -> {
-                    outOfRange(state, view, outside);
-                    yield false;
-                }
-            };
-        } catch (IOException failed) {
-            state.partition.readFailed(failed);
-            fail(state, ErrorCode.STORAGE_ERROR, state.partition.name() + ": " + failed.getMessage());
-            return false;
+            ReadCursor.Batches batches = cursor.read(bytesMax, Integer.MAX_VALUE, loan);
+            if (batches.sizeBytes() == 0) {
+                return false;
+            }
+            creditBytes -= batches.sizeBytes();
+            cursor.countSent(batches.sizeBytes());
+            environment.metrics().fetched(batches.sizeBytes());
+            send(FetchedPartition.newBuilder()
+                    .setTopicId(state.request().getTopicId())
+                    .setPartition(state.id().partition())
+                    .setNumber(state.request().getNumber())
+                    .setHighWatermark(cursor.highWatermark())
+                    .setLogStartOffset(cursor.logStartOffset())
+                    .setLeaderEpoch(cursor.leaderEpoch())
+                    .setRecords(LogBytes.of(batches.slices()))
+                    .build());
+            return true;
         }
-    }
-
-    private void outOfRange(FetchPositionState state, ReadView view, LogRead.OutOfRange outside) {
-        end(state);
-        String message = state.partition.name() + ": offset " + state.offset + " is outside of "
-                + outside.logStartOffset() + " to " + view.highWatermark();
-        send(failure(state.request, ErrorCode.OFFSET_OUT_OF_RANGE, message)
-                .setLogStartOffset(outside.logStartOffset())
-                .setHighWatermark(view.highWatermark())
-                .build());
-    }
-
-    private boolean push(FetchPositionState state, ReadView view, LogRead.Batches batches) {
-        if (batches.sizeBytes() == 0) {
-            return false;
-        }
-        ByteString records = LogBytes.of(batches);
-        state.offset = batches.nextOffset();
-        creditBytes -= batches.sizeBytes();
-        state.partition.traffic().fetched(batches.sizeBytes());
-        environment.metrics().fetched(batches.sizeBytes());
-        send(FetchedPartition.newBuilder()
-                .setTopicId(state.topicId)
-                .setPartition(state.partition.id().partition())
-                .setNumber(state.request.getNumber())
-                .setHighWatermark(view.highWatermark())
-                .setLogStartOffset(view.logStartOffset())
-                .setLeaderEpoch(view.leaderEpoch())
-                .setRecords(records)
-                .build());
-        return true;
     }
 
     private void close() {
@@ -358,7 +283,7 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
             share.close();
         }
         isClosed = true;
-        positions.values().forEach(FetchPositionState::end);
+        positions.values().forEach(state -> state.cursor().close());
         positions.clear();
         turns.clear();
     }

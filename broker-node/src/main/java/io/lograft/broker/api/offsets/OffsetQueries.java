@@ -4,10 +4,7 @@ import io.lograft.broker.access.Caller;
 import io.lograft.broker.api.ClusterFacts;
 import io.lograft.broker.api.Failures;
 import io.lograft.broker.api.metadata.PartitionOffsets;
-import io.lograft.broker.log.PartitionLog;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.ReadView;
+import io.lograft.broker.service.LocalReplicas;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.offset.OffsetFinding;
 import io.lograft.broker.service.offset.OffsetQuestion;
@@ -25,12 +22,12 @@ import java.util.concurrent.CompletableFuture;
 
 /** Turns messages about offsets into questions to the leaders here, and back. Safe for use by several threads. */
 public final class OffsetQueries implements PartitionOffsets {
-    private final PartitionRegistry partitions;
+    private final LocalReplicas replicas;
     private final ClusterFacts facts;
     private final LeaderOffsets offsets;
 
-    public OffsetQueries(PartitionRegistry partitions, ClusterFacts facts, LeaderOffsets offsets) {
-        this.partitions = partitions;
+    public OffsetQueries(LocalReplicas replicas, ClusterFacts facts, LeaderOffsets offsets) {
+        this.replicas = replicas;
         this.facts = facts;
         this.offsets = offsets;
     }
@@ -93,31 +90,22 @@ public final class OffsetQueries implements PartitionOffsets {
 
     @Override
     public Optional<LogState> logState(PartitionId id) {
-        return partitions
-                .find(id)
-                .filter(partition -> partition.view().isLeader())
-                .map(OffsetQueries::logState);
+        return replicas.leader(id)
+                .map(leader -> LogState.newBuilder()
+                        .setLogStartOffset(leader.log().logStartOffset())
+                        .setHighWatermark(leader.highWatermark())
+                        .setLogEndOffset(leader.log().logEndOffset())
+                        .setSizeBytes(leader.log().sizeBytes())
+                        .build());
     }
 
     @Override
     public Optional<ReplicaState> replicaState(PartitionId id) {
-        return partitions
-                .find(id)
-                .map(partition -> ReplicaState.newBuilder()
-                        .setLogStartOffset(partition.log().logStartOffset())
-                        .setLogEndOffset(partition.log().logEndOffset())
-                        .setSizeBytes(partition.log().sizeBytes())
+        return replicas.extent(id)
+                .map(log -> ReplicaState.newBuilder()
+                        .setLogStartOffset(log.logStartOffset())
+                        .setLogEndOffset(log.logEndOffset())
+                        .setSizeBytes(log.sizeBytes())
                         .build());
-    }
-
-    private static LogState logState(PartitionRuntime partition) {
-        ReadView view = partition.view();
-        PartitionLog log = partition.log();
-        return LogState.newBuilder()
-                .setLogStartOffset(view.logStartOffset())
-                .setHighWatermark(view.highWatermark())
-                .setLogEndOffset(log.logEndOffset())
-                .setSizeBytes(log.sizeBytes())
-                .build();
     }
 }

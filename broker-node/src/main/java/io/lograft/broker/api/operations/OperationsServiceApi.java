@@ -6,10 +6,9 @@ import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.metrics.Traffic;
 import io.lograft.broker.monitoring.Journal;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.service.LocalReplicas;
 import io.lograft.broker.service.RuntimeChanges;
 import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.transport.Callers;
@@ -51,8 +50,7 @@ import java.util.function.Supplier;
 /** Serves operators' requests to a running cluster. Safe for use by several threads. */
 public final class OperationsServiceApi extends OperationsServiceGrpc.OperationsServiceImplBase {
     /** The sources that this broker answers from without asking others. */
-    public record Knowledge(
-            ClusterState state, Journal journal, SettingSources settings, PartitionRegistry partitions) {}
+    public record Knowledge(ClusterState state, Journal journal, SettingSources settings, LocalReplicas replicas) {}
 
     private final Knowledge known;
     private final ClusterState state;
@@ -120,17 +118,15 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
 
     private DescribeLoadResponse.Builder ownLoad() {
         DescribeLoadResponse.Builder response = DescribeLoadResponse.newBuilder();
-        for (PartitionRuntime partition : known.partitions().all()) {
-            if (partition.view().isLeader()) {
-                Traffic.Flow rates = partition.traffic().rates();
-                response.addPartitions(LeaderLoad.newBuilder()
-                        .setTopic(partition.topicPartition().topic())
-                        .setPartition(partition.id().partition())
-                        .setSizeBytes(partition.log().sizeBytes())
-                        .setProducedRecordsRate(rates.producedRecords())
-                        .setProducedBytesRate(rates.producedBytes())
-                        .setFetchedBytesRate(rates.fetchedBytes()));
-            }
+        for (LocalReplicas.Leader leader : known.replicas().leaders()) {
+            Traffic.Flow rates = leader.traffic().rates();
+            response.addPartitions(LeaderLoad.newBuilder()
+                    .setTopic(leader.name().topic())
+                    .setPartition(leader.name().partition())
+                    .setSizeBytes(leader.log().sizeBytes())
+                    .setProducedRecordsRate(rates.producedRecords())
+                    .setProducedBytesRate(rates.producedBytes())
+                    .setFetchedBytesRate(rates.fetchedBytes()));
         }
         return response;
     }

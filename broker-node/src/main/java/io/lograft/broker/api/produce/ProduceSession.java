@@ -9,7 +9,6 @@ import io.lograft.broker.api.Failures;
 import io.lograft.broker.concurrent.FairRoom;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
-import io.lograft.broker.replica.runtime.ProduceWork;
 import io.lograft.broker.replica.transport.Flushable;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.ProduceLimits;
@@ -124,8 +123,8 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
 
     private void accept(ProduceBatch request, FairRoom room) {
         int size = request.getRecords().size();
-        ProduceWork.Reply answer = answerTo(request);
-        ProduceWork.Reply reply = (outcome, appendTimeMs) -> {
+        ProduceIntake.Reply answer = answerTo(request);
+        ProduceIntake.Reply reply = (outcome, appendTimeMs) -> {
             room.release(size);
             answer.complete(outcome, appendTimeMs);
         };
@@ -150,14 +149,14 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
     }
 
     private void refuse(ProduceBatch request) {
-        ProduceWork.Reply reply = answerTo(request);
+        ProduceIntake.Reply reply = answerTo(request);
         partitionOf(request, reply)
                 .ifPresent(partition ->
                         intake.refuseAsBusy(partition, "too many producers are waiting on this broker", reply));
     }
 
     /** Does not keep the request, whose records the partition lets go once they are written. */
-    private ProduceWork.Reply answerTo(ProduceBatch request) {
+    private ProduceIntake.Reply answerTo(ProduceBatch request) {
         long correlationId = request.getCorrelationId();
         RequiredAcks acks = acks(request);
         int size = request.getRecords().size();
@@ -165,7 +164,7 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
     }
 
     /** Empty, and the batch is refused, where it names none. */
-    private static Optional<PartitionId> partitionOf(ProduceBatch request, ProduceWork.Reply reply) {
+    private static Optional<PartitionId> partitionOf(ProduceBatch request, ProduceIntake.Reply reply) {
         try {
             return Optional.of(new PartitionId(WireBytes.topicId(request.getTopicId()), request.getPartition()));
         } catch (IllegalArgumentException malformed) {

@@ -33,9 +33,8 @@ import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.service.DeletionGuard;
 import io.lograft.broker.service.DirectoryOperations;
-import io.lograft.broker.service.LeadershipBarrier;
-import io.lograft.broker.service.ReadBuffers;
 import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.service.read.ReadBuffers;
 import io.lograft.broker.transport.PeerChannels;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,9 +85,8 @@ public final class NodeServices {
     public static List<BindableService> of(
             Parts parts, SharedServices shared, Threads threads, BrokerMetrics metrics, List<BindableService> others) {
         BrokerSession session = parts.session();
-        LeadershipBarrier barrier = shared.barrier();
         NodeState state = shared.state();
-        OffsetQueries offsets = new OffsetQueries(parts.registry(), parts.facts(), shared.offsets());
+        OffsetQueries offsets = new OffsetQueries(shared.replicas(), parts.facts(), shared.offsets());
         MetadataWatches watches = new MetadataWatches(state, threads.metadata());
         session.addListener(watches::followRights);
         session.addListener((before, now, records) -> watches.changed());
@@ -108,9 +106,8 @@ public final class NodeServices {
                         shared.producerIds()),
                 new FetchServiceApi(
                         new FetchSession.Environment(
-                                parts.registry(),
+                                shared.reader(),
                                 parts.facts(),
-                                shared.judge(),
                                 metrics,
                                 ReadBuffers.onHeap(),
                                 new FetchBacklog(heapBytesMax)),
@@ -127,7 +124,7 @@ public final class NodeServices {
                                 session::changeVoters),
                         new LeadershipOperations(state, session::submit, shared.changes(), fencing),
                         new AssignmentOperations(shared.changes()),
-                        new RecordDeletions(state, parts.registry(), barrier, parts.peers()::channelTo)),
+                        new RecordDeletions(state, shared.deletions(), parts.peers()::channelTo)),
                 new LogDirectoryServiceApi(state.self(), parts.directories(), parts.peers()::channelTo),
                 new GroupServiceApi(parts.coordinators(), shared.groups(), state, parts.facts())));
         services.addAll(others);

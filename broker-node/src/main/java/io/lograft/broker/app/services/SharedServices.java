@@ -7,24 +7,29 @@ import io.lograft.broker.cluster.BlockProducerIds;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.service.GroupCoordination;
+import io.lograft.broker.service.LeaderDeletions;
 import io.lograft.broker.service.LeadershipBarrier;
+import io.lograft.broker.service.LocalReplicas;
 import io.lograft.broker.service.PartitionChanges;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.ProduceLimits;
 import io.lograft.broker.service.ProducerIds;
-import io.lograft.broker.service.ReadJudge;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.quorum.QuorumReader;
+import io.lograft.broker.service.read.BatchSource;
+import io.lograft.broker.service.read.PartitionReader;
+import io.lograft.broker.service.read.ReadJudge;
 import io.lograft.model.InternalTopic;
 
 /** The services for the clients of every protocol; made once for a broker. */
 public record SharedServices(
         NodeState state,
-        LeadershipBarrier barrier,
+        LocalReplicas replicas,
+        LeaderDeletions deletions,
         ProduceIntake.Environment intakes,
         ProduceLimits limits,
         ProducerIds producerIds,
-        ReadJudge judge,
+        PartitionReader reader,
         LeaderOffsets offsets,
         GroupCoordination groups,
         PartitionChanges changes,
@@ -37,18 +42,22 @@ public record SharedServices(
         BrokerSession session = parts.session();
         LeadershipBarrier barrier = () -> session.barrier().thenAccept(index -> {});
         NodeState state = NodeState.of(parts.config(), session);
+        LeaderOffsets offsets = new LeaderOffsets(
+                parts.registry(), parts.facts(), barrier, threads.fetch().loopFor(0));
         return new SharedServices(
                 state,
-                barrier,
+                new LocalReplicas(parts.registry(), parts.facts()),
+                new LeaderDeletions(state, parts.registry(), parts.facts(), barrier),
                 new ProduceIntake.Environment(parts.registry(), parts.facts(), threads.codec()),
                 limits(parts.config()),
                 new BlockProducerIds(state.self(), session)::next,
-                new ReadJudge(parts.facts(), barrier),
-                new LeaderOffsets(
+                new PartitionReader(
                         parts.registry(),
                         parts.facts(),
-                        barrier,
-                        threads.fetch().loopFor(0)),
+                        new ReadJudge(parts.facts(), barrier),
+                        offsets,
+                        BatchSource.LOCAL),
+                offsets,
                 new GroupCoordination(parts.coordinators(), offsetsTopic(parts), barrier),
                 new PartitionChanges(state, session::submit),
                 new QuorumReader(new QuorumFacts(parts), QuorumMessages.over(parts.peers()::channelTo)));

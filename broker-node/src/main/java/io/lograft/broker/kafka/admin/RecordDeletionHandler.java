@@ -4,16 +4,11 @@ import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.kafka.connection.RequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaCluster;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.service.LeadershipBarrier;
-import io.lograft.broker.service.Leaderships;
+import io.lograft.broker.service.LeaderDeletions;
 import io.lograft.broker.service.ProduceLimits;
-import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
@@ -27,21 +22,12 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /** Deletes the oldest records of partitions that are led here. */
 public final class RecordDeletionHandler implements RequestHandler {
     private final KafkaCluster cluster;
-    private final PartitionRegistry partitions;
-    private final Leaderships leaderships;
-    private final LeadershipBarrier barrier;
+    private final LeaderDeletions deletions;
     private final ProduceLimits limits;
 
-    public RecordDeletionHandler(
-            KafkaCluster cluster,
-            PartitionRegistry partitions,
-            Leaderships leaderships,
-            LeadershipBarrier barrier,
-            ProduceLimits limits) {
+    public RecordDeletionHandler(KafkaCluster cluster, LeaderDeletions deletions, ProduceLimits limits) {
         this.cluster = cluster;
-        this.partitions = partitions;
-        this.leaderships = leaderships;
-        this.barrier = barrier;
+        this.deletions = deletions;
         this.limits = limits;
     }
 
@@ -69,29 +55,11 @@ public final class RecordDeletionHandler implements RequestHandler {
                 CompletableFuture.allOf(open.toArray(CompletableFuture[]::new)).thenApply(done -> response));
     }
 
-    /** After a barrier: a deposed leader that does not know yet may have another idea of what is committed. */
     private CompletableFuture<Void> delete(
             PartitionId id, long before, long timeoutMs, DeleteRecordsPartitionResult answer) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        barrier.pass().whenComplete((passed, failure) -> {
-            Optional<PartitionRuntime> partition = partitions.find(id);
-            if (failure != null) {
-                refuse(answer, ErrorCode.OFFSET_NOT_AVAILABLE, done);
-            } else if (partition.isEmpty()) {
-                refuse(answer, leaderships.absence(id).code(), done);
-            } else if (!partition.get().deleteRecords(before, timeoutMs, deleted -> {
-                answer.setErrorCode(KafkaErrors.code(ApiKeys.DELETE_RECORDS, deleted.code()))
-                        .setLowWatermark(deleted.logStartOffset());
-                done.complete(null);
-            })) {
-                refuse(answer, ErrorCode.BUSY, done);
-            }
-        });
-        return done;
-    }
-
-    private static void refuse(DeleteRecordsPartitionResult answer, ErrorCode code, CompletableFuture<Void> done) {
-        answer.setErrorCode(KafkaErrors.code(ApiKeys.DELETE_RECORDS, code));
-        done.complete(null);
+        return deletions
+                .delete(id, before, timeoutMs)
+                .thenAccept(outcome -> answer.setErrorCode(KafkaErrors.code(ApiKeys.DELETE_RECORDS, outcome.code()))
+                        .setLowWatermark(outcome.logStartOffset()));
     }
 }

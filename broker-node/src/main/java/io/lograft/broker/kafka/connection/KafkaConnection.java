@@ -1,8 +1,7 @@
 package io.lograft.broker.kafka.connection;
 
 import io.lograft.access.Quota;
-import io.lograft.broker.access.Caller;
-import io.lograft.broker.access.Gatekeeper;
+import io.lograft.broker.access.QuotaHold;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.service.ProduceIntake;
 import io.netty.buffer.ByteBuf;
@@ -50,14 +49,16 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     private final AtomicBoolean isWriteQueued = new AtomicBoolean();
     private final IncrementalFetch fetchSession = new IncrementalFetch(SESSION_PARTITIONS_MAX);
     private ChannelHandlerContext context;
+    private final QuotaHold quotaHold = new QuotaHold(
+            (delayMs, task) -> context.executor().schedule(task, delayMs, TimeUnit.MILLISECONDS),
+            () -> context.channel().isActive(),
+            this::resume);
     /** So many of the calls have begun, the oldest first. */
     private int begun;
 
     private long callBytes;
     private boolean isBeginning;
     private boolean isPaused;
-    /** A call was served on credit, and nothing more is read until it is paid for. */
-    private boolean isMuted;
 
     private ProduceIntake intake;
     private EventLoop fetchLoop;
@@ -229,37 +230,30 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         }
     }
 
-    /** True while the call has to wait for its quota. Waits in short steps, so that a raised quota counts at once. */
+    /** True while the call has to wait for its quota. */
     private boolean pausesFor(Call call) {
-        long waitMs = isPaused ? 0 : Math.min(RequestCosts.delayMs(call), Gatekeeper.LOOK_MS);
-        Gatekeeper gatekeeper = call.caller().gatekeeper();
-        int bytes = (int) callBytes + decoder.unfinishedBytes();
-
-        if (waitMs > 0 && gatekeeper.heldBytes().tryAcquire(bytes)) {
-            isPaused = true;
+        Quota.Kind kind = RequestCosts.kind(call.api());
+        if (isPaused || SignIn.REQUESTS.contains(call.api()) || !quotaHold.isHeldBack(call.caller(), kind)) {
+            return isPaused;
+        }
+        isPaused = quotaHold.waits(call.caller(), kind, (int) callBytes + decoder.unfinishedBytes());
+        if (isPaused) {
             holdBackOrRead();
-            gatekeeper.throttled(waitMs);
-            Runnable resumption = () -> {
-                gatekeeper.heldBytes().release(bytes);
-                isPaused = false;
-                begin();
-                holdBackOrRead();
-            };
-            context.executor().schedule(resumption, waitMs, TimeUnit.MILLISECONDS);
-        } else if (waitMs > 0 && !isMuted) {
-            muteUntilPaid(call.caller(), RequestCosts.kind(call.api()));
+        } else {
+            // The call is served at once, as Kafka serves all, and its connection waits in its place.
+            decoder.mute(true);
         }
         return isPaused;
     }
 
-    /** A call without room to wait is served at once, as Kafka serves all, and its connection waits in its place. */
-    private void muteUntilPaid(Caller caller, Quota.Kind kind) {
-        long waitMs = Math.min(caller.delayMs(kind), Gatekeeper.LOOK_MS);
-        isMuted = waitMs > 0 && context.channel().isActive();
-        if (isMuted) {
-            context.executor().schedule(() -> muteUntilPaid(caller, kind), waitMs, TimeUnit.MILLISECONDS);
+    private void resume() {
+        quotaHold.releaseRoom();
+        isPaused = false;
+        if (quotaHold.isOnCredit() && (quotaHold.settle() || !context.channel().isActive())) {
+            decoder.mute(false);
         }
-        decoder.mute(isMuted);
+        begin();
+        holdBackOrRead();
     }
 
     /** Null where the next one, if there is any, has to wait. */
@@ -354,6 +348,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         List<Call> unbegun = unanswered.subList(begun, unanswered.size());
         calls.clear();
         begun = 0;
+        quotaHold.releaseRoom();
         gathering.release();
         stopGatherTimer();
         try {

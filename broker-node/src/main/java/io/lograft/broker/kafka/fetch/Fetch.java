@@ -11,19 +11,14 @@ import io.lograft.broker.kafka.connection.IncrementalFetch;
 import io.lograft.broker.kafka.connection.LogSlices;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.security.RequestRules;
-import io.lograft.broker.log.LogRead;
-import io.lograft.broker.log.ReadLimit;
 import io.lograft.broker.replica.FetchVerdict;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.ReadView;
-import io.lograft.broker.service.Leaderships;
-import io.lograft.broker.service.ReadBuffers;
-import io.lograft.broker.service.ReadJudge;
 import io.lograft.broker.service.offset.OffsetFinding;
+import io.lograft.broker.service.read.ReadBuffers;
+import io.lograft.broker.service.read.ReadCursor;
+import io.lograft.broker.service.read.ReadStart;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +40,9 @@ import org.apache.kafka.common.protocol.Errors;
  * wrong, the client's time is over, or another kind of request waits. Owned by: the loop that it was made for.
  */
 final class Fetch {
+    /** Clients from this version on bear empty batches at the end of a log, and Java's needs them to reach the end. */
+    private static final int EMPTY_ENDS = 5;
+
     private static final int LEADERS = 12;
     private static final int TOPIC_IDS = 13;
     private static final int LEADERS_WITH_ADDRESSES = 16;
@@ -54,14 +52,13 @@ final class Fetch {
     private final EventLoop loop;
     private final FetchRequestData request;
     private final IncrementalFetch session;
-    private final RecordSearch records;
+    private final ReadStart.Style style;
     private final ReadBuffers.Loan loan;
     private final Pool.Lease lease;
     private final FetchResponseData response = new FetchResponseData();
     private final List<Position> positions = new ArrayList<>();
     private final AtomicBoolean isLookQueued = new AtomicBoolean();
     private final Runnable watcher = this::wake;
-    private int unjudged;
     private int bytesRead;
     /** A partition has more records than this answer takes, so waiting would only slow its reader. */
     private boolean isFull;
@@ -75,17 +72,17 @@ final class Fetch {
 
     /** Where a partition is read. */
     private static final class Position {
-        final PartitionRuntime partition;
+        final PartitionId id;
+        final ReadCursor cursor;
         final PartitionData answer;
         final List<ByteBuffer> slices = new ArrayList<>();
-        long offset;
         int bytes;
         int bytesLeft;
 
-        Position(PartitionRuntime partition, PartitionData answer, FetchPartition asked) {
-            this.partition = partition;
+        Position(PartitionId id, ReadCursor cursor, PartitionData answer, FetchPartition asked) {
+            this.id = id;
+            this.cursor = cursor;
             this.answer = answer;
-            this.offset = asked.fetchOffset();
             this.bytesLeft = asked.partitionMaxBytes();
         }
     }
@@ -95,7 +92,7 @@ final class Fetch {
         this.call = call;
         this.loop = loop;
         this.request = call.request();
-        this.records = new RecordSearch(call.version());
+        this.style = call.version() >= EMPTY_ENDS ? ReadStart.Style.REQUEST : ReadStart.Style.REQUEST_WITHOUT_EMPTY_END;
         this.loan = environment.memory().loan();
         this.lease = environment.memory().lease(Tenant.of(call.caller().identity()));
         this.session = call.connection().fetchSession();
@@ -135,74 +132,9 @@ final class Fetch {
     }
 
     private void begin(PartitionId id, FetchPartition asked, PartitionData answer) {
-        Optional<PartitionRuntime> partition = environment.partitions().find(id);
-        if (partition.isEmpty()) {
-            Leaderships.Absence absence = environment.leaderships().absence(id);
-            fail(answer, absence.code(), absence.leader(), absence.leaderEpoch());
-            return;
-        }
-        Position position = new Position(partition.get(), answer, asked);
-        if (LastFetchedEpoch.isPlain(asked, partition.get())) {
-            judge(position, asked);
-            return;
-        }
-        unjudged++;
-        environment
-                .offsets()
-                .find(LastFetchedEpoch.question(id, asked))
-                .thenAccept(end -> loop.execute(() -> epochEndFound(position, asked, end)));
-    }
-
-    private void epochEndFound(Position position, FetchPartition asked, OffsetFinding finding) {
-        unjudged--;
-        switch (finding) {
-            case OffsetFinding.Refused refused ->
-                fail(position.answer, refused.code(), refused.leader(), refused.leaderEpoch());
-            case OffsetFinding.Found end -> {
-                ReadView view = position.partition.view();
-                if (end.offset() == OffsetFinding.NONE || asked.fetchOffset() < view.logStartOffset()) {
-                    fail(position.answer, ErrorCode.OFFSET_OUT_OF_RANGE, Optional.empty(), -1);
-                } else if (LastFetchedEpoch.diverges(asked, end)) {
-                    hasFailure = true;
-                    tellEnds(position.answer, view);
-                    position.answer.setDivergingEpoch(new FetchResponseData.EpochEndOffset()
-                            .setEpoch(end.offsetEpoch())
-                            .setEndOffset(end.offset()));
-                } else {
-                    judge(position, asked);
-                }
-            }
-        }
-        look();
-    }
-
-    private void judge(Position position, FetchPartition asked) {
-        ReadView view = position.partition.view();
-        boolean isPlain = view.isLeader()
-                && (asked.currentLeaderEpoch() < 0 || asked.currentLeaderEpoch() == view.leaderEpoch())
-                && asked.fetchOffset() >= view.logStartOffset()
-                && asked.fetchOffset() <= view.highWatermark();
-        if (isPlain) {
-            positions.add(position);
-            return;
-        }
-        unjudged++;
-        environment
-                .judge()
-                .judge(position.partition, new ReadJudge.Place(asked.fetchOffset(), asked.currentLeaderEpoch(), -1))
-                .thenAccept(verdict -> loop.execute(() -> judged(position, verdict)));
-    }
-
-    private void judged(Position position, FetchVerdict verdict) {
-        unjudged--;
-        switch (verdict) {
-            case FetchVerdict.Committed committed -> positions.add(position);
-            case FetchVerdict.Refused refused -> {
-                position.answer.setLogStartOffset(refused.logStartOffset());
-                fail(position.answer, refused.code(), refused.leader(), refused.leaderEpoch());
-            }
-        }
-        look();
+        ReadStart start =
+                new ReadStart(asked.fetchOffset(), asked.currentLeaderEpoch(), asked.lastFetchedEpoch(), style);
+        positions.add(new Position(id, environment.reader().open(id, start, loop, watcher), answer, asked));
     }
 
     private void fail(PartitionData answer, ErrorCode code, Optional<BrokerId> leader, int leaderEpoch) {
@@ -237,20 +169,18 @@ final class Fetch {
 
     private void look() {
         isLookQueued.set(false);
-        if (isEnded || unjudged > 0) {
+        if (isEnded || !areAllJudged()) {
             return;
         }
         long startNs = System.nanoTime();
         for (Position position : positions) {
-            if (position.answer.errorCode() == 0) {
-                read(position);
-            }
+            read(position);
         }
         call.caller().chargeTime(System.nanoTime() - startNs);
         if (bytesRead >= request.minBytes() || isFull || hasFailure || isWaitOver) {
             answer();
         } else if (timer == null) {
-            positions.forEach(position -> position.partition.watch(watcher));
+            positions.forEach(position -> position.cursor.watch());
             timer = loop.schedule(request.maxWaitMs(), this::endWait);
             call.inTheWay().thenRun(() -> loop.execute(this::endWait));
             // Records that were committed before the watch began have not woken this fetch.
@@ -263,62 +193,54 @@ final class Fetch {
         look();
     }
 
-    private void read(Position position) {
-        PartitionRuntime partition = position.partition;
-        ReadView view = partition.view();
-        if (!view.isLeader()) {
-            Leaderships.Absence now = environment.leaderships().absence(partition.id());
-            fail(position.answer, ErrorCode.NOT_LEADER, now.leader(), now.leaderEpoch());
-            return;
+    /** An answer needs the bounds or the error of each partition, so it waits for these beyond the client's time. */
+    private boolean areAllJudged() {
+        for (Position position : positions) {
+            if (!position.cursor.isJudged()) {
+                return false;
+            }
         }
-        tellEnds(position.answer, view);
-        if (position.offset < view.highWatermark()) {
-            readBelow(view.highWatermark(), position);
-            isFull |= bytesRead > 0 && position.offset < view.highWatermark();
-        }
+        return true;
     }
 
-    private static void tellEnds(PartitionData answer, ReadView view) {
-        answer.setHighWatermark(view.highWatermark())
-                .setLastStableOffset(view.highWatermark())
-                .setLogStartOffset(view.logStartOffset());
+    private void read(Position position) {
+        ReadCursor cursor = position.cursor;
+        if (cursor.look()) {
+            take(position);
+            isFull |= bytesRead > 0 && cursor.isBehind();
+        }
+        position.answer
+                .setHighWatermark(cursor.highWatermark())
+                .setLastStableOffset(cursor.lastStableOffset())
+                .setLogStartOffset(cursor.logStartOffset());
+        if (cursor.refusal().isPresent()) {
+            FetchVerdict.Refused refused = cursor.refusal().get();
+            position.answer.setLogStartOffset(Math.max(refused.logStartOffset(), cursor.logStartOffset()));
+            fail(position.answer, refused.code(), refused.leader(), refused.leaderEpoch());
+        } else if (cursor.divergence().isPresent()) {
+            OffsetFinding.Found end = cursor.divergence().get();
+            hasFailure = true;
+            position.answer.setDivergingEpoch(new FetchResponseData.EpochEndOffset()
+                    .setEpoch(end.offsetEpoch())
+                    .setEndOffset(end.offset()));
+        }
     }
 
     /**
      * Only the first batch of an answer may exceed the client's limits (KIP-74). Without that exception a large batch
      * would stop its reader for good. It waits only while its user's other answers leave no room for it.
      */
-    private void readBelow(long highWatermark, Position position) {
-        PartitionRuntime partition = position.partition;
+    private void take(Position position) {
         int allowed = environment.memory().answerBytesMax(lease);
         int room = Math.min(position.bytesLeft, Math.clamp(request.maxBytes(), 0, allowed) - bytesRead);
         if (allowed == 0 || (room <= 0 && bytesRead > 0)) {
             return;
         }
         int takenMax = bytesRead == 0 ? environment.memory().firstBatchBytesMax(lease) : room;
-        RecordSearch.Source log = (offset, bytesMax, end) ->
-                partition.log().read(offset, new ReadLimit(bytesMax, takenMax), end, loan::buffer);
-        try {
-            switch (records.read(log, position.offset, Math.max(1, room), highWatermark)) {
-                case LogRead.Batches batches -> {
-                    if (batches.sizeBytes() <= takenMax) {
-                        take(position, batches);
-                    }
-                }
-                case LogRead.OutOfRange outside ->
-                    fail(position.answer, ErrorCode.OFFSET_OUT_OF_RANGE, Optional.empty(), -1);
-            }
-        } catch (IOException failed) {
-            partition.readFailed(failed);
-            fail(position.answer, ErrorCode.STORAGE_ERROR, Optional.empty(), -1);
-        }
-    }
-
-    private void take(Position position, LogRead.Batches batches) {
+        ReadCursor.Batches batches = position.cursor.read(Math.max(1, room), takenMax, loan);
         position.slices.addAll(batches.slices());
         position.bytes += batches.sizeBytes();
         position.bytesLeft -= batches.sizeBytes();
-        position.offset = batches.nextOffset();
         bytesRead += batches.sizeBytes();
         lease.take(batches.sizeBytes());
     }
@@ -330,13 +252,13 @@ final class Fetch {
             if (position.bytes > 0 && timer != null) {
                 // The right may have been revoked while the fetch waited.
                 call.caller()
-                        .refusal(Operation.READ, position.partition.id().topic())
+                        .refusal(Operation.READ, position.id.topic())
                         .ifPresent(why -> fail(position.answer, why.code(), Optional.empty(), -1));
             }
             if (position.bytes > 0 && position.answer.errorCode() == 0) {
                 position.answer.setRecords(new LogSlices(position.slices, position.bytes));
                 bytes += position.bytes;
-                position.partition.traffic().fetched(position.bytes);
+                position.cursor.countSent(position.bytes);
             }
         }
         environment.metrics().fetched(bytes);
@@ -350,8 +272,8 @@ final class Fetch {
             isEnded = true;
             if (timer != null) {
                 timer.cancel();
-                positions.forEach(position -> position.partition.unwatch(watcher));
             }
+            positions.forEach(position -> position.cursor.close());
         }
     }
 

@@ -6,10 +6,7 @@ import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.kafka.connection.RequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaCluster;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.service.Leaderships;
-import io.lograft.broker.service.ReadJudge;
-import io.lograft.broker.service.offset.LeaderOffsets;
+import io.lograft.broker.service.read.PartitionReader;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -20,13 +17,7 @@ public final class FetchHandler implements RequestHandler {
 
     /** The parts that all fetches share. */
     public record Environment(
-            KafkaCluster cluster,
-            PartitionRegistry partitions,
-            Leaderships leaderships,
-            ReadJudge judge,
-            LeaderOffsets offsets,
-            FetchMemory memory,
-            BrokerMetrics metrics) {}
+            KafkaCluster cluster, PartitionReader reader, FetchMemory memory, BrokerMetrics metrics) {}
 
     private final Environment environment;
     private final EventLoopGroup loops;

@@ -2,7 +2,7 @@ package io.lograft.broker.kafka.fetch;
 
 import io.lograft.broker.budget.Pool;
 import io.lograft.broker.budget.Tenant;
-import io.lograft.broker.service.ReadBuffers;
+import io.lograft.broker.service.read.ReadBuffers;
 
 /**
  * Bounds the records that all fetches have read and not yet sent. A consumer may leave an answer unread for minutes, so

@@ -4,17 +4,13 @@ import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.kafka.connection.RequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaCluster;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
-import io.lograft.broker.log.state.ProducerStatus;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.service.Leaderships;
+import io.lograft.broker.service.LocalReplicas;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
@@ -29,13 +25,11 @@ import org.apache.kafka.common.protocol.Errors;
 /** Describes the idempotent producers that this broker's replicas remember, whether they lead or follow. */
 public final class ProducersHandler implements RequestHandler {
     private final KafkaCluster cluster;
-    private final PartitionRegistry partitions;
-    private final Leaderships leaderships;
+    private final LocalReplicas replicas;
 
-    public ProducersHandler(KafkaCluster cluster, PartitionRegistry partitions, Leaderships leaderships) {
+    public ProducersHandler(KafkaCluster cluster, LocalReplicas replicas) {
         this.cluster = cluster;
-        this.partitions = partitions;
-        this.leaderships = leaderships;
+        this.replicas = replicas;
     }
 
     @Override
@@ -56,25 +50,20 @@ public final class ProducersHandler implements RequestHandler {
     private CompletableFuture<PartitionResponse> describe(String topic, int number) {
         PartitionResponse answer = new PartitionResponse().setPartitionIndex(number);
         PartitionId id = cluster.partition(topic, Uuid.ZERO_UUID, number);
-        Optional<PartitionRuntime> replica = partitions.find(id);
-        if (replica.isEmpty()) {
-            return CompletableFuture.completedFuture(answer.setErrorCode(KafkaErrors.code(
-                    ApiKeys.DESCRIBE_PRODUCERS, leaderships.absence(id).code())));
-        }
-        CompletableFuture<PartitionResponse> described = new CompletableFuture<>();
-        boolean isAsked = replica.get()
-                .producers(producers -> described.complete(answer.setActiveProducers(
-                        producers.stream().map(ProducersHandler::stateOf).toList())));
-        if (!isAsked) {
+        return replicas.producers(id).thenApply(known -> switch (known.code()) {
+            case NONE ->
+                answer.setActiveProducers(known.producers().stream()
+                        .map(ProducersHandler::stateOf)
+                        .toList());
             // Kafka's admin client asks again after this error only.
-            described.complete(answer.setErrorCode(Errors.NOT_LEADER_OR_FOLLOWER.code()));
-        }
-        return described;
+            case BUSY -> answer.setErrorCode(Errors.NOT_LEADER_OR_FOLLOWER.code());
+            default -> answer.setErrorCode(KafkaErrors.code(ApiKeys.DESCRIBE_PRODUCERS, known.code()));
+        });
     }
 
-    private static ProducerState stateOf(ProducerStatus producer) {
+    private static ProducerState stateOf(LocalReplicas.KnownProducer producer) {
         return new ProducerState()
-                .setProducerId(producer.producerId())
+                .setProducerId(producer.id())
                 .setProducerEpoch(producer.epoch())
                 .setLastSequence(producer.lastSequence())
                 .setLastTimestamp(producer.timestampMs())

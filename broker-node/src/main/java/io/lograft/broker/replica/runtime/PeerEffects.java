@@ -9,6 +9,7 @@ import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.transport.FollowerStream;
 import io.lograft.broker.replica.transport.JoiningThrottle;
 import io.lograft.broker.replica.transport.LeaderStream;
+import io.lograft.broker.replica.transport.LogBytes;
 import io.lograft.broker.replica.transport.PartitionMessages;
 import java.io.IOException;
 import java.util.List;
@@ -87,7 +88,7 @@ final class PeerEffects {
             }
         }
         if (isReady) {
-            stream.get().add(messages.encode(append, LogBytes.of(batches)));
+            stream.get().add(messages.encode(append, LogBytes.of(batches.slices())));
         }
         if (append.maxBytes() > 0 && waitMs == 0 && isThrottled(append)) {
             ports.followers().throttle().sent(joiner(append), joining.bytesPerSecond(), batches.sizeBytes());

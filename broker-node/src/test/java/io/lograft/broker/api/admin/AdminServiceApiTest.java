@@ -9,7 +9,9 @@ import io.lograft.broker.api.leadership.AssignmentOperations;
 import io.lograft.broker.api.leadership.FencingHistory;
 import io.lograft.broker.api.leadership.LeadershipOperations;
 import io.lograft.broker.api.quorum.QuorumAdmin;
+import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.service.LeaderDeletions;
 import io.lograft.broker.service.PartitionChanges;
 import io.lograft.broker.service.quorum.QuorumReader;
 import io.lograft.metadata.command.MetadataCommand;
@@ -70,8 +72,11 @@ final class AdminServiceApiTest {
             new AssignmentOperations(new PartitionChanges(cluster, cluster)),
             new RecordDeletions(
                     cluster,
-                    new PartitionRegistry(),
-                    () -> CompletableFuture.completedFuture(null),
+                    new LeaderDeletions(
+                            cluster,
+                            new PartitionRegistry(),
+                            FuzzedBroker.facts(),
+                            () -> CompletableFuture.completedFuture(null)),
                     broker -> Optional.empty()));
 
     @Test

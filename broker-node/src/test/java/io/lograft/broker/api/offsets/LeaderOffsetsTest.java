@@ -29,6 +29,7 @@ import io.lograft.broker.replica.runtime.UnansweredProposals;
 import io.lograft.broker.replica.transport.LeaderConnections;
 import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.broker.service.Leaderships;
+import io.lograft.broker.service.LocalReplicas;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.MetadataVersion;
@@ -94,7 +95,7 @@ final class LeaderOffsetsTest {
         }
     };
     private final OffsetQueries offsets = new OffsetQueries(
-            registry,
+            new LocalReplicas(registry, facts),
             facts,
             new LeaderOffsets(registry, facts, () -> CompletableFuture.completedFuture(null), Runnable::run));
     private ReplicaHost host;

@@ -1,7 +1,9 @@
-package io.lograft.broker.service;
+package io.lograft.broker.service.read;
 
 import io.lograft.broker.replica.FetchVerdict;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.service.LeadershipBarrier;
+import io.lograft.broker.service.Leaderships;
 import io.lograft.model.ErrorCode;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,10 +28,10 @@ public final class ReadJudge {
      * @param clientLeaderEpoch the leader epoch that the client knows, -1 for no check
      * @param lastReadEpoch epoch of the record before the offset, -1 where the client has read none
      */
-    public record Place(long offset, int clientLeaderEpoch, int lastReadEpoch) {}
+    record Place(long offset, int clientLeaderEpoch, int lastReadEpoch) {}
 
     /** The verdict, on any thread; never exceptionally. */
-    public CompletableFuture<FetchVerdict> judge(PartitionRuntime partition, Place place) {
+    CompletableFuture<FetchVerdict> judge(PartitionRuntime partition, Place place) {
         return ask(partition, place).thenCompose(verdict -> {
             boolean isForeign = hasForeignEpoch(verdict, place);
             if (!isForeign && !isAboveTheEnd(verdict, place)) {

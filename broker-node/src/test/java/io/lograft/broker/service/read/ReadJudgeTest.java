@@ -1,9 +1,10 @@
-package io.lograft.broker.service;
+package io.lograft.broker.service.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.replica.FetchVerdict;
+import io.lograft.broker.service.Leaderships;
 import io.lograft.model.ErrorCode;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,6 @@
-package io.lograft.broker.replica.runtime;
+package io.lograft.broker.replica.transport;
 
 import com.google.protobuf.ByteString;
-import io.lograft.broker.log.LogRead;
 import io.lograft.wire.WireBytes;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -11,8 +10,7 @@ public final class LogBytes {
     private LogBytes() {}
 
     /** The slices one after the other. */
-    public static ByteString of(LogRead.Batches batches) {
-        List<ByteBuffer> slices = batches.slices();
+    public static ByteString of(List<ByteBuffer> slices) {
         ByteString bytes = ByteString.EMPTY;
         for (ByteBuffer slice : slices) {
             bytes = bytes.concat(WireBytes.give(slice));

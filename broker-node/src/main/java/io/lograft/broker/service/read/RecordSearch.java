@@ -1,4 +1,4 @@
-package io.lograft.broker.kafka.fetch;
+package io.lograft.broker.service.read;
 
 import io.lograft.broker.log.LogRead;
 import io.lograft.record.BatchHeader;
@@ -11,29 +11,27 @@ import java.util.List;
  * Reads on until an answer has a record. Compaction and imports leave batches without any, and KafkaJS, Sarama and
  * kafka-python never get past an answer that has only those.
  *
- * @param fetchVersion of the client's request
+ * @param bearsEmptyEnd true if the client is given the empty batches at the end of a log
  */
-record RecordSearch(int fetchVersion) {
-    /** Clients from this version on bear empty batches at the end of a log, and Java's needs them to reach the end. */
-    private static final int EMPTY_ENDS = 5;
+record RecordSearch(boolean bearsEmptyEnd) {
 
     /** Reads whole batches of one segment, one at least. */
     interface Source {
-        LogRead read(long offset, int bytesMax, long endOffsetExclusive) throws IOException;
+        LogRead read(long offset) throws IOException;
     }
 
-    LogRead read(Source log, long offset, int bytesMax, long highWatermark) throws IOException {
+    LogRead read(Source log, long offset, long limit) throws IOException {
         List<ByteBuffer> slices = new ArrayList<>();
         int bytes = 0;
         long next = offset;
         while (true) {
-            LogRead read = log.read(next, bytesMax, highWatermark);
+            LogRead read = log.read(next);
             if (!(read instanceof LogRead.Batches batches)) {
                 return read;
             }
-            boolean isEnd = batches.nextOffset() >= highWatermark || batches.sizeBytes() == 0;
+            boolean isEnd = batches.nextOffset() >= limit || batches.sizeBytes() == 0;
             Content content = content(batches, offset);
-            if (content != Content.NONE || (isEnd && fetchVersion >= EMPTY_ENDS)) {
+            if (content != Content.NONE || (isEnd && bearsEmptyEnd)) {
                 slices.addAll(batches.slices());
                 bytes += batches.sizeBytes();
             }

@@ -1,4 +1,4 @@
-package io.lograft.broker.kafka.fetch;
+package io.lograft.broker.service.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,24 +24,24 @@ final class RecordSearchTest {
 
     @Test
     void anAnswerWithARecordIsLeftAsItIs() throws IOException {
-        assertThat(baseOffsets(11, 0)).containsExactly(0L);
-        assertThat(baseOffsets(11, 21)).containsExactly(20L);
+        assertThat(baseOffsets(true, 0)).containsExactly(0L);
+        assertThat(baseOffsets(true, 21)).containsExactly(20L);
     }
 
     @Test
     void emptyBatchesArePassedOver() throws IOException {
-        assertThat(baseOffsets(11, 5)).containsExactly(20L);
+        assertThat(baseOffsets(true, 5)).containsExactly(20L);
     }
 
     @Test
     void aBatchThatMayHaveNothingLeftComesWithTheNextRecords() throws IOException {
-        assertThat(baseOffsets(11, 2)).containsExactly(0L, 20L);
+        assertThat(baseOffsets(true, 2)).containsExactly(0L, 20L);
     }
 
     @Test
     void anEmptyEndGoesOnlyToClientsThatBearIt() throws IOException {
-        assertThat(baseOffsets(11, 22)).containsExactly(22L);
-        assertThat(baseOffsets(4, 22)).isEmpty();
+        assertThat(baseOffsets(true, 22)).containsExactly(22L);
+        assertThat(baseOffsets(false, 22)).isEmpty();
     }
 
     private static ByteBuffer twoRecords(long baseOffset, long lastOffset) {
@@ -49,8 +49,8 @@ final class RecordSearchTest {
                 (lastOffset - baseOffset));
     }
 
-    private List<Long> baseOffsets(int version, long offset) throws IOException {
-        LogRead read = new RecordSearch(version).read((from, bytesMax, end) -> segmentOf(from), offset, 1 << 20, 30);
+    private List<Long> baseOffsets(boolean bearsEmptyEnd, long offset) throws IOException {
+        LogRead read = new RecordSearch(bearsEmptyEnd).read(this::segmentOf, offset, 30);
         return ((LogRead.Batches) read)
                 .slices().stream()
                         .map(batch -> BatchHeader.read(batch, 0).baseOffset())

@@ -1,4 +1,4 @@
-package io.lograft.broker.service;
+package io.lograft.broker.service.read;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -53,11 +53,12 @@ public final class ReadBuffers {
     }
 
     /** The memory of one answer. For one thread at a time. */
-    public final class Loan implements AutoCloseable {
+    public final class Loan implements IntFunction<ByteBuffer>, AutoCloseable {
         private final List<ByteBuffer> lent = new ArrayList<>();
 
         /** A buffer of this size, with any content. */
-        public ByteBuffer buffer(int bytes) {
+        @Override
+        public ByteBuffer apply(int bytes) {
             ByteBuffer buffer = bytes < READ_BYTES_MIN || bytes > BUFFER_BYTES ? null : take();
             if (buffer == null) {
                 return ByteBuffer.allocate(bytes);

@@ -1,4 +1,4 @@
-package io.lograft.broker.service;
+package io.lograft.broker.service.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,27 +13,27 @@ class ReadBuffersTest {
     void aBufferIsLentAgainOnlyAfterItsLoanHasEnded() {
         ReadBuffers buffers = ReadBuffers.onHeap();
         ReadBuffers.Loan first = buffers.loan();
-        ByteBuffer lent = first.buffer(LARGE);
+        ByteBuffer lent = first.apply(LARGE);
         assertThat(lent.remaining()).isEqualTo(LARGE);
         lent.put(0, MARK);
-        assertThat(buffers.loan().buffer(LARGE).get(0)).isZero();
+        assertThat(buffers.loan().apply(LARGE).get(0)).isZero();
 
         first.close();
         first.close();
 
-        assertThat(buffers.loan().buffer(LARGE).get(0)).isEqualTo(MARK);
-        assertThat(buffers.loan().buffer(LARGE).get(0)).isZero();
+        assertThat(buffers.loan().apply(LARGE).get(0)).isEqualTo(MARK);
+        assertThat(buffers.loan().apply(LARGE).get(0)).isZero();
     }
 
     @Test
     void memoryOutsideTheHeapIsBounded() {
         try (ReadBuffers.Loan loan = ReadBuffers.offHeap().loan()) {
-            assertThat(loan.buffer(100).isDirect()).isFalse();
-            assertThat(loan.buffer(ReadBuffers.BUFFER_BYTES + 1).isDirect()).isFalse();
+            assertThat(loan.apply(100).isDirect()).isFalse();
+            assertThat(loan.apply(ReadBuffers.BUFFER_BYTES + 1).isDirect()).isFalse();
             for (int i = 0; i < ReadBuffers.BUFFERS_MAX; i++) {
-                assertThat(loan.buffer(LARGE).isDirect()).isTrue();
+                assertThat(loan.apply(LARGE).isDirect()).isTrue();
             }
-            assertThat(loan.buffer(LARGE).isDirect()).isFalse();
+            assertThat(loan.apply(LARGE).isDirect()).isFalse();
         }
     }
 }

@@ -1,11 +1,10 @@
-package io.lograft.broker.kafka.fetch;
+package io.lograft.broker.service.read;
 
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ReadView;
 import io.lograft.broker.service.offset.OffsetFinding;
 import io.lograft.broker.service.offset.OffsetQuestion;
 import io.lograft.model.PartitionId;
-import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 
 /**
  * Kafka's rule for the field {@code last_fetched_epoch} of a fetch: the offset must not be beyond the end of that epoch.
@@ -15,27 +14,25 @@ final class LastFetchedEpoch {
     private LastFetchedEpoch() {}
 
     /** True if the fetch keeps the rule for certain, so that the end of its epoch need not be looked up. */
-    static boolean isPlain(FetchPartition asked, PartitionRuntime partition) {
-        int epoch = asked.lastFetchedEpoch();
+    static boolean isPlain(ReadStart asked, PartitionRuntime partition) {
+        int epoch = asked.lastReadEpoch();
         if (epoch < 0) {
             return true;
         }
         ReadView view = partition.view();
-        long offset = asked.fetchOffset();
+        long offset = asked.offset();
         boolean isAtStart = offset == view.logStartOffset() && epoch <= view.leaderEpoch();
         boolean isOfLeader = epoch == view.leaderEpoch() && offset <= view.highWatermark();
         return isAtStart || isOfLeader || epoch == partition.log().epochAt(offset - 1);
     }
 
-    static OffsetQuestion question(PartitionId partition, FetchPartition asked) {
+    static OffsetQuestion question(PartitionId partition, ReadStart asked) {
         return new OffsetQuestion(
-                partition,
-                asked.currentLeaderEpoch(),
-                new OffsetQuestion.Position.EndOfEpoch(asked.lastFetchedEpoch()));
+                partition, asked.clientLeaderEpoch(), new OffsetQuestion.Position.EndOfEpoch(asked.lastReadEpoch()));
     }
 
     /** True if the client has read records that the log does not have. */
-    static boolean diverges(FetchPartition asked, OffsetFinding.Found end) {
-        return end.offsetEpoch() < asked.lastFetchedEpoch() || end.offset() < asked.fetchOffset();
+    static boolean diverges(ReadStart asked, OffsetFinding.Found end) {
+        return end.offsetEpoch() < asked.lastReadEpoch() || end.offset() < asked.offset();
     }
 }

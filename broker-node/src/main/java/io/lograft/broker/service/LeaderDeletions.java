@@ -1,0 +1,80 @@
+package io.lograft.broker.service;
+
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Deletes the oldest records of partitions that this broker leads. Safe for use by several threads. */
+public final class LeaderDeletions {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderDeletions.class);
+
+    private final ClusterState state;
+    private final PartitionRegistry partitions;
+    private final Leaderships leaderships;
+    private final LeadershipBarrier barrier;
+
+    /**
+     * How a deletion ended.
+     *
+     * @param code NONE after a success
+     */
+    public record Outcome(ErrorCode code, String message, long logStartOffset) {}
+
+    public LeaderDeletions(
+            ClusterState state, PartitionRegistry partitions, Leaderships leaderships, LeadershipBarrier barrier) {
+        this.state = state;
+        this.partitions = partitions;
+        this.leaderships = leaderships;
+        this.barrier = barrier;
+    }
+
+    /**
+     * Deletes the records below an offset, or all committed ones for a negative offset. That happens after a barrier, as
+     * a deposed leader that does not know yet may have an outdated high watermark. Never completes exceptionally.
+     */
+    public CompletableFuture<Outcome> delete(PartitionId id, long beforeOffset, long timeoutMs) {
+        Optional<TopicImage> internal = state.image().topic(id.topic()).filter(TopicImage::internal);
+        if (internal.isPresent()) {
+            return refused(
+                    ErrorCode.POLICY_VIOLATION,
+                    "'" + internal.get().name() + "' is an internal topic and is compacted");
+        }
+        return barrier.pass()
+                .handle((passed, failure) -> failure == null
+                        ? deleteHere(id, beforeOffset, timeoutMs)
+                        : refused(
+                                ErrorCode.OFFSET_NOT_AVAILABLE,
+                                "leadership could not be confirmed: " + failure.getMessage()))
+                .thenCompose(outcome -> outcome);
+    }
+
+    private CompletableFuture<Outcome> deleteHere(PartitionId id, long beforeOffset, long timeoutMs) {
+        Optional<PartitionRuntime> partition = partitions.find(id);
+        if (partition.isEmpty()) {
+            Leaderships.Absence absence = leaderships.absence(id);
+            boolean isStarting = absence.leader().equals(Optional.of(state.self()));
+            return refused(absence.code(), absence.message() + (isStarting ? ", but is not here yet" : ""));
+        }
+        String name = partition.get().name();
+        LOG.info("deleting the records of {} below {} on request", name, beforeOffset < 0 ? "its end" : beforeOffset);
+        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+        boolean isAsked = partition
+                .get()
+                .deleteRecords(
+                        beforeOffset,
+                        timeoutMs,
+                        done -> outcome.complete(
+                                new Outcome(done.code(), name + ": " + done.message(), done.logStartOffset())));
+        return isAsked ? outcome : refused(ErrorCode.BUSY, "the loop of " + name + " is overloaded");
+    }
+
+    private static CompletableFuture<Outcome> refused(ErrorCode code, String message) {
+        return CompletableFuture.completedFuture(new Outcome(code, message, -1));
+    }
+}

@@ -1,0 +1,98 @@
+package io.lograft.broker.service;
+
+import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.metrics.Traffic;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReadView;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicPartition;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Describes the replicas that run in this broker, whether they lead or follow. Safe for use by several threads. */
+public final class LocalReplicas {
+    private final PartitionRegistry partitions;
+    private final Leaderships leaderships;
+
+    /** The bounds and the size of a replica's log. */
+    public record Extent(long logStartOffset, long logEndOffset, long sizeBytes) {}
+
+    /** A replica that leads; its log starts where it starts for readers. */
+    public record Leader(TopicPartition name, Extent log, long highWatermark, Traffic traffic) {}
+
+    /** Where a producer stands in a replica; see {@link ProducerStatus} for the fields. */
+    public record KnownProducer(
+            long id, short epoch, int lastSequence, long timestampMs, int markerNumber, long openOffset) {}
+
+    /**
+     * The producers that a replica remembers.
+     *
+     * @param code NONE, BUSY, or that of a replica's absence
+     */
+    public record KnownProducers(ErrorCode code, List<KnownProducer> producers) {}
+
+    public LocalReplicas(PartitionRegistry partitions, Leaderships leaderships) {
+        this.partitions = partitions;
+        this.leaderships = leaderships;
+    }
+
+    /** Empty if this broker has no replica of the partition. */
+    public Optional<Extent> extent(PartitionId id) {
+        return partitions
+                .find(id)
+                .map(PartitionRuntime::log)
+                .map(log -> new Extent(log.logStartOffset(), log.logEndOffset(), log.sizeBytes()));
+    }
+
+    /** Empty if this broker does not lead the partition. */
+    public Optional<Leader> leader(PartitionId id) {
+        return partitions.find(id).flatMap(LocalReplicas::asLeader);
+    }
+
+    public List<Leader> leaders() {
+        return partitions.all().stream()
+                .flatMap(partition -> asLeader(partition).stream())
+                .toList();
+    }
+
+    private static Optional<Leader> asLeader(PartitionRuntime partition) {
+        ReadView view = partition.view();
+        if (!view.isLeader()) {
+            return Optional.empty();
+        }
+        Extent log = new Extent(
+                view.logStartOffset(),
+                partition.log().logEndOffset(),
+                partition.log().sizeBytes());
+        return Optional.of(new Leader(partition.topicPartition(), log, view.highWatermark(), partition.traffic()));
+    }
+
+    /** Completes on any thread, and never exceptionally. */
+    public CompletableFuture<KnownProducers> producers(PartitionId id) {
+        CompletableFuture<KnownProducers> known = new CompletableFuture<>();
+        Optional<PartitionRuntime> replica = partitions.find(id);
+        if (replica.isEmpty()) {
+            known.complete(new KnownProducers(leaderships.absence(id).code(), List.of()));
+        } else if (!replica.get().producers(statuses -> known.complete(listed(statuses)))) {
+            known.complete(new KnownProducers(ErrorCode.BUSY, List.of()));
+        }
+        return known;
+    }
+
+    private static KnownProducers listed(List<ProducerStatus> statuses) {
+        return new KnownProducers(
+                ErrorCode.NONE,
+                statuses.stream()
+                        .map(status -> new KnownProducer(
+                                status.producerId(),
+                                status.epoch(),
+                                status.lastSequence(),
+                                status.timestampMs(),
+                                status.markerNumber(),
+                                status.openOffset()))
+                        .toList());
+    }
+}

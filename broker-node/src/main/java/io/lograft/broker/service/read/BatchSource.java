@@ -1,0 +1,38 @@
+package io.lograft.broker.service.read;
+
+import io.lograft.broker.log.LogRead;
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.ReadLimit;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+
+/**
+ * Where readers get the batches of a partition. Readers share their loops, so a source that is slower than a local disk
+ * must not wait in {@link #read}: it has them wait with {@link #prepare}. Safe for use by several threads.
+ */
+public interface BatchSource {
+    /** The replica's own log, which can always be read at once. */
+    BatchSource LOCAL =
+            (partition, offset, limit, end, memory) -> partition.log().read(offset, limit, end, memory);
+
+    /** As {@link PartitionLog#read(long, ReadLimit, long, IntFunction)}. */
+    LogRead read(
+            PartitionRuntime partition,
+            long offset,
+            ReadLimit limit,
+            long endOffsetExclusive,
+            IntFunction<ByteBuffer> memory)
+            throws IOException;
+
+    /**
+     * Empty if the offset can be read now. Otherwise the future completes, on any thread, when it can be read. The work
+     * must continue if the reader leaves, as a client whose request has run out of time asks again.
+     */
+    default Optional<CompletableFuture<Void>> prepare(PartitionRuntime partition, long offset) {
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,107 @@
+package io.lograft.broker.service.read;
+
+import io.lograft.broker.replica.FetchVerdict;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReadView;
+import io.lograft.broker.service.Leaderships;
+import io.lograft.broker.service.offset.LeaderOffsets;
+import io.lograft.broker.service.offset.OffsetFinding;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import java.util.concurrent.Executor;
+
+/**
+ * Opens the partitions that this broker leads for reading: finds the replica, and judges the client's offset and epochs.
+ * Safe for use by several threads.
+ */
+public final class PartitionReader {
+    private final PartitionRegistry partitions;
+    private final Leaderships leaderships;
+    private final ReadJudge judge;
+    private final LeaderOffsets offsets;
+    private final BatchSource source;
+
+    public PartitionReader(
+            PartitionRegistry partitions,
+            Leaderships leaderships,
+            ReadJudge judge,
+            LeaderOffsets offsets,
+            BatchSource source) {
+        this.partitions = partitions;
+        this.leaderships = leaderships;
+        this.judge = judge;
+        this.offsets = offsets;
+        this.source = source;
+    }
+
+    /**
+     * Returns a cursor at once. It may be refused already, or not judged yet.
+     *
+     * @param loop the caller's own, which owns the cursor
+     * @param wake runs, on any thread, when the cursor has something that it did not have at the last look
+     */
+    public ReadCursor open(PartitionId id, ReadStart start, Executor loop, Runnable wake) {
+        PartitionRuntime partition = partitions.find(id).orElse(null);
+        ReadCursor cursor = new ReadCursor(partition, start, leaderships, source, loop, wake);
+        if (partition == null) {
+            Leaderships.Absence absence = leaderships.absence(id);
+            cursor.refuse(absence.code(), absence.message(), absence.leader(), absence.leaderEpoch());
+        } else if (start.style() == ReadStart.Style.STREAM) {
+            ask(
+                    cursor,
+                    partition,
+                    new ReadJudge.Place(start.offset(), start.clientLeaderEpoch(), start.lastReadEpoch()));
+        } else if (LastFetchedEpoch.isPlain(start, partition)) {
+            judgeOffset(cursor, partition, start);
+        } else {
+            cursor.when(
+                    offsets.find(LastFetchedEpoch.question(id, start)),
+                    end -> epochEndFound(cursor, partition, start, end));
+        }
+        return cursor;
+    }
+
+    private void epochEndFound(ReadCursor cursor, PartitionRuntime partition, ReadStart start, OffsetFinding finding) {
+        switch (finding) {
+            case OffsetFinding.Refused refused ->
+                cursor.refuse(refused.code(), refused.message(), refused.leader(), refused.leaderEpoch());
+            case OffsetFinding.Found end -> {
+                if (end.offset() == OffsetFinding.NONE
+                        || start.offset() < partition.view().logStartOffset()) {
+                    cursor.refuse(
+                            ErrorCode.OFFSET_OUT_OF_RANGE,
+                            partition.name() + " has no offset " + start.offset() + " after epoch "
+                                    + start.lastReadEpoch());
+                } else if (LastFetchedEpoch.diverges(start, end)) {
+                    cursor.diverge(end);
+                } else {
+                    judgeOffset(cursor, partition, start);
+                }
+            }
+        }
+    }
+
+    /** A request opens its partitions each time, so the usual case is decided without the partition's loop. */
+    private void judgeOffset(ReadCursor cursor, PartitionRuntime partition, ReadStart start) {
+        ReadView view = partition.view();
+        boolean isPlain = view.isLeader()
+                && (start.clientLeaderEpoch() < 0 || start.clientLeaderEpoch() == view.leaderEpoch())
+                && start.offset() >= view.logStartOffset()
+                && start.offset() <= view.highWatermark();
+        if (isPlain) {
+            cursor.admit(view.leaderEpoch());
+        } else {
+            ask(cursor, partition, new ReadJudge.Place(start.offset(), start.clientLeaderEpoch(), -1));
+        }
+    }
+
+    private void ask(ReadCursor cursor, PartitionRuntime partition, ReadJudge.Place place) {
+        cursor.when(judge.judge(partition, place), verdict -> {
+            switch (verdict) {
+                case FetchVerdict.Committed committed -> cursor.admit(committed.leaderEpoch());
+                case FetchVerdict.Refused refused -> cursor.refuse(refused);
+            }
+        });
+    }
+}

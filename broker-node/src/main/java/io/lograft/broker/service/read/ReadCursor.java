@@ -1,0 +1,261 @@
+package io.lograft.broker.service.read;
+
+import io.lograft.broker.log.LogRead;
+import io.lograft.broker.log.ReadLimit;
+import io.lograft.broker.replica.FetchVerdict;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReadView;
+import io.lograft.broker.service.Leaderships;
+import io.lograft.broker.service.offset.OffsetFinding;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * One client's place in one partition. Its front calls {@link #look}, then {@link #read} if there are records, and then
+ * asks for a {@link #refusal}. No call waits: what is not there yet wakes the front when it comes, be it the verdict on
+ * the offset, batches from a slow {@link BatchSource}, or, after {@link #watch}, new records.
+ *
+ * <p>Owned by: the loop that it was opened for.
+ */
+public final class ReadCursor implements AutoCloseable {
+    private static final ReadView UNSEEN = new ReadView(false, -1, -1, -1);
+
+    /** Null if this broker has no replica, and then the cursor is refused from the start. */
+    private final PartitionRuntime partition;
+
+    private final ReadStart.Style style;
+    private final Leaderships leaderships;
+    private final BatchSource source;
+    private final Executor loop;
+    private final Runnable wake;
+    private Phase phase = Phase.JUDGING;
+    private long offset;
+    private int admittedEpoch;
+    private boolean isWatching;
+    /** The leader's state at the last look. */
+    private ReadView view = UNSEEN;
+
+    private Optional<FetchVerdict.Refused> refusal = Optional.empty();
+    private Optional<OffsetFinding.Found> divergence = Optional.empty();
+
+    private enum Phase {
+        JUDGING,
+        READING,
+        /** The source prepares the batches at the offset. */
+        PREPARING,
+        ENDED
+    }
+
+    /**
+     * Whole batches in order. The first one may begin before the cursor's offset.
+     *
+     * @param slices valid as long as the loan that they were read with; their bytes must not be changed
+     */
+    public record Batches(List<ByteBuffer> slices, int sizeBytes) {
+        static final Batches NONE = new Batches(List.of(), 0);
+    }
+
+    ReadCursor(
+            PartitionRuntime partition,
+            ReadStart start,
+            Leaderships leaderships,
+            BatchSource source,
+            Executor loop,
+            Runnable wake) {
+        this.partition = partition;
+        this.style = start.style();
+        this.offset = start.offset();
+        this.leaderships = leaderships;
+        this.source = source;
+        this.loop = loop;
+        this.wake = wake;
+    }
+
+    /** False until the offset is admitted or refused. */
+    public boolean isJudged() {
+        return phase != Phase.JUDGING;
+    }
+
+    /** Checks the leadership and renews the bounds. True if there are records to {@link #read} now. */
+    public boolean look() {
+        if (phase == Phase.JUDGING || phase == Phase.ENDED) {
+            return false;
+        }
+        ReadView now = partition.view();
+        if (!now.isLeader() || (style == ReadStart.Style.STREAM && now.leaderEpoch() != admittedEpoch)) {
+            Leaderships.Absence known = leaderships.absence(partition.id());
+            refuse(ErrorCode.NOT_LEADER, name() + " is no longer led here", known.leader(), known.leaderEpoch());
+            return false;
+        }
+        view = now;
+        return phase == Phase.READING && isBehind();
+    }
+
+    /** True if the last look has shown records that are not read yet. */
+    public boolean isBehind() {
+        return offset < limit();
+    }
+
+    /** No client reads at or above this offset. */
+    private long limit() {
+        return view.highWatermark();
+    }
+
+    /**
+     * Reads within the bounds of the last look, and moves on. Returns no batch if the read is refused, has to wait, or
+     * is too large.
+     *
+     * @param bytesMax of all batches together, unless the first one alone is larger
+     * @param hardBytesMax which even the first batch must not exceed
+     */
+    public Batches read(int bytesMax, int hardBytesMax, ReadBuffers.Loan memory) {
+        ReadLimit size = new ReadLimit(bytesMax, hardBytesMax);
+        try {
+            LogRead read = style == ReadStart.Style.STREAM
+                    ? readSegment(offset, size, memory)
+                    : new RecordSearch(style == ReadStart.Style.REQUEST)
+                            .read(from -> readSegment(from, size, memory), offset, limit());
+            switch (read) {
+                case LogRead.Batches batches -> {
+                    if (batches.sizeBytes() <= hardBytesMax) {
+                        offset = batches.nextOffset();
+                        return new Batches(batches.slices(), batches.sizeBytes());
+                    }
+                }
+                // Retention has overtaken the reader.
+                case LogRead.OutOfRange outside -> refuseBelow(outside.logStartOffset());
+            }
+        } catch (IOException failed) {
+            partition.readFailed(failed);
+            refuse(ErrorCode.STORAGE_ERROR, name() + ": " + failed.getMessage());
+        }
+        return Batches.NONE;
+    }
+
+    private LogRead readSegment(long from, ReadLimit size, ReadBuffers.Loan memory) throws IOException {
+        Optional<CompletableFuture<Void>> preparation = source.prepare(partition, from);
+        if (preparation.isEmpty()) {
+            return source.read(partition, from, size, limit(), memory);
+        }
+        phase = Phase.PREPARING;
+        when(preparation.get().handle((done, failure) -> failure), this::prepared);
+        return new LogRead.Batches(List.of(), from, 0);
+    }
+
+    /** The failure is null after a success. It is not one of the local disk, so the replica is not told. */
+    private void prepared(Throwable failure) {
+        if (failure == null) {
+            phase = Phase.READING;
+        } else {
+            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            refuse(ErrorCode.STORAGE_ERROR, name() + ": " + cause.getMessage());
+        }
+    }
+
+    /** Why nothing more can be read. */
+    public Optional<FetchVerdict.Refused> refusal() {
+        return refusal;
+    }
+
+    /** The end of the last epoch that the log shares with a request's client, if that has read what the log lacks. */
+    public Optional<OffsetFinding.Found> divergence() {
+        return divergence;
+    }
+
+    /** As of the last look, like the other bounds; -1 before the first. */
+    public long highWatermark() {
+        return view.highWatermark();
+    }
+
+    public long lastStableOffset() {
+        return view.lastStableOffset();
+    }
+
+    public long logStartOffset() {
+        return view.logStartOffset();
+    }
+
+    public int leaderEpoch() {
+        return view.leaderEpoch();
+    }
+
+    /** The partition's name for messages. Not for a cursor that was refused when it was opened. */
+    public String name() {
+        return partition.name();
+    }
+
+    /** Counts bytes that were read and are really sent for the partition's metrics. */
+    public void countSent(int bytes) {
+        partition.traffic().fetched(bytes);
+    }
+
+    /** Wakes the front whenever the bounds or the leadership change. A change before this call needs another look. */
+    public void watch() {
+        if (phase != Phase.ENDED && !isWatching) {
+            isWatching = true;
+            partition.watch(wake);
+        }
+    }
+
+    @Override
+    public void close() {
+        phase = Phase.ENDED;
+        if (isWatching) {
+            isWatching = false;
+            partition.unwatch(wake);
+        }
+    }
+
+    /** Takes a later answer on the loop, unless the cursor has ended by then, and wakes the front. */
+    <T> void when(CompletableFuture<T> answer, Consumer<T> step) {
+        answer.thenAccept(value -> loop.execute(() -> {
+            if (phase != Phase.ENDED) {
+                step.accept(value);
+                wake.run();
+            }
+        }));
+    }
+
+    void admit(int leaderEpoch) {
+        admittedEpoch = leaderEpoch;
+        phase = Phase.READING;
+    }
+
+    void diverge(OffsetFinding.Found end) {
+        view = partition.view();
+        divergence = Optional.of(end);
+        close();
+    }
+
+    private void refuseBelow(long logStartOffset) {
+        refuse(new FetchVerdict.Refused(
+                ErrorCode.OFFSET_OUT_OF_RANGE,
+                name() + ": offset " + offset + " is outside of " + logStartOffset + " to " + view.highWatermark(),
+                Optional.empty(),
+                view.leaderEpoch(),
+                logStartOffset,
+                view.highWatermark(),
+                -1));
+    }
+
+    void refuse(ErrorCode code, String message) {
+        refuse(code, message, Optional.empty(), -1);
+    }
+
+    void refuse(ErrorCode code, String message, Optional<BrokerId> leader, int leaderEpoch) {
+        refuse(new FetchVerdict.Refused(code, message, leader, leaderEpoch, -1, -1, -1));
+    }
+
+    void refuse(FetchVerdict.Refused why) {
+        refusal = Optional.of(why);
+        close();
+    }
+}

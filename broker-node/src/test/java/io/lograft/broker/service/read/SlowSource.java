@@ -1,0 +1,45 @@
+package io.lograft.broker.service.read;
+
+import io.lograft.broker.log.LogRead;
+import io.lograft.broker.log.ReadLimit;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+
+/** The local log, as if it had to be fetched first: nothing can be read until the test says so. */
+public final class SlowSource implements BatchSource {
+    private final CompletableFuture<Void> arrival = new CompletableFuture<>();
+    private int preparations;
+
+    @Override
+    public Optional<CompletableFuture<Void>> prepare(PartitionRuntime partition, long offset) {
+        if (arrival.isDone()) {
+            return Optional.empty();
+        }
+        preparations++;
+        return Optional.of(arrival);
+    }
+
+    @Override
+    public LogRead read(
+            PartitionRuntime partition, long offset, ReadLimit limit, long end, IntFunction<ByteBuffer> memory)
+            throws IOException {
+        return LOCAL.read(partition, offset, limit, end, memory);
+    }
+
+    public void arrive() {
+        arrival.complete(null);
+    }
+
+    public void fail(String why) {
+        arrival.completeExceptionally(new IOException(why));
+    }
+
+    /** How often a reader was told to wait. */
+    public int preparations() {
+        return preparations;
+    }
+}
