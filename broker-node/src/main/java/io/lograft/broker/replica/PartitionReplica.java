@@ -245,6 +245,10 @@ public final class PartitionReplica {
     }
 
     private void breakDown(String reason, List<ReplicaEffect> effects) {
+        if (leader != null) {
+            // The broker stays alive, so nothing else would make the controller choose another leader.
+            effects.add(new ReplicaEffect.RequestHandOver(configuration.leaderEpoch(), reason));
+        }
         fail(reason, effects);
         effects.add(new ReplicaEffect.FailReplica(reason));
     }

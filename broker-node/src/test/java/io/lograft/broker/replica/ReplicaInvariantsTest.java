@@ -31,6 +31,7 @@ class ReplicaInvariantsTest {
         assertThat(f.only(ReplicaEffect.FailReplica.class).reason())
                 .isEqualTo("a follower was sent more than the log has: 3 is greater than 1");
         assertThat(f.seen(ReplicaEffect.AppendTo.class)).noneMatch(push -> push.fromOffset() == 3);
+        assertThat(f.only(ReplicaEffect.RequestHandOver.class).leaderEpoch()).isEqualTo(1);
         assertThat(f.replica.isLeader()).isFalse();
         assertThat(f.outcome(f.produce(1, RequiredAcks.LEADER)))
                 .isInstanceOfSatisfying(

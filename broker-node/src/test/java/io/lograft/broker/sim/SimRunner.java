@@ -96,8 +96,9 @@ final class SimRunner {
     }
 
     /** One run; a failure tells how to replay it, and what happened last. */
-    static SimReport runOne(SimWorkload workload, long seed) {
+    static SimReport runOne(SimWorkload wanted, long seed) {
         Mutation mutation = Mutation.valueOf(System.getProperty("sim.mutation", "NONE"));
+        SimWorkload workload = mutation == Mutation.NONE ? wanted : mutation.workload();
         try {
             return new SimCluster(seed, workload, mutation, false).run();
         } catch (RuntimeException first) {

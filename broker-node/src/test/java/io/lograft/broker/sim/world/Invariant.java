@@ -2,7 +2,7 @@ package io.lograft.broker.sim.world;
 
 /** The names of what the simulations check. A {@link SimulationFailure} starts with those that are broken. */
 public enum Invariant {
-    // ---- the invariants of replication, see docs/internals/replication.md
+    // ---- the invariants of replication, see ARCHITECTURE.md
     R1,
     R2,
     R3,
