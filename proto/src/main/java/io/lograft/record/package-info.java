@@ -5,6 +5,7 @@
  *
  * <p>Writing: {@link io.lograft.record.BatchBuilder}. Reading: {@link io.lograft.record.BatchReader} walks batches,
  * {@link io.lograft.record.RecordCursor} the records of one, {@link io.lograft.record.LegacyCursor} the older formats.
+ * {@link io.lograft.record.BatchWalker} walks the batches of a file, which its caller reads for it.
  * Checking: {@link io.lograft.record.BatchValidator}. Bad bytes are answered with a
  * {@link io.lograft.record.BatchFault}, never with an exception.
  *

@@ -3,6 +3,7 @@ package io.lograft.broker.dump;
 import io.lograft.broker.log.io.ReadOnlyFiles.ReadOnlyFile;
 import io.lograft.record.BatchFault;
 import io.lograft.record.BatchHeader;
+import io.lograft.record.BatchWalker;
 import io.lograft.record.DecodedRecord;
 import io.lograft.record.LegacyCursor;
 import io.lograft.record.RecordBatch;
@@ -10,7 +11,6 @@ import io.lograft.record.RecordCursor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
-import java.util.zip.CRC32C;
 
 /**
  * Walks the batches of a segment file of any format, one after the other. Checksums are computed piece by piece, so a
@@ -31,119 +31,64 @@ final class SegmentFrames {
         RECORDS
     }
 
-    private final ReadOnlyFile file;
-    private final long end;
+    private final BatchWalker<IOException> walker;
     private final Depth depth;
-    private final CRC32C crc = new CRC32C();
-    private final ByteBuffer window = ByteBuffer.allocate(WINDOW_BYTES);
-    private long windowPosition = -1;
-    private long nextPosition;
     private Frame frame;
-    private String damage;
 
     SegmentFrames(ReadOnlyFile file, long position, long end, Depth depth) {
-        this.file = file;
-        this.nextPosition = position;
-        this.end = end;
+        this.walker = new BatchWalker<>(file::read, SegmentFrames::damageAt, position, end, WINDOW_BYTES);
         this.depth = depth;
     }
 
     /** Goes to the next one; false at the end, and where there is no batch. */
     boolean next() throws IOException {
-        if (damage != null || nextPosition >= end) {
-            return false;
+        if (walker.next()) {
+            frame = walker.magic() == BatchHeader.MAGIC ? batch() : new Message(walker.position(), walker.copy());
+            return true;
         }
-        long left = end - nextPosition;
-        if (left <= BatchHeader.MAGIC_POSITION || !load(nextPosition, BatchHeader.MAGIC_POSITION + 1)) {
-            return stop("the file ends within a batch header, " + left + " bytes of it are there");
+        if (walker.damage() != null) {
+            frame = null;
         }
-        int at = (int) (nextPosition - windowPosition);
-        byte magic = window.get(at + BatchHeader.MAGIC_POSITION);
+        return false;
+    }
+
+    /** Only what hides the beginning of the next batch stops a dump. */
+    private static String damageAt(BatchWalker<IOException> at) throws IOException {
+        long left = at.bytesLeft();
+        if (!at.load(BatchWalker.PREFIX_BYTES)) {
+            return "the file ends within a batch header, " + left + " bytes of it are there";
+        }
+        byte magic = at.magic();
         if (magic < 0 || magic > BatchHeader.MAGIC) {
-            return stop("magic " + magic + " is not 0, 1 or 2");
+            return "magic " + magic + " is not 0, 1 or 2";
         }
-        long size = (long) window.getInt(at + BatchHeader.LENGTH_POSITION) + BatchHeader.LOG_OVERHEAD_BYTES;
-        long smallest = magic == BatchHeader.MAGIC
-                ? BatchHeader.SIZE_BYTES
-                : BatchHeader.LOG_OVERHEAD_BYTES + LEGACY_LENGTH_MIN;
+        boolean isLegacy = magic < BatchHeader.MAGIC;
+        long size = at.statedSizeBytes();
+        long smallest = isLegacy ? BatchHeader.LOG_OVERHEAD_BYTES + LEGACY_LENGTH_MIN : BatchHeader.SIZE_BYTES;
         if (size < smallest || size > Integer.MAX_VALUE) {
-            return stop("a batch cannot have " + size + " bytes");
+            return "a batch cannot have " + size + " bytes";
         }
         if (size > left) {
-            return stop("a batch of " + size + " bytes reaches beyond the end, " + left + " bytes of it are there");
+            return "a batch of " + size + " bytes reaches beyond the end, " + left + " bytes of it are there";
         }
-        boolean isWhole = magic == BatchHeader.MAGIC ? read((int) size) : readLegacy((int) size);
-        if (isWhole) {
-            nextPosition += size;
+        if (isLegacy) {
+            return size > RECORDS_BYTES_MAX
+                    ? "a message of " + size + " bytes is more than " + RECORDS_BYTES_MAX
+                    : null;
         }
-        return isWhole;
+        return at.load(BatchHeader.SIZE_BYTES) ? null : "the file ended while it was read";
     }
 
-    private boolean read(int size) throws IOException {
-        if (!load(nextPosition, BatchHeader.SIZE_BYTES)) {
-            return stop("the file ended while it was read");
+    private Frame batch() throws IOException {
+        BatchHeader header = walker.header();
+        if (depth == Depth.RECORDS && header.sizeBytes() <= RECORDS_BYTES_MAX) {
+            // The checksum is that of the copy, because a running broker may change the file between two reads.
+            ByteBuffer bytes = walker.copy();
+            boolean isValid = BatchHeader.read(bytes, 0).equals(header)
+                    && RecordBatch.at(bytes, 0).verifyCrc();
+            return new Batch(walker.position(), header, isValid, bytes);
         }
-        BatchHeader header = BatchHeader.read(window, (int) (nextPosition - windowPosition));
-        ByteBuffer bytes = depth == Depth.RECORDS && size <= RECORDS_BYTES_MAX ? whole(size) : null;
-        boolean isValid =
-                depth == Depth.HEADERS || (bytes == null ? crcOf(nextPosition, size) : crcOf(bytes)) == header.crc();
-        frame = new Batch(nextPosition, header, isValid, bytes);
-        return true;
-    }
-
-    private boolean readLegacy(int size) throws IOException {
-        if (size > RECORDS_BYTES_MAX) {
-            return stop("a message of " + size + " bytes is more than " + RECORDS_BYTES_MAX);
-        }
-        frame = new Message(nextPosition, whole(size));
-        return true;
-    }
-
-    private ByteBuffer whole(int size) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(size);
-        file.read(bytes, nextPosition);
-        return bytes.flip().limit(size);
-    }
-
-    private int crcOf(ByteBuffer bytes) {
-        crc.reset();
-        crc.update(bytes.duplicate().position(BatchHeader.ATTRIBUTES_POSITION));
-        return (int) crc.getValue();
-    }
-
-    private int crcOf(long position, int size) throws IOException {
-        crc.reset();
-        long at = position + BatchHeader.ATTRIBUTES_POSITION;
-        long batchEnd = position + size;
-        while (at < batchEnd && load(at, 1)) {
-            int from = (int) (at - windowPosition);
-            int count = (int) Math.min(batchEnd - at, window.limit() - from);
-            crc.update(window.slice(from, count));
-            at += count;
-        }
-        // The next header is read again, from where the window is.
-        return (int) crc.getValue();
-    }
-
-    /** Loads these bytes into the window; false where the file ends before. */
-    private boolean load(long position, int bytes) throws IOException {
-        boolean isLoaded = windowPosition >= 0
-                && position >= windowPosition
-                && position + bytes <= windowPosition + window.limit();
-        if (!isLoaded) {
-            window.clear();
-            window.limit((int) Math.min(WINDOW_BYTES, Math.max(0, end - position)));
-            file.read(window, position);
-            window.flip();
-            windowPosition = position;
-        }
-        return bytes <= window.limit() - (int) (position - windowPosition);
-    }
-
-    private boolean stop(String text) {
-        damage = text;
-        frame = null;
-        return false;
+        return new Batch(walker.position(), header, depth == Depth.HEADERS || walker.hasValidChecksum(header), null);
     }
 
     Frame frame() {
@@ -152,12 +97,12 @@ final class SegmentFrames {
 
     /** Where the frame found last ends. */
     long nextPosition() {
-        return nextPosition;
+        return walker.nextPosition();
     }
 
     /** Why no batch follows; null at the end. */
     String damage() {
-        return damage;
+        return walker.damage();
     }
 
     /** A batch of format 2. */

@@ -3,29 +3,24 @@ package io.lograft.broker.log;
 import io.lograft.broker.log.io.LogFile;
 import io.lograft.broker.log.state.BatchFrames;
 import io.lograft.record.BatchHeader;
+import io.lograft.record.BatchWalker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 
 /**
- * Walks over the batches of a segment file, by their headers alone or with their checksums, and stops at the end or at
- * the first thing that is not a batch that continues the log. For one thread, for one walk.
+ * Walks over the batches of a segment of a broker's log, by their headers alone or with their checksums. Anything that
+ * is not a batch that continues the log is damage. For one thread, for one walk.
  */
 final class BatchScanner {
     private static final int WINDOW_BYTES = 64 << 10;
-    private static final int SMALL_WINDOW_BYTES = 4 << 10;
 
     private final LogFile file;
-    private final long endPosition;
-    private final CRC32C crc = new CRC32C();
-    private ByteBuffer window = ByteBuffer.allocate(0);
-    private long windowPosition;
+    private final BatchWalker<IOException> walker;
     private long expectedOffset;
     private int lastEpoch = -1;
-    private long nextPosition;
     private long position = -1;
     private BatchHeader header;
-    private String damage;
+    private boolean isVerifying;
 
     /**
      * Makes a scanner.
@@ -36,8 +31,7 @@ final class BatchScanner {
      */
     BatchScanner(LogFile file, long position, long endPosition, long expectedOffset) {
         this.file = file;
-        this.nextPosition = position;
-        this.endPosition = endPosition;
+        this.walker = new BatchWalker<>(file::read, this::damageAt, position, endPosition, WINDOW_BYTES);
         this.expectedOffset = expectedOffset;
     }
 
@@ -59,9 +53,9 @@ final class BatchScanner {
     BatchScanner seek(long offset) throws IOException {
         while (header == null || header.lastOffset() < offset) {
             if (!nextHeader()) {
-                throw damage != null
+                throw damage() != null
                         ? corruption()
-                        : new CorruptLogException(file.path(), nextPosition, offset, "the segment ends before");
+                        : new CorruptLogException(file.path(), nextPosition(), offset, "the segment ends before");
             }
         }
         return this;
@@ -80,69 +74,45 @@ final class BatchScanner {
     }
 
     private boolean next(boolean isVerified) throws IOException {
-        if (damage != null || nextPosition >= endPosition) {
-            return false;
+        isVerifying = isVerified;
+        return walker.next();
+    }
+
+    /** Takes the batch at the walker's position as the one found last, unless it is damaged. */
+    private String damageAt(BatchWalker<IOException> at) throws IOException {
+        if (!at.load(BatchHeader.SIZE_BYTES)) {
+            return "the file ends within a batch header";
         }
-        if (!load(BatchHeader.SIZE_BYTES)) {
-            damage = "the file ends within a batch header";
-            return false;
-        }
-        int at = (int) (nextPosition - windowPosition);
-        BatchHeader found = BatchHeader.read(window, at);
-        damage = BatchFrames.damageOf(found, window.get(at + BatchHeader.MAGIC_POSITION), expectedOffset, lastEpoch);
-        if (damage == null && found.sizeBytes() > endPosition - nextPosition) {
+        BatchHeader found = at.header();
+        String damage = BatchFrames.damageOf(found, at.magic(), expectedOffset, lastEpoch);
+        if (damage == null && found.sizeBytes() > at.bytesLeft()) {
             damage = "a batch of " + found.sizeBytes() + " bytes reaches beyond the end of the file";
         }
-        if (damage == null && isVerified) {
+        if (damage == null && isVerifying) {
             damage = checksumDamage(found);
         }
-        if (damage != null) {
-            return false;
+        if (damage == null) {
+            header = found;
+            position = at.position();
+            expectedOffset = found.nextOffset();
+            lastEpoch = found.leaderEpoch();
         }
-        header = found;
-        position = nextPosition;
-        nextPosition += found.sizeBytes();
-        expectedOffset = found.nextOffset();
-        lastEpoch = found.leaderEpoch();
-        return true;
+        return damage;
     }
 
     private String checksumDamage(BatchHeader found) throws IOException {
-        if (!load(found.sizeBytes())) {
+        if (!walker.load(found.sizeBytes())) {
             return "the file ends within a batch";
         }
-        int at = (int) (nextPosition - windowPosition);
-        return BatchFrames.hasValidChecksum(window, at, found, crc) ? null : "the checksum does not match";
+        return walker.hasValidChecksum(found) ? null : "the checksum does not match";
     }
 
     /** Verifies the checksum of the batch found last, after {@link #nextHeader}. */
     void requireChecksum() throws IOException {
-        nextPosition = position;
         String fault = checksumDamage(header);
         if (fault != null) {
             throw new CorruptLogException(file.path(), position, header.baseOffset(), fault);
         }
-        nextPosition = position + header.sizeBytes();
-    }
-
-    /** Loads at least this many bytes from the next position into the window. False if the file ends before. */
-    private boolean load(int bytes) throws IOException {
-        long offsetInWindow = nextPosition - windowPosition;
-        if (offsetInWindow >= 0 && offsetInWindow + bytes <= window.limit()) {
-            return true;
-        }
-        boolean isSparse = header != null && header.sizeBytes() > SMALL_WINDOW_BYTES && bytes <= SMALL_WINDOW_BYTES;
-        // Most scans begin at an index entry, and end at their first batch.
-        int ahead = header == null ? SMALL_WINDOW_BYTES : WINDOW_BYTES;
-        int wanted = Math.max(bytes, isSparse ? BatchHeader.SIZE_BYTES : ahead);
-        int readable = (int) Math.min(wanted, endPosition - nextPosition);
-        if (window.capacity() < readable) {
-            window = ByteBuffer.allocate(Math.max(readable, SMALL_WINDOW_BYTES));
-        }
-        window.clear().limit(readable);
-        windowPosition = nextPosition;
-        window.limit(file.read(window, nextPosition));
-        return bytes <= window.limit();
     }
 
     /** The batch found last. */
@@ -157,7 +127,7 @@ final class BatchScanner {
 
     /** Where the batch found last ends; the start of the scan before the first. */
     long nextPosition() {
-        return nextPosition;
+        return walker.nextPosition();
     }
 
     /** The offset that follows the batch found last. */
@@ -167,15 +137,15 @@ final class BatchScanner {
 
     /** The bytes of the batch found last, which must have been verified; valid until the next step. */
     ByteBuffer bytes() {
-        return window.slice((int) (position - windowPosition), header.sizeBytes());
+        return walker.loaded(header.sizeBytes());
     }
 
     /** The damage that stopped the scan; null if it was the end. */
     String damage() {
-        return damage;
+        return walker.damage();
     }
 
     CorruptLogException corruption() {
-        return new CorruptLogException(file.path(), nextPosition, expectedOffset, damage);
+        return new CorruptLogException(file.path(), nextPosition(), expectedOffset, damage());
     }
 }
