@@ -10,7 +10,7 @@ public record Resource(Type type, String name) {
         TOPIC,
         GROUP,
         CLUSTER,
-        /** The name of a producer. */
+        /** The id of a transactional producer, or the name of a named one. */
         TRANSACTIONAL_ID;
 
         /** Throws IllegalArgumentException, with all words, for an unknown one. */
@@ -25,6 +25,10 @@ public record Resource(Type type, String name) {
 
     public static Resource group(String name) {
         return new Resource(Type.GROUP, name);
+    }
+
+    public static Resource transactionalId(String name) {
+        return new Resource(Type.TRANSACTIONAL_ID, name);
     }
 
     /** Reads {@code TYPE:NAME}, {@code cluster}, or the name of a topic; throws IllegalArgumentException. */

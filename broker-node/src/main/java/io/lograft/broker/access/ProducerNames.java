@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * Immutable and pure.
  */
 public final class ProducerNames {
-    private static final Resource ANY_NAME = resource(Names.ANY);
+    private static final Resource ANY_NAME = Resource.transactionalId(Names.ANY);
 
     private final Rights rights;
     private final Map<Long, Resource> spelledOut = new HashMap<>();
@@ -46,17 +46,13 @@ public final class ProducerNames {
                 });
     }
 
-    private static Resource resource(String name) {
-        return new Resource(Resource.Type.TRANSACTIONAL_ID, name);
-    }
-
     private static boolean isStoredAndAboutWriting(AccessRule rule) {
         return Rights.covers(rule, Operation.WRITE) && !BuiltInRoles.RULES.contains(rule);
     }
 
     /** Empty if the name is free for this user. */
     public Optional<Resource> guarding(Identity who, String name, int metadataVersion) {
-        Resource resource = resource(name);
+        Resource resource = Resource.transactionalId(name);
         boolean isGuarded = spelledOut.containsKey(NamedProducerId.of(name))
                 || rights.rulesAbout(resource)
                         .filter(ProducerNames::isStoredAndAboutWriting)
@@ -80,8 +76,8 @@ public final class ProducerNames {
                 .filter(rule -> rule.isDeny() && (!rule.isPrefix() || hasParity(metadataVersion)))
                 .findFirst();
         if (denial.isPresent()) {
-            return Optional.of(
-                    resource(denial.get().resource().name() + (denial.get().isPrefix() ? Names.ANY : "")));
+            return Optional.of(Resource.transactionalId(
+                    denial.get().resource().name() + (denial.get().isPrefix() ? Names.ANY : "")));
         }
         boolean isEveryNameGuarded =
                 hasParity(metadataVersion) && patterns.stream().anyMatch(rule -> !rule.isDeny() && !rule.isPrefix());

@@ -2,6 +2,7 @@ package io.lograft.broker.replica;
 
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Isolation;
 import java.util.Optional;
 
 /** A replica's answer to a fetch, or to a request for the end offset. */
@@ -11,7 +12,18 @@ public sealed interface FetchVerdict {
      * Committed records from the offset asked for up to {@code highWatermark} (exclusive) may be read. Where the offset
      * is not below it, there is nothing to read yet: wait for {@link ReplicaEffect.HighWatermarkChanged}.
      */
-    record Committed(long highWatermark, long logStartOffset, int leaderEpoch) implements FetchVerdict {}
+    record Committed(long highWatermark, long logStartOffset, int leaderEpoch, long lastStableOffset)
+            implements FetchVerdict {
+        /** For a log without open transactions. */
+        public Committed(long highWatermark, long logStartOffset, int leaderEpoch) {
+            this(highWatermark, logStartOffset, leaderEpoch, highWatermark);
+        }
+
+        /** No reader of this level reads at or above this offset. */
+        public long end(Isolation isolation) {
+            return isolation == Isolation.COMMITTED ? lastStableOffset : highWatermark;
+        }
+    }
 
     /**
      * Nothing may be read.

@@ -51,6 +51,7 @@ public final class IncrementalFetch {
     private static final class Reading {
         private FetchPartition asked;
         private long highWatermark = -1;
+        private long lastStableOffset = -1;
         private long logStartOffset = -1;
         private boolean hasFailed;
 
@@ -64,12 +65,14 @@ public final class IncrementalFetch {
                     || answer.divergingEpoch().epoch() >= 0
                     || answer.records().sizeInBytes() > 0
                     || answer.highWatermark() != highWatermark
+                    || answer.lastStableOffset() != lastStableOffset
                     || answer.logStartOffset() != logStartOffset;
         }
 
         private void told(PartitionData answer) {
             hasFailed = answer.errorCode() != 0;
             highWatermark = answer.highWatermark();
+            lastStableOffset = answer.lastStableOffset();
             logStartOffset = answer.logStartOffset();
         }
     }

@@ -10,7 +10,9 @@ import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.kafka.connection.IncrementalFetch;
 import io.lograft.broker.kafka.connection.LogSlices;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
+import io.lograft.broker.kafka.mapping.KafkaFields;
 import io.lograft.broker.kafka.security.RequestRules;
+import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.replica.FetchVerdict;
 import io.lograft.broker.service.offset.OffsetFinding;
 import io.lograft.broker.service.read.ReadBuffers;
@@ -76,6 +78,7 @@ final class Fetch {
         final ReadCursor cursor;
         final PartitionData answer;
         final List<ByteBuffer> slices = new ArrayList<>();
+        List<AbortedTransaction> aborted = List.of();
         int bytes;
         int bytesLeft;
 
@@ -132,8 +135,12 @@ final class Fetch {
     }
 
     private void begin(PartitionId id, FetchPartition asked, PartitionData answer) {
-        ReadStart start =
-                new ReadStart(asked.fetchOffset(), asked.currentLeaderEpoch(), asked.lastFetchedEpoch(), style);
+        ReadStart start = new ReadStart(
+                asked.fetchOffset(),
+                asked.currentLeaderEpoch(),
+                asked.lastFetchedEpoch(),
+                style,
+                KafkaFields.isolation(request.isolationLevel()));
         positions.add(new Position(id, environment.reader().open(id, start, loop, watcher), answer, asked));
     }
 
@@ -239,6 +246,7 @@ final class Fetch {
         int takenMax = bytesRead == 0 ? environment.memory().firstBatchBytesMax(lease) : room;
         ReadCursor.Batches batches = position.cursor.read(Math.max(1, room), takenMax, loan);
         position.slices.addAll(batches.slices());
+        position.aborted = AbortedTransaction.union(position.aborted, batches.aborted());
         position.bytes += batches.sizeBytes();
         position.bytesLeft -= batches.sizeBytes();
         bytesRead += batches.sizeBytes();
@@ -257,6 +265,9 @@ final class Fetch {
             }
             if (position.bytes > 0 && position.answer.errorCode() == 0) {
                 position.answer.setRecords(new LogSlices(position.slices, position.bytes));
+                if (!position.aborted.isEmpty()) {
+                    position.answer.setAbortedTransactions(AbortedList.of(position.aborted, position.slices));
+                }
                 bytes += position.bytes;
                 position.cursor.countSent(position.bytes);
             }

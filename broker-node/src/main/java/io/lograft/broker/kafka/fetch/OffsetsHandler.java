@@ -4,6 +4,7 @@ import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.kafka.connection.RequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaCluster;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
+import io.lograft.broker.kafka.mapping.KafkaFields;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.offset.OffsetFinding;
 import io.lograft.broker.service.offset.OffsetQuestion;
@@ -78,10 +79,12 @@ public final class OffsetsHandler implements RequestHandler {
         } else {
             position = new Position.AtOrAfter(asked.timestamp());
         }
+        ListOffsetsRequestData request = call.request();
         return offsets.find(new OffsetQuestion(
                         cluster.partition(topic, Uuid.ZERO_UUID, asked.partitionIndex()),
                         asked.currentLeaderEpoch(),
-                        position))
+                        position,
+                        KafkaFields.isolation(request.isolationLevel())))
                 .thenAccept(finding -> fill(call, answer, finding));
     }
 

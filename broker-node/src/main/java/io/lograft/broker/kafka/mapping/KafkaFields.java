@@ -1,5 +1,8 @@
 package io.lograft.broker.kafka.mapping;
 
+import io.lograft.model.Isolation;
+import org.apache.kafka.common.IsolationLevel;
+
 /** What the fields of Kafka's messages mean, as far as several kinds of handler have to know. */
 public final class KafkaFields {
     /** The resource type of a topic's settings. */
@@ -22,5 +25,10 @@ public final class KafkaFields {
     /** For a field that may be null. */
     public static String orEmpty(String text) {
         return text == null ? "" : text;
+    }
+
+    /** An unknown level counts as the stricter one. */
+    public static Isolation isolation(byte level) {
+        return level == IsolationLevel.READ_UNCOMMITTED.id() ? Isolation.UNCOMMITTED : Isolation.COMMITTED;
     }
 }

@@ -211,18 +211,33 @@ public final class PartitionRuntime {
     public boolean judgeFetch(long offset, int clientLeaderEpoch, int lastReadEpoch, Consumer<FetchVerdict> answer) {
         return context.loop()
                 .tryExecute(() -> answer.accept(
-                        isStopped ? gone() : replica.judgeFetch(offset, clientLeaderEpoch, lastReadEpoch)));
+                        isStopped
+                                ? gone()
+                                : withStableOffset(replica.judgeFetch(offset, clientLeaderEpoch, lastReadEpoch))));
     }
 
     /** Asks what a question for the end of the log gets; as {@link #judgeFetch}. */
     public boolean judgeEnd(int clientLeaderEpoch, Consumer<FetchVerdict> answer) {
-        return context.loop().tryExecute(() -> answer.accept(isStopped ? gone() : replica.judgeEnd(clientLeaderEpoch)));
+        return context.loop()
+                .tryExecute(() ->
+                        answer.accept(isStopped ? gone() : withStableOffset(replica.judgeEnd(clientLeaderEpoch))));
     }
 
     /** Asks for {@link PartitionReplica#judgeLeadership}; as {@link #judgeFetch}. */
     public boolean judgeLeadership(int clientLeaderEpoch, Consumer<FetchVerdict> answer) {
         return context.loop()
-                .tryExecute(() -> answer.accept(isStopped ? gone() : replica.judgeLeadership(clientLeaderEpoch)));
+                .tryExecute(() -> answer.accept(
+                        isStopped ? gone() : withStableOffset(replica.judgeLeadership(clientLeaderEpoch))));
+    }
+
+    private FetchVerdict withStableOffset(FetchVerdict verdict) {
+        return verdict instanceof FetchVerdict.Committed bounds
+                ? new FetchVerdict.Committed(
+                        bounds.highWatermark(),
+                        bounds.logStartOffset(),
+                        bounds.leaderEpoch(),
+                        log.lastStableOffset(bounds.highWatermark()))
+                : verdict;
     }
 
     /** Asks for the producers that the log knows; as {@link #judgeFetch}. */

@@ -9,6 +9,7 @@ import io.lograft.broker.service.Leaderships;
 import io.lograft.broker.service.offset.OffsetFinding.Found;
 import io.lograft.broker.service.offset.OffsetFinding.Refused;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Isolation;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +44,7 @@ public final class LeaderOffsets {
         }
         PartitionRuntime partition = led.get();
         int epoch = question.clientLeaderEpoch();
+        Isolation isolation = question.isolation();
         Judge ofLeadership = answer -> partition.judgeLeadership(epoch, answer);
         Judge ofEnd = answer -> partition.judgeEnd(epoch, answer);
         return switch (question.position()) {
@@ -51,13 +53,13 @@ public final class LeaderOffsets {
                         .thenApply(answered(committed -> at(committed.logStartOffset(), partition, committed)));
             case OffsetQuestion.Position.Latest latest ->
                 confirmed(partition, ofEnd)
-                        .thenApply(answered(committed -> at(committed.highWatermark(), partition, committed)));
-            case OffsetQuestion.Position.AtOrAfter time -> atOrAfter(time.timestampMs(), partition, epoch);
+                        .thenApply(answered(committed -> at(committed.end(isolation), partition, committed)));
+            case OffsetQuestion.Position.AtOrAfter time -> atOrAfter(time.timestampMs(), partition, question);
             case OffsetQuestion.Position.GreatestTime greatest ->
                 confirmed(partition, ofEnd)
                         .thenApplyAsync(
                                 answered(committed ->
-                                        found(partition, committed, partition.log()::offsetOfGreatestTime)),
+                                        found(partition, committed, isolation, partition.log()::offsetOfGreatestTime)),
                                 readers);
             case OffsetQuestion.Position.AgeOf age ->
                 judged(partition, ofEnd)
@@ -73,9 +75,14 @@ public final class LeaderOffsets {
     }
 
     /** A new leader that does not know its end yet can name a record that it finds, but cannot say that there is none. */
-    private CompletableFuture<OffsetFinding> atOrAfter(long timestampMs, PartitionRuntime partition, int epoch) {
-        Function<FetchVerdict, OffsetFinding> search = answered(
-                committed -> found(partition, committed, end -> partition.log().offsetForTime(timestampMs, end)));
+    private CompletableFuture<OffsetFinding> atOrAfter(
+            long timestampMs, PartitionRuntime partition, OffsetQuestion question) {
+        int epoch = question.clientLeaderEpoch();
+        Function<FetchVerdict, OffsetFinding> search = answered(committed -> found(
+                partition,
+                committed,
+                question.isolation(),
+                end -> partition.log().offsetForTime(timestampMs, end)));
         return judged(partition, answer -> partition.judgeEnd(epoch, answer)).thenCompose(verdict -> {
             if (verdict instanceof FetchVerdict.Refused refused && refused.code() == ErrorCode.OFFSET_NOT_AVAILABLE) {
                 return judged(partition, answer -> partition.judgeLeadership(epoch, answer))
@@ -152,9 +159,10 @@ public final class LeaderOffsets {
         Optional<OffsetAndTime> below(long endOffsetExclusive) throws IOException;
     }
 
-    private static OffsetFinding found(PartitionRuntime partition, FetchVerdict.Committed committed, Search search) {
+    private static OffsetFinding found(
+            PartitionRuntime partition, FetchVerdict.Committed committed, Isolation isolation, Search search) {
         try {
-            return search.below(committed.highWatermark())
+            return search.below(committed.end(isolation))
                     .map(found ->
                             Found.at(found.offset(), found.timestampMs(), partition.log(), committed.leaderEpoch()))
                     .orElseGet(() -> Found.nothing(committed.leaderEpoch()));

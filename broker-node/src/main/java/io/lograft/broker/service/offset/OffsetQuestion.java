@@ -1,5 +1,6 @@
 package io.lograft.broker.service.offset;
 
+import io.lograft.model.Isolation;
 import io.lograft.model.PartitionId;
 import java.util.Optional;
 
@@ -7,15 +8,21 @@ import java.util.Optional;
  * A client's question about a partition's offsets.
  *
  * @param clientLeaderEpoch the leader epoch that the client knows, -1 for no check
+ * @param isolation decides where the partition ends, for {@code Latest} and for searches by time
  */
-public record OffsetQuestion(PartitionId partition, int clientLeaderEpoch, Position position) {
+public record OffsetQuestion(PartitionId partition, int clientLeaderEpoch, Position position, Isolation isolation) {
+
+    /** A question about all that is below the high watermark. */
+    public OffsetQuestion(PartitionId partition, int clientLeaderEpoch, Position position) {
+        this(partition, clientLeaderEpoch, position, Isolation.UNCOMMITTED);
+    }
 
     /** Which offset is asked for. */
     public sealed interface Position {
         /** The log start offset. */
         record Earliest() implements Position {}
 
-        /** The high watermark. */
+        /** The high watermark or, for a reader of committed records, the last stable offset. */
         record Latest() implements Position {}
 
         /** The first one whose record has this timestamp or a later one. */

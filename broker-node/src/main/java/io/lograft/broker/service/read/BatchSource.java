@@ -1,5 +1,6 @@
 package io.lograft.broker.service.read;
 
+import io.lograft.broker.log.CommittedRead;
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.ReadLimit;
@@ -16,11 +17,33 @@ import java.util.function.IntFunction;
  */
 public interface BatchSource {
     /** The replica's own log, which can always be read at once. */
-    BatchSource LOCAL =
-            (partition, offset, limit, end, memory) -> partition.log().read(offset, limit, end, memory);
+    BatchSource LOCAL = new BatchSource() {
+        @Override
+        public LogRead read(
+                PartitionRuntime partition, long offset, ReadLimit limit, long end, IntFunction<ByteBuffer> memory)
+                throws IOException {
+            return partition.log().read(offset, limit, end, memory);
+        }
+
+        @Override
+        public CommittedRead readCommitted(
+                PartitionRuntime partition, long offset, ReadLimit limit, long end, IntFunction<ByteBuffer> memory)
+                throws IOException {
+            return partition.log().readCommitted(offset, limit, end, memory);
+        }
+    };
 
     /** As {@link PartitionLog#read(long, ReadLimit, long, IntFunction)}. */
     LogRead read(
+            PartitionRuntime partition,
+            long offset,
+            ReadLimit limit,
+            long endOffsetExclusive,
+            IntFunction<ByteBuffer> memory)
+            throws IOException;
+
+    /** As {@link PartitionLog#readCommitted}. */
+    CommittedRead readCommitted(
             PartitionRuntime partition,
             long offset,
             ReadLimit limit,

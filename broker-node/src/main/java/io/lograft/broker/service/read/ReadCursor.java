@@ -1,7 +1,9 @@
 package io.lograft.broker.service.read;
 
+import io.lograft.broker.log.CommittedRead;
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.log.ReadLimit;
+import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.replica.FetchVerdict;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ReadView;
@@ -9,6 +11,7 @@ import io.lograft.broker.service.Leaderships;
 import io.lograft.broker.service.offset.OffsetFinding;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Isolation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -32,6 +35,7 @@ public final class ReadCursor implements AutoCloseable {
     private final PartitionRuntime partition;
 
     private final ReadStart.Style style;
+    private final Isolation isolation;
     private final Leaderships leaderships;
     private final BatchSource source;
     private final Executor loop;
@@ -42,6 +46,9 @@ public final class ReadCursor implements AutoCloseable {
     private boolean isWatching;
     /** The leader's state at the last look. */
     private ReadView view = UNSEEN;
+
+    /** Collected during one read, which may span segments. */
+    private List<AbortedTransaction> aborted = List.of();
 
     private Optional<FetchVerdict.Refused> refusal = Optional.empty();
     private Optional<OffsetFinding.Found> divergence = Optional.empty();
@@ -58,9 +65,11 @@ public final class ReadCursor implements AutoCloseable {
      * Whole batches in order. The first one may begin before the cursor's offset.
      *
      * @param slices valid as long as the loan that they were read with; their bytes must not be changed
+     * @param aborted for a reader of committed records, the aborted transactions that overlap the batches, in the order
+     *     of their markers. Their batches are still among the slices
      */
-    public record Batches(List<ByteBuffer> slices, int sizeBytes) {
-        static final Batches NONE = new Batches(List.of(), 0);
+    public record Batches(List<ByteBuffer> slices, int sizeBytes, List<AbortedTransaction> aborted) {
+        static final Batches NONE = new Batches(List.of(), 0, List.of());
     }
 
     ReadCursor(
@@ -72,6 +81,7 @@ public final class ReadCursor implements AutoCloseable {
             Runnable wake) {
         this.partition = partition;
         this.style = start.style();
+        this.isolation = start.isolation();
         this.offset = start.offset();
         this.leaderships = leaderships;
         this.source = source;
@@ -104,9 +114,9 @@ public final class ReadCursor implements AutoCloseable {
         return offset < limit();
     }
 
-    /** No client reads at or above this offset. */
-    private long limit() {
-        return view.highWatermark();
+    /** The end of the partition for this reader, as of the last look. */
+    public long limit() {
+        return isolation == Isolation.COMMITTED ? view.lastStableOffset() : view.highWatermark();
     }
 
     /**
@@ -118,6 +128,7 @@ public final class ReadCursor implements AutoCloseable {
      */
     public Batches read(int bytesMax, int hardBytesMax, ReadBuffers.Loan memory) {
         ReadLimit size = new ReadLimit(bytesMax, hardBytesMax);
+        aborted = List.of();
         try {
             LogRead read = style == ReadStart.Style.STREAM
                     ? readSegment(offset, size, memory)
@@ -127,7 +138,7 @@ public final class ReadCursor implements AutoCloseable {
                 case LogRead.Batches batches -> {
                     if (batches.sizeBytes() <= hardBytesMax) {
                         offset = batches.nextOffset();
-                        return new Batches(batches.slices(), batches.sizeBytes());
+                        return new Batches(batches.slices(), batches.sizeBytes(), aborted);
                     }
                 }
                 // Retention has overtaken the reader.
@@ -143,11 +154,18 @@ public final class ReadCursor implements AutoCloseable {
     private LogRead readSegment(long from, ReadLimit size, ReadBuffers.Loan memory) throws IOException {
         Optional<CompletableFuture<Void>> preparation = source.prepare(partition, from);
         if (preparation.isEmpty()) {
-            return source.read(partition, from, size, limit(), memory);
+            return isolation == Isolation.COMMITTED
+                    ? noteAborted(source.readCommitted(partition, from, size, limit(), memory))
+                    : source.read(partition, from, size, limit(), memory);
         }
         phase = Phase.PREPARING;
         when(preparation.get().handle((done, failure) -> failure), this::prepared);
         return new LogRead.Batches(List.of(), from, 0);
+    }
+
+    private LogRead noteAborted(CommittedRead committed) {
+        aborted = AbortedTransaction.union(aborted, committed.aborted());
+        return committed.read();
     }
 
     /** The failure is null after a success. It is not one of the local disk, so the replica is not told. */

@@ -1,12 +1,19 @@
 package io.lograft.broker.service.read;
 
+import io.lograft.model.Isolation;
+
 /**
  * Where a client wants to read a partition, and by which rules.
  *
  * @param clientLeaderEpoch the leader epoch that the client knows, -1 for no check
  * @param lastReadEpoch the epoch of what the client has read last, -1 if it has read nothing
  */
-public record ReadStart(long offset, int clientLeaderEpoch, int lastReadEpoch, Style style) {
+public record ReadStart(long offset, int clientLeaderEpoch, int lastReadEpoch, Style style, Isolation isolation) {
+
+    /** Reads up to the high watermark. */
+    public ReadStart(long offset, int clientLeaderEpoch, int lastReadEpoch, Style style) {
+        this(offset, clientLeaderEpoch, lastReadEpoch, style, Isolation.UNCOMMITTED);
+    }
 
     /** The ways of reading differ in what their clients can bear. */
     public enum Style {

@@ -1,5 +1,6 @@
 package io.lograft.broker.service.read;
 
+import io.lograft.broker.log.CommittedRead;
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.log.ReadLimit;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
@@ -28,6 +29,13 @@ public final class SlowSource implements BatchSource {
             PartitionRuntime partition, long offset, ReadLimit limit, long end, IntFunction<ByteBuffer> memory)
             throws IOException {
         return LOCAL.read(partition, offset, limit, end, memory);
+    }
+
+    @Override
+    public CommittedRead readCommitted(
+            PartitionRuntime partition, long offset, ReadLimit limit, long end, IntFunction<ByteBuffer> memory)
+            throws IOException {
+        return LOCAL.readCommitted(partition, offset, limit, end, memory);
     }
 
     public void arrive() {
