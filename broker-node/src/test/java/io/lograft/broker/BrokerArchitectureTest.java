@@ -369,8 +369,14 @@ final class BrokerArchitectureTest {
             mayUseOnly("report", "io.lograft.client", "com.google.gson.stream");
 
     @ArchTest
-    static final ArchRule THE_PROCESS =
-            mayUseOnly("app.process", ROOT + "app.config", ROOT + "budget", "com.sun.management", LOGGER);
+    static final ArchRule THE_PROCESS = mayUseOnly(
+            "app.process",
+            ROOT + "app.config",
+            ROOT + "budget",
+            ROOT + "concurrent",
+            ROOT + "log.io",
+            "com.sun.management",
+            LOGGER);
 
     @ArchTest
     static final ArchRule LOGGING = mayUseOnly("app.logging", ROOT + "report", "ch.qos.logback..", "io.grpc", LOGGER);

@@ -44,7 +44,7 @@ final class BackupCommands {
         private Path file;
 
         @Override
-        int run(CliContext context, Lograft cluster) throws IOException {
+        protected Result run(CliContext context, Lograft cluster) throws IOException {
             if (Files.exists(file) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
                 throw new CliFailure("STORAGE_ERROR", file + " exists, and is not a regular file");
             }
@@ -53,12 +53,9 @@ final class BackupCommands {
                 context.err().println("warning: the broker reaches no controller, so others may have newer metadata");
             }
             writeForOwner(file, backup);
-            if (context.isJson()) {
-                context.printJson(Json.object("file", file.toString(), "bytes", backup.length));
-            } else {
-                context.out().println("saved the metadata in " + file + ", " + Amount.of(backup.length, "byte"));
-            }
-            return Main.DONE;
+            return Result.of(
+                    Json.object("file", file.toString(), "bytes", backup.length),
+                    "saved the metadata in " + file + ", " + Amount.of(backup.length, "byte"));
         }
     }
 
@@ -105,40 +102,40 @@ final class BackupCommands {
             QuorumFounder.Founded founded = QuorumFounder.found(
                     new QuorumFounder.Request(backup(), Optional.ofNullable(configFile), sets, !isMeant),
                     context.environment());
-            if (context.isJson()) {
-                context.printJson(Json.object(
-                        "executed",
-                        isMeant,
-                        "clusterId",
-                        founded.clusterId(),
-                        "metadataIndex",
-                        founded.index(),
-                        "timeMs",
-                        founded.time().toEpochMilli(),
-                        "topicCount",
-                        founded.topicCount(),
-                        "brokerId",
-                        founded.brokerId(),
-                        "access",
-                        founded.access()
-                                .map(access -> Json.object(
-                                        "passwordUsers", access.passwordUsers(),
-                                        "blockedUsers", access.blockedUsers(),
-                                        "aclCount", access.aclCount()))
-                                .orElse(null)));
-                return Main.DONE;
-            }
-            context.out()
-                    .println("metadata of cluster " + founded.clusterId() + " up to index " + founded.index() + ", of "
-                            + founded.time().truncatedTo(ChronoUnit.SECONDS) + ", with "
-                            + Amount.of(founded.topicCount(), "topic"));
-            founded.access().ifPresent(access -> warning(access).forEach(context.out()::println));
-            if (isMeant) {
-                nextSteps(founded).forEach(context.out()::println);
-            } else {
-                context.out()
-                        .println("nothing was changed; choose the metadata with the highest index, and add --execute");
-            }
+            context.print(Result.of(
+                    Json.object(
+                            "executed",
+                            isMeant,
+                            "clusterId",
+                            founded.clusterId(),
+                            "metadataIndex",
+                            founded.index(),
+                            "timeMs",
+                            founded.time().toEpochMilli(),
+                            "topicCount",
+                            founded.topicCount(),
+                            "brokerId",
+                            founded.brokerId(),
+                            "access",
+                            founded.access()
+                                    .map(access -> Json.object(
+                                            "passwordUsers", access.passwordUsers(),
+                                            "blockedUsers", access.blockedUsers(),
+                                            "aclCount", access.aclCount()))
+                                    .orElse(null)),
+                    out -> {
+                        out.println("metadata of cluster " + founded.clusterId() + " up to index " + founded.index()
+                                + ", of "
+                                + founded.time().truncatedTo(ChronoUnit.SECONDS) + ", with "
+                                + Amount.of(founded.topicCount(), "topic"));
+                        founded.access().ifPresent(access -> warning(access).forEach(out::println));
+                        if (isMeant) {
+                            nextSteps(founded).forEach(out::println);
+                        } else {
+                            out.println(
+                                    "nothing was changed; choose the metadata with the highest index, and add --execute");
+                        }
+                    }));
             return Main.DONE;
         }
     }
@@ -219,7 +216,7 @@ final class BackupCommands {
         private List<Integer> gone = new ArrayList<>();
 
         @Override
-        int run(CliContext context, Lograft cluster) {
+        protected Result run(CliContext context, Lograft cluster) {
             Admin admin = cluster.admin();
             List<Integer> missing = admin.describeCluster().brokers().stream()
                     .filter(broker ->
@@ -249,19 +246,19 @@ final class BackupCommands {
                     }
                 }
             }
-            if (context.isJson()) {
-                context.printJson(Json.object(
-                        "elected",
-                        elected,
-                        "offline",
-                        left.stream().map(Object::toString).toList()));
-            } else {
-                context.out().println(Amount.past(elected, "leader") + " elected");
-            }
-            if (!left.isEmpty()) {
-                throw new CliFailure("NO_ELIGIBLE_LEADER", "there is no live replica of " + Amount.some(left));
-            }
-            return Main.DONE;
+            return Result.of(
+                            Json.object(
+                                    "elected",
+                                    elected,
+                                    "offline",
+                                    left.stream().map(Object::toString).toList()),
+                            Amount.past(elected, "leader") + " elected")
+                    .then(() -> {
+                        if (!left.isEmpty()) {
+                            throw new CliFailure(
+                                    "NO_ELIGIBLE_LEADER", "there is no live replica of " + Amount.some(left));
+                        }
+                    });
         }
     }
 }

@@ -42,16 +42,13 @@ final class BrokerCommand extends NounCommand {
             footer = {"", "Example:", "  lograft broker list"})
     static final class ListBrokers extends ClusterVerb {
         @Override
-        int run(CliContext context, Lograft cluster) {
+        protected Result run(CliContext context, Lograft cluster) {
             ClusterDescription description = cluster.admin().describeCluster();
-            if (context.isJson()) {
-                context.printJson(
-                        description.brokers().stream().map(ClusterJson::broker).toList());
-            } else {
-                context.printTable(table(description));
-                noteEmptyBrokers(context, description);
-            }
-            return Main.DONE;
+            return Result.of(
+                    description.brokers().stream().map(ClusterJson::broker).toList(), out -> {
+                        out.print(table(description));
+                        noteEmptyBrokers(context, description);
+                    });
         }
     }
 
@@ -68,14 +65,10 @@ final class BrokerCommand extends NounCommand {
         private int brokerId;
 
         @Override
-        int run(CliContext context, Lograft cluster) {
+        protected Result run(CliContext context, Lograft cluster) {
             cluster.admin().forgetBroker(brokerId);
-            if (context.isJson()) {
-                context.printJson(Json.object("forgotten", brokerId));
-            } else {
-                context.out().println("broker " + brokerId + " was removed from the cluster");
-            }
-            return Main.DONE;
+            return Result.of(
+                    Json.object("forgotten", brokerId), "broker " + brokerId + " was removed from the cluster");
         }
     }
 
@@ -86,12 +79,8 @@ final class BrokerCommand extends NounCommand {
             footer = {"", "Example:", "  lograft broker fence-status"})
     static final class FenceStatus extends ClusterVerb {
         @Override
-        int run(CliContext context, Lograft cluster) {
+        protected Result run(CliContext context, Lograft cluster) {
             List<BrokerFencing> brokers = cluster.admin().describeFencing();
-            if (context.isJson()) {
-                context.printJson(brokers.stream().map(BrokerCommand::json).toList());
-                return Main.DONE;
-            }
             Table table = new Table("ID", "ADDRESS", "STATE", "EPOCH", "LEADERS", "IN-SYNC", "SINCE", "REASON");
             brokers.forEach(broker -> table.row(
                     broker.brokerId(),
@@ -102,8 +91,7 @@ final class BrokerCommand extends NounCommand {
                     broker.inSyncCount(),
                     broker.since().map(Instant::toString).orElse("-"),
                     broker.reason().isEmpty() ? "-" : broker.reason()));
-            context.printTable(table);
-            return Main.DONE;
+            return Result.of(brokers.stream().map(BrokerCommand::json).toList(), table);
         }
     }
 

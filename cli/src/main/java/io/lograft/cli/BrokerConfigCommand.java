@@ -43,17 +43,13 @@ final class BrokerConfigCommand extends ClusterVerb {
     private List<String> removed = new ArrayList<>();
 
     @Override
-    int run(CliContext context, Lograft cluster) {
+    protected Result run(CliContext context, Lograft cluster) {
         Operations operations = cluster.admin().operations();
         if (set.isEmpty() && removed.isEmpty()) {
             int shown = brokerId == null ? cluster.admin().describeCluster().answeredBy() : brokerId;
             List<Operations.Setting> settings = operations.brokerSettings(shown);
-            if (context.isJson()) {
-                context.printJson(Json.object("brokerId", shown, "settings", ClusterJson.settings(settings)));
-            } else {
-                context.printTable(table(settings));
-            }
-            return Main.DONE;
+            return Result.of(
+                    Json.object("brokerId", shown, "settings", ClusterJson.settings(settings)), table(settings));
         }
         if (brokerId == null) {
             operations.alterBrokers(set, removed);
@@ -61,12 +57,9 @@ final class BrokerConfigCommand extends ClusterVerb {
             operations.alterBroker(brokerId, set, removed);
         }
         TopicCommand.noteSeconds(context, set);
-        if (context.isJson()) {
-            context.printJson(Json.object("brokerId", brokerId, "set", set, "removed", removed));
-        } else {
-            context.out().println("changed " + (brokerId == null ? "all brokers" : "broker " + brokerId));
-        }
-        return Main.DONE;
+        return Result.of(
+                Json.object("brokerId", brokerId, "set", set, "removed", removed),
+                "changed " + (brokerId == null ? "all brokers" : "broker " + brokerId));
     }
 
     static Table table(List<Operations.Setting> settings) {

@@ -35,7 +35,7 @@ final class BrokerDrainCommand extends ClusterVerb {
     private Integer timeoutSeconds;
 
     @Override
-    int run(CliContext context, Lograft cluster) throws InterruptedException {
+    protected Result run(CliContext context, Lograft cluster) throws InterruptedException {
         if (timeoutSeconds != null && timeoutSeconds < 0) {
             throw new CliFailure(CliFailure.USAGE, "--timeout must not be negative, as " + timeoutSeconds + " is");
         }
@@ -64,18 +64,18 @@ final class BrokerDrainCommand extends ClusterVerb {
                             + drain.inSyncLeft()
                             + ", as no other replica of these is in sync");
         }
-        if (context.isJson()) {
-            context.printJson(json(drain, changed));
-        } else {
-            context.out()
-                    .println("broker " + brokerId + " is drained: " + Amount.of(changed, "partition")
-                            + (changed == 1 ? " continues" : " continue")
-                            + " without it, it leads nothing and is in no ISR");
-            context.out()
-                    .println("it stays drained until you restart it: broker stop, then broker start (or local restart "
-                            + brokerId + ")");
-        }
-        return Main.DONE;
+
+        return result(drain, changed);
+    }
+
+    private Result result(BrokerDrain drain, int changed) {
+        return Result.of(json(drain, changed), out -> {
+            out.println("broker " + brokerId + " is drained: " + Amount.of(changed, "partition")
+                    + (changed == 1 ? " continues" : " continue")
+                    + " without it, it leads nothing and is in no ISR");
+            out.println("it stays drained until you restart it: broker stop, then broker start (or local restart "
+                    + brokerId + ")");
+        });
     }
 
     private static void pause() {

@@ -1,6 +1,5 @@
 package io.lograft.cli;
 
-import io.lograft.broker.report.Json;
 import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -13,6 +12,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -23,6 +23,7 @@ import picocli.CommandLine.Model.CommandSpec;
  * @param given credentials that count instead of those in {@code security}
  * @param environment the process's environment variables
  * @param format how to print
+ * @param printer shows results in that format, or in that of one of Kafka's tools
  * @param out results
  * @param err progress, notes and errors
  * @param end for commands that have to finish something when a signal ends the process
@@ -33,6 +34,7 @@ public record CliContext(
         Optional<Credentials> given,
         Map<String, String> environment,
         OutputFormat format,
+        Consumer<Result> printer,
         ResultStream out,
         PrintStream err,
         GracefulExit end) {
@@ -105,19 +107,19 @@ public record CliContext(
         return new TopicPartition(topic, number);
     }
 
+    /** For streams of records, and for work that the broker's code prints. Other commands print a {@link Result}. */
     public boolean isJson() {
         return format == OutputFormat.JSON;
     }
 
-    /**
-     * Prints one JSON document: maps (in their iteration order), lists, strings, numbers, booleans and null.
-     */
-    public void printJson(Object document) {
-        out.println(Json.write(document));
+    /** Where questions and progress go: to the output, unless a program reads that. */
+    public PrintStream forPeople() {
+        return isJson() ? err : out;
     }
 
-    /** Prints a table with aligned columns. */
-    public void printTable(Table table) {
-        out.print(table.render());
+    /** Shows a result in the form that was asked for. */
+    public void print(Result result) {
+        printer.accept(result);
+        result.afterwards().run();
     }
 }

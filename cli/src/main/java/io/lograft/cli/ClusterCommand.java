@@ -37,27 +37,21 @@ final class ClusterCommand extends NounCommand {
             footer = {"", "Example:", "  lograft cluster describe"})
     static final class Describe extends ClusterVerb {
         @Override
-        int run(CliContext context, Lograft cluster) {
+        protected Result run(CliContext context, Lograft cluster) {
             ClusterDescription description = cluster.admin().describeCluster();
-            if (context.isJson()) {
-                context.printJson(json(description));
-            } else {
-                context.out()
-                        .println("cluster " + description.clusterId() + ", metadata version "
-                                + description.metadataVersion() + ", metadata index " + description.metadataIndex());
-                context.out()
-                        .println("controller " + name(description.controllerId()) + ", voters "
-                                + Table.numbers(description.voters()));
-                context.out()
-                        .println(Amount.of(description.topicCount(), "topic") + ", "
-                                + Amount.of(description.partitionCount(), "partition") + ": "
-                                + description.underReplicatedPartitions() + " under-replicated, "
-                                + description.offlinePartitions() + " offline, "
-                                + description.belowMinimumPartitions() + " below their minimum");
-                context.printTable(BrokerCommand.table(description));
+            return Result.of(json(description), out -> {
+                out.println("cluster " + description.clusterId() + ", metadata version " + description.metadataVersion()
+                        + ", metadata index " + description.metadataIndex());
+                out.println("controller " + name(description.controllerId()) + ", voters "
+                        + Table.numbers(description.voters()));
+                out.println(Amount.of(description.topicCount(), "topic") + ", "
+                        + Amount.of(description.partitionCount(), "partition") + ": "
+                        + description.underReplicatedPartitions() + " under-replicated, "
+                        + description.offlinePartitions() + " offline, "
+                        + description.belowMinimumPartitions() + " below their minimum");
+                out.print(BrokerCommand.table(description));
                 BrokerCommand.noteEmptyBrokers(context, description);
-            }
-            return Main.DONE;
+            });
         }
     }
 
@@ -68,7 +62,7 @@ final class ClusterCommand extends NounCommand {
             footer = {"", "Example:", "  lograft cluster health -b host1:7400"})
     static final class Health extends ClusterVerb {
         @Override
-        int run(CliContext context, Lograft cluster) {
+        protected Result run(CliContext context, Lograft cluster) {
             HealthReport report = HealthReport.ask(cluster.admin());
             ClusterDescription description = report.cluster();
             Optional<QuorumDescription> quorum = report.quorum();
@@ -78,32 +72,31 @@ final class ClusterCommand extends NounCommand {
             if (context.security().isPresent()) {
                 notes.addAll(HealthReport.notes(cluster.admin()));
             }
-            if (context.isJson()) {
-                Map<String, Object> json = Json.object("healthy", troubles.isEmpty(), "troubles", troubles);
-                json.putAll(json(description));
-                json.put("silentVoters", quorum.map(ClusterHealth::silentVoters).orElse(List.of()));
-                json.put("wantedVoterCount", description.gaps().wantedVoterCount());
-                json.put("missingVoters", description.gaps().missingVoters());
-                json.put("unreachableLeaders", description.gaps().unreachableLeaders());
-                json.put("awaitsResume", description.gaps().awaitsResume());
-                json.put("wrongClocks", quorum.map(Health::clocks).orElse(List.of()));
-                Map<Problem, Long> sinceMs = new EnumMap<>(Problem.class);
-                report.since().forEach((problem, time) -> sinceMs.put(problem, time.toEpochMilli()));
-                json.put("sinceMs", sinceMs);
-                json.put("notes", notes);
-                context.printJson(json);
-            } else if (troubles.isEmpty()) {
-                context.out()
-                        .println("healthy: " + Amount.of(description.brokers().size(), "broker") + ", "
-                                + Amount.of(description.partitionCount(), "partition"));
-            }
-            if (!context.isJson()) {
-                notes.forEach(note -> context.out().println("note: " + note));
-            }
-            if (!troubles.isEmpty()) {
-                throw new CliFailure("NOT_HEALTHY", String.join("; ", report.troubles(Instant.now())));
-            }
-            return Main.DONE;
+            Map<String, Object> json = Json.object("healthy", troubles.isEmpty(), "troubles", troubles);
+            json.putAll(json(description));
+            json.put("silentVoters", quorum.map(ClusterHealth::silentVoters).orElse(List.of()));
+            json.put("wantedVoterCount", description.gaps().wantedVoterCount());
+            json.put("missingVoters", description.gaps().missingVoters());
+            json.put("unreachableLeaders", description.gaps().unreachableLeaders());
+            json.put("awaitsResume", description.gaps().awaitsResume());
+            json.put("wrongClocks", quorum.map(Health::clocks).orElse(List.of()));
+            Map<Problem, Long> sinceMs = new EnumMap<>(Problem.class);
+            report.since().forEach((problem, time) -> sinceMs.put(problem, time.toEpochMilli()));
+            json.put("sinceMs", sinceMs);
+            json.put("notes", notes);
+            return Result.of(json, out -> {
+                        if (troubles.isEmpty()) {
+                            out.println("healthy: "
+                                    + Amount.of(description.brokers().size(), "broker") + ", "
+                                    + Amount.of(description.partitionCount(), "partition"));
+                        }
+                        notes.forEach(note -> out.println("note: " + note));
+                    })
+                    .then(() -> {
+                        if (!troubles.isEmpty()) {
+                            throw new CliFailure("NOT_HEALTHY", String.join("; ", report.troubles(Instant.now())));
+                        }
+                    });
         }
 
         private static List<Map<String, Object>> clocks(QuorumDescription quorum) {

@@ -5,10 +5,11 @@ import io.lograft.client.LograftException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** A verb that talks to the cluster: gets a connection, which is closed when it returns. */
-abstract class ClusterVerb implements Callable<Integer> {
+public abstract class ClusterVerb implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -16,13 +17,19 @@ abstract class ClusterVerb implements Callable<Integer> {
     public final Integer call() throws InterruptedException, IOException {
         CliContext context = CliContext.of(spec);
         try (Lograft cluster = context.connect()) {
-            return run(context, cluster);
+            context.print(run(context, cluster));
+            return Main.DONE;
         }
     }
 
     /**
-     * Runs the command; returns the exit status. A {@link LograftException} becomes the line of an error and exit
+     * Runs the command. A {@link LograftException} becomes the line of an error and exit
      * status 1.
      */
-    abstract int run(CliContext context, Lograft cluster) throws InterruptedException, IOException;
+    protected abstract Result run(CliContext context, Lograft cluster) throws InterruptedException, IOException;
+
+    /** The end of a command line that makes no sense. */
+    protected final ParameterException wrongUsage(String message) {
+        return new ParameterException(spec.commandLine(), message);
+    }
 }

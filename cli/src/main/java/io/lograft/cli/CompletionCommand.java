@@ -20,11 +20,7 @@ final class CompletionCommand implements Callable<Integer> {
     public Integer call() {
         CliContext context = CliContext.of(spec);
         String script = AutoComplete.bash("lograft", spec.root().commandLine());
-        if (context.isJson()) {
-            context.printJson(Json.object("script", script));
-        } else {
-            context.out().print(script);
-        }
+        context.print(Result.of(Json.object("script", script), out -> out.print(script)));
         return Main.DONE;
     }
 }

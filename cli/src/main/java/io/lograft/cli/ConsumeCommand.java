@@ -122,7 +122,7 @@ final class ConsumeCommand extends ClusterVerb {
     }
 
     @Override
-    int run(CliContext context, Lograft cluster) {
+    protected Result run(CliContext context, Lograft cluster) {
         topics.addAll(namedTopics);
         if (include != null) {
             addMatching(cluster, checked("--include", include, Pattern::compile));
@@ -152,7 +152,7 @@ final class ConsumeCommand extends ClusterVerb {
                 new GroupReading(task, printer, context).run(cluster, group);
             }
         }
-        return Main.DONE;
+        return Result.NONE;
     }
 
     private void addMatching(Lograft cluster, Pattern names) {

@@ -5,11 +5,13 @@ import io.lograft.broker.report.Json;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
+import io.lograft.client.Operations;
 import io.lograft.client.TopicDescription;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -59,7 +61,7 @@ final class DescribeTopicCommand extends ClusterVerb {
     private boolean showsAllSettings;
 
     @Override
-    int run(CliContext context, Lograft cluster) {
+    protected Result run(CliContext context, Lograft cluster) {
         if (number != null && (isAll || names.size() != 1)) {
             throw new CliFailure(CliFailure.USAGE, "a partition can be given only with a single topic");
         }
@@ -75,14 +77,18 @@ final class DescribeTopicCommand extends ClusterVerb {
             throw new LograftException(
                     ErrorCode.UNKNOWN_PARTITION, "no partition " + number + " of topic '" + names.get(0) + "'");
         }
-        if (context.isJson()) {
-            List<Map<String, Object>> documents =
-                    topics.stream().map(topic -> withSettings(admin, topic)).toList();
-            context.printJson(names.size() == 1 && !isAll ? documents.get(0) : documents);
-        } else {
-            topics.forEach(topic -> print(context, admin, topic));
+        Map<String, List<Operations.Setting>> settings = new HashMap<>();
+        if (showsAllSettings) {
+            topics.forEach(
+                    topic -> settings.put(topic.name(), admin.operations().topicSettings(topic.name())));
         }
-        return Main.DONE;
+
+        List<Map<String, Object>> documents = topics.stream()
+                .map(topic -> withSettings(topic, settings.get(topic.name())))
+                .toList();
+        return Result.of(
+                names.size() == 1 && !isAll ? documents.get(0) : documents,
+                out -> topics.forEach(topic -> print(out, topic, settings.get(topic.name()))));
     }
 
     private List<TopicDescription.Partition> shown(TopicDescription topic) {
@@ -97,22 +103,21 @@ final class DescribeTopicCommand extends ClusterVerb {
                 .toList();
     }
 
-    private Map<String, Object> withSettings(Admin admin, TopicDescription topic) {
+    private Map<String, Object> withSettings(TopicDescription topic, List<Operations.Setting> settings) {
         Map<String, Object> document = json(topic);
         if (showsAllSettings) {
-            document.put("settings", ClusterJson.settings(admin.operations().topicSettings(topic.name())));
+            document.put("settings", ClusterJson.settings(settings));
         }
         return document;
     }
 
-    private void print(CliContext context, Admin admin, TopicDescription topic) {
-        context.out()
-                .println("topic " + topic.name() + ", id " + topic.id() + ", "
-                        + Amount.of(topic.partitions().size(), "partition"));
+    private void print(ResultStream out, TopicDescription topic, List<Operations.Setting> settings) {
+        out.println("topic " + topic.name() + ", id " + topic.id() + ", "
+                + Amount.of(topic.partitions().size(), "partition"));
         if (showsAllSettings) {
-            context.printTable(BrokerConfigCommand.table(admin.operations().topicSettings(topic.name())));
+            out.print(BrokerConfigCommand.table(settings));
         } else {
-            new TreeMap<>(topic.configs()).forEach((key, value) -> context.out().println(key + "=" + value));
+            new TreeMap<>(topic.configs()).forEach((key, value) -> out.println(key + "=" + value));
         }
         Table table = new Table(
                 "PARTITION",
@@ -137,7 +142,7 @@ final class DescribeTopicCommand extends ClusterVerb {
                         cell(partition, TopicDescription.Log::logEnd),
                         cell(partition, TopicDescription.Log::sizeBytes),
                         ClusterJson.state(topic, partition)));
-        context.printTable(table);
+        out.print(table);
     }
 
     private static String cell(TopicDescription.Partition partition, ToLongFunction<TopicDescription.Log> value) {

@@ -38,37 +38,33 @@ final class ElectLeaderCommand extends ClusterVerb {
     private boolean isUnclean;
 
     @Override
-    int run(CliContext context, Lograft cluster) {
+    protected Result run(CliContext context, Lograft cluster) {
         List<LeaderElection> elections = cluster.admin()
                 .electLeaders(
                         topic,
                         partition == null ? List.of() : List.of(partition),
                         isUnclean ? LeaderElection.Type.UNCLEAN : LeaderElection.Type.PREFERRED);
-        if (context.isJson()) {
-            context.printJson(json(elections));
-        } else {
-            Table table = new Table("PARTITION", "LEADER", "EPOCH", "ELECTION");
-            elections.forEach(election -> table.row(
-                    election.partition(),
-                    election.leader() < 0 ? "-" : election.leader(),
-                    election.leaderEpoch(),
-                    election.refusal().map(LograftException::getMessage).orElse("held")));
-            context.printTable(table);
-        }
-        long held = elections.stream().filter(LeaderElection::isHeld).count();
-        if (isUnclean && held > 0) {
-            context.err()
-                    .println("warning: " + Amount.past(held, "leader")
-                            + " elected uncleanly; committed records may be lost");
-        }
-        Optional<LograftException> refusal = elections.stream()
-                .flatMap(election -> election.refusal().stream())
-                .filter(why -> partition != null || why.code() != ErrorCode.ELECTION_NOT_NEEDED)
-                .findFirst();
-        if (refusal.isPresent()) {
-            throw refusal.get();
-        }
-        return Main.DONE;
+        Table table = new Table("PARTITION", "LEADER", "EPOCH", "ELECTION");
+        elections.forEach(election -> table.row(
+                election.partition(),
+                election.leader() < 0 ? "-" : election.leader(),
+                election.leaderEpoch(),
+                election.refusal().map(LograftException::getMessage).orElse("held")));
+        return Result.of(json(elections), table).then(() -> {
+            long held = elections.stream().filter(LeaderElection::isHeld).count();
+            if (isUnclean && held > 0) {
+                context.err()
+                        .println("warning: " + Amount.past(held, "leader")
+                                + " elected uncleanly; committed records may be lost");
+            }
+            Optional<LograftException> refusal = elections.stream()
+                    .flatMap(election -> election.refusal().stream())
+                    .filter(why -> partition != null || why.code() != ErrorCode.ELECTION_NOT_NEEDED)
+                    .findFirst();
+            if (refusal.isPresent()) {
+                throw refusal.get();
+            }
+        });
     }
 
     private Map<String, Object> json(List<LeaderElection> elections) {

@@ -34,7 +34,7 @@ final class EventsCommand extends ClusterVerb {
     private final List<String> printed = new ArrayList<>();
 
     @Override
-    int run(CliContext context, Lograft cluster) throws InterruptedException {
+    protected Result run(CliContext context, Lograft cluster) throws InterruptedException {
         Operations operations = cluster.admin().operations();
         printNew(context, operations.events(0));
         boolean wasAnswered = true;
@@ -53,7 +53,7 @@ final class EventsCommand extends ClusterVerb {
                 wasAnswered = false;
             }
         }
-        return Main.DONE;
+        return Result.NONE;
     }
 
     private void printNew(CliContext context, List<Operations.Event> events) {
@@ -72,18 +72,16 @@ final class EventsCommand extends ClusterVerb {
     }
 
     private static void print(CliContext context, Operations.Event event) {
-        if (context.isJson()) {
-            context.printJson(Json.object(
-                    "timeMs",
-                    event.time().toEpochMilli(),
-                    "index",
-                    event.index(),
-                    "kind",
-                    event.kind(),
-                    "text",
-                    event.text()));
-        } else {
-            context.out().println(event.time().truncatedTo(ChronoUnit.SECONDS) + "  " + event.text());
-        }
+        context.print(Result.of(
+                Json.object(
+                        "timeMs",
+                        event.time().toEpochMilli(),
+                        "index",
+                        event.index(),
+                        "kind",
+                        event.kind(),
+                        "text",
+                        event.text()),
+                event.time().truncatedTo(ChronoUnit.SECONDS) + "  " + event.text()));
     }
 }

@@ -25,6 +25,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -40,7 +41,8 @@ import picocli.CommandLine.TypeConversionException;
 
 /**
  * The command {@code lograft}. Exit status: 0 done, 1 failed (one line {@code error: CODE: why} on stderr), 2 wrong
- * usage. A command implements {@code Callable<Integer>} and asks {@link CliContext#of} for the rest.
+ * usage. Most commands extend {@link ClusterVerb} and return a {@link Result}. The others implement {@code
+ * Callable<Integer>}, and ask {@link CliContext#of} for the rest.
  */
 @Command(
         name = "lograft",
@@ -88,6 +90,7 @@ public final class Main implements Callable<Integer> {
     private final PrintStream err;
     private final GracefulExit end;
     private Optional<Credentials> credentials = Optional.empty();
+    private Optional<Consumer<Result>> printer = Optional.empty();
 
     Main(Map<String, String> environment, ResultStream out, PrintStream err, GracefulExit end) {
         this.environment = environment;
@@ -127,16 +130,23 @@ public final class Main implements Callable<Integer> {
         return run(args, environment, ResultStream.to(out), err);
     }
 
-    /** The same with credentials that count instead of a directory's. */
+    /**
+     * The same for Kafka's tools.
+     *
+     * @param credentials count instead of a directory's
+     * @param printer takes the results, which are not printed then
+     */
     public static int run(
             String[] args,
             Map<String, String> environment,
             Credentials credentials,
+            Optional<Consumer<Result>> printer,
             OutputStream out,
             PrintStream err) {
         try (GracefulExit end = new GracefulExit()) {
             Main main = new Main(environment, ResultStream.to(out), new TextStream(err), end);
             main.credentials = Optional.of(credentials);
+            main.printer = printer;
             return main.execute(args);
         }
     }
@@ -249,6 +259,7 @@ public final class Main implements Callable<Integer> {
                 credentials,
                 environment,
                 format,
+                printer.orElse(result -> format.print(result, out)),
                 out,
                 err,
                 end);

@@ -31,37 +31,36 @@ final class MetadataQuorumCommand extends NounCommand {
             footer = {"", "Example:", "  lograft metadata status"})
     static final class Status extends ClusterVerb {
         @Override
-        int run(CliContext context, Lograft cluster) {
+        protected Result run(CliContext context, Lograft cluster) {
             QuorumDescription quorum = cluster.admin().describeQuorum();
-            if (context.isJson()) {
-                context.printJson(Json.object(
-                        "leaderId", quorum.leaderId(),
-                        "term", quorum.term(),
-                        "commitIndex", quorum.commitIndex(),
-                        "appliedIndex", quorum.appliedIndex(),
-                        "snapshotIndex", quorum.snapshotIndex(),
-                        "voters", quorum.voters().stream().map(Status::json).toList()));
-                return Main.DONE;
-            }
-            context.out()
-                    .println("leader " + (quorum.leaderId() < 0 ? "none" : quorum.leaderId()) + ", term "
-                            + quorum.term() + ", committed " + quorum.commitIndex() + ", applied "
-                            + quorum.appliedIndex()
-                            + ", snapshot " + quorum.snapshotIndex());
-            Table table = new Table("VOTER", "ADDRESS", "ROLE", "MATCH", "LAG", "HEARD-MS", "STATE", "DIRECTORY");
-            for (QuorumDescription.Voter voter : quorum.voters()) {
-                table.row(
-                        voter.brokerId(),
-                        voter.address(),
-                        voter.brokerId() == quorum.leaderId() ? "leader" : "follower",
-                        numberOrNothing(voter.matchIndex()),
-                        voter.matchIndex() < 0 ? "-" : voter.lag(),
-                        numberOrNothing(voter.silentMs()),
-                        state(voter),
-                        voter.directoryId());
-            }
-            context.printTable(table);
-            return Main.DONE;
+            return Result.of(
+                    Json.object(
+                            "leaderId", quorum.leaderId(),
+                            "term", quorum.term(),
+                            "commitIndex", quorum.commitIndex(),
+                            "appliedIndex", quorum.appliedIndex(),
+                            "snapshotIndex", quorum.snapshotIndex(),
+                            "voters", quorum.voters().stream().map(Status::json).toList()),
+                    out -> {
+                        out.println("leader " + (quorum.leaderId() < 0 ? "none" : quorum.leaderId()) + ", term "
+                                + quorum.term() + ", committed " + quorum.commitIndex() + ", applied "
+                                + quorum.appliedIndex()
+                                + ", snapshot " + quorum.snapshotIndex());
+                        Table table =
+                                new Table("VOTER", "ADDRESS", "ROLE", "MATCH", "LAG", "HEARD-MS", "STATE", "DIRECTORY");
+                        for (QuorumDescription.Voter voter : quorum.voters()) {
+                            table.row(
+                                    voter.brokerId(),
+                                    voter.address(),
+                                    voter.brokerId() == quorum.leaderId() ? "leader" : "follower",
+                                    numberOrNothing(voter.matchIndex()),
+                                    voter.matchIndex() < 0 ? "-" : voter.lag(),
+                                    numberOrNothing(voter.silentMs()),
+                                    state(voter),
+                                    voter.directoryId());
+                        }
+                        out.print(table);
+                    });
         }
 
         private static Map<String, Object> json(QuorumDescription.Voter voter) {
@@ -109,14 +108,9 @@ final class MetadataQuorumCommand extends NounCommand {
             footer = {"", "Example:", "  lograft metadata upgrade"})
     static final class Upgrade extends ClusterVerb {
         @Override
-        int run(CliContext context, Lograft cluster) {
+        protected Result run(CliContext context, Lograft cluster) {
             int version = cluster.admin().operations().upgradeMetadata();
-            if (context.isJson()) {
-                context.printJson(Json.object("metadataVersion", version));
-            } else {
-                context.out().println("the metadata version is " + version);
-            }
-            return Main.DONE;
+            return Result.of(Json.object("metadataVersion", version), "the metadata version is " + version);
         }
     }
 }

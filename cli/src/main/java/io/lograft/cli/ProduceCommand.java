@@ -110,7 +110,7 @@ final class ProduceCommand extends ClusterVerb {
     }
 
     @Override
-    int run(CliContext context, Lograft cluster) {
+    protected Result run(CliContext context, Lograft cluster) {
         RecordLines records = new RecordLines(topic, lineOptions());
         ProducerOptions options = producerOptions();
         context.checkTopic(cluster, topic);
@@ -147,7 +147,7 @@ final class ProduceCommand extends ClusterVerb {
         if (unreadable != null) {
             throw unreadable;
         }
-        return Main.DONE;
+        return Result.NONE;
     }
 
     private RecordLines.Options lineOptions() {
@@ -208,15 +208,13 @@ final class ProduceCommand extends ClusterVerb {
     }
 
     private void print(CliContext context, LineReader lines, RecordLines records) {
-        if (context.isJson()) {
-            Refusal refusal = firstRefusal.get();
-            context.printJson(Json.object(
-                    "topic", topic,
-                    "acknowledged", acknowledged.get(),
-                    "failed", failed.get(),
-                    "linesRead", lines.count(),
-                    "firstFailedLine", refusal == null ? null : refusal.line));
-        }
+        Refusal refusal = firstRefusal.get();
+        context.print(Result.onlyAsDocument(Json.object(
+                "topic", topic,
+                "acknowledged", acknowledged.get(),
+                "failed", failed.get(),
+                "linesRead", lines.count(),
+                "firstFailedLine", refusal == null ? null : refusal.line)));
         context.err()
                 .println(Amount.of(acknowledged.get(), "record") + " written to " + topic
                         + (acks == Acks.NONE ? ", not acknowledged" : ""));

@@ -43,6 +43,11 @@ public final class ResultStream extends TextStream {
         }
     }
 
+    /** Prints a table with aligned columns. */
+    public void print(Table table) {
+        print(table.render());
+    }
+
     /**
      * Flushes the output. False once the reader of a pipe has gone: the command ends quietly then. Throws CliFailure
      * where the output cannot be written.

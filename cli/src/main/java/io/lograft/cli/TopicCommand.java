@@ -72,23 +72,25 @@ final class TopicCommand extends NounCommand {
         private boolean isOnlyNew;
 
         @Override
-        int run(CliContext context, Lograft cluster) {
+        protected Result run(CliContext context, Lograft cluster) {
             Optional<TopicListing> existing = isOnlyNew ? find(cluster, name) : Optional.empty();
             if (existing.isPresent()) {
-                printResult(context, existing.get(), "topic " + name + " exists already");
-                return Main.DONE;
+                return Result.of(json(existing.get()), "topic " + name + " exists already")
+                        .with("created", false);
             }
             TopicListing created = cluster.admin().createTopic(newTopic());
             noteSeconds(context, configs);
-            printResult(
-                    context,
-                    created,
-                    "created topic " + created.name() + " with " + Amount.of(created.partitionCount(), "partition")
-                            + " of " + Amount.of(created.replicationFactor(), "replica"));
-            if (!created.warning().isEmpty()) {
-                context.err().println("warning: " + created.warning());
-            }
-            return Main.DONE;
+            return Result.of(
+                            json(created),
+                            "created topic " + created.name() + " with "
+                                    + Amount.of(created.partitionCount(), "partition") + " of "
+                                    + Amount.of(created.replicationFactor(), "replica"))
+                    .with("created", true)
+                    .then(() -> {
+                        if (!created.warning().isEmpty()) {
+                            context.err().println("warning: " + created.warning());
+                        }
+                    });
         }
 
         /** To the cluster a zero means its default, which a user who types 0 does not want. */
@@ -110,16 +112,11 @@ final class TopicCommand extends NounCommand {
             footer = {"", "Example:", "  lograft topic list -o json"})
     static final class ListTopics extends ClusterVerb {
         @Override
-        int run(CliContext context, Lograft cluster) {
+        protected Result run(CliContext context, Lograft cluster) {
             List<TopicListing> topics = cluster.admin().listTopics();
-            if (context.isJson()) {
-                context.printJson(topics.stream().map(TopicCommand::json).toList());
-                return Main.DONE;
-            }
             Table table = new Table("NAME", "PARTITIONS", "REPLICAS");
             topics.forEach(topic -> table.row(topic.name(), topic.partitionCount(), topic.replicationFactor()));
-            context.printTable(table);
-            return Main.DONE;
+            return Result.of(topics.stream().map(TopicCommand::json).toList(), table);
         }
     }
 
@@ -145,18 +142,13 @@ final class TopicCommand extends NounCommand {
         private List<String> removed = new ArrayList<>();
 
         @Override
-        int run(CliContext context, Lograft cluster) {
+        protected Result run(CliContext context, Lograft cluster) {
             if (configs.isEmpty() && removed.isEmpty()) {
                 throw new CliFailure(CliFailure.USAGE, "nothing to change: give -c KEY=VALUE or --remove KEY");
             }
             TopicListing topic = cluster.admin().alterTopic(name, configs, removed);
             noteSeconds(context, configs);
-            if (context.isJson()) {
-                context.printJson(json(topic));
-            } else {
-                context.out().println("changed topic " + topic.name());
-            }
-            return Main.DONE;
+            return Result.of(json(topic), "changed topic " + topic.name());
         }
     }
 
@@ -180,15 +172,12 @@ final class TopicCommand extends NounCommand {
         private long before;
 
         @Override
-        int run(CliContext context, Lograft cluster) {
+        protected Result run(CliContext context, Lograft cluster) {
             TopicPartition asked = CliContext.partition(name, partition);
             long logStart = cluster.admin().deleteRecords(Map.of(asked, before)).getOrDefault(asked, -1L);
-            if (context.isJson()) {
-                context.printJson(Json.object("topic", name, "partition", partition, "logStart", logStart));
-            } else {
-                context.out().println(name + "-" + partition + " starts at offset " + logStart);
-            }
-            return Main.DONE;
+            return Result.of(
+                    Json.object("topic", name, "partition", partition, "logStart", logStart),
+                    name + "-" + partition + " starts at offset " + logStart);
         }
     }
 
@@ -209,18 +198,14 @@ final class TopicCommand extends NounCommand {
         private int count;
 
         @Override
-        int run(CliContext context, Lograft cluster) {
+        protected Result run(CliContext context, Lograft cluster) {
             TopicListing topic = cluster.admin().addPartitions(name, count);
-            if (context.isJson()) {
-                context.printJson(json(topic));
-            } else {
-                context.out()
-                        .println("topic " + topic.name() + " has " + Amount.of(topic.partitionCount(), "partition"));
+            return Result.of(json(topic), out -> {
+                out.println("topic " + topic.name() + " has " + Amount.of(topic.partitionCount(), "partition"));
                 context.err()
                         .println("note: records with a key may now go to a different partition than earlier records"
                                 + " with that key");
-            }
-            return Main.DONE;
+            });
         }
     }
 
@@ -237,17 +222,14 @@ final class TopicCommand extends NounCommand {
         private boolean isOnlyExisting;
 
         @Override
-        int run(CliContext context, Lograft cluster) {
+        protected Result run(CliContext context, Lograft cluster) {
             boolean isGone = isOnlyExisting && find(cluster, name).isEmpty();
             if (!isGone) {
                 cluster.admin().deleteTopic(name);
             }
-            if (context.isJson()) {
-                context.printJson(Json.object("deleted", isGone ? null : name));
-            } else {
-                context.out().println(isGone ? "there is no topic " + name : "deleted topic " + name);
-            }
-            return Main.DONE;
+            return Result.of(
+                    Json.object("deleted", isGone ? null : name),
+                    isGone ? "there is no topic " + name : "deleted topic " + name);
         }
     }
 
@@ -255,14 +237,6 @@ final class TopicCommand extends NounCommand {
         return cluster.admin().listTopics().stream()
                 .filter(topic -> topic.name().equals(name))
                 .findFirst();
-    }
-
-    private static void printResult(CliContext context, TopicListing topic, String text) {
-        if (context.isJson()) {
-            context.printJson(json(topic));
-        } else {
-            context.out().println(text);
-        }
     }
 
     static void noteSeconds(CliContext context, Map<String, String> configs) {

@@ -7,12 +7,13 @@ import io.lograft.client.LograftException;
 import io.lograft.client.QuorumDescription;
 import io.lograft.model.ErrorCode;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -24,11 +25,14 @@ import picocli.CommandLine.Spec;
 final class VoterCommands {
     private VoterCommands() {}
 
-    /** A change of the quorum; its options and how it is waited for. */
+    /** A change of one broker's vote; its options and how it is waited for. */
     abstract static class Change extends ClusterVerb {
         private static final long NOTE_MS = 2_000;
         private static final long PAUSE_MS = 250;
         private static final Duration CONTROLLER_WAIT = Duration.ofSeconds(30);
+
+        @Parameters(index = "0", paramLabel = "ID", description = "The broker.")
+        int id;
 
         @Option(
                 names = "--timeout",
@@ -43,15 +47,19 @@ final class VoterCommands {
 
         /** Makes the change. It waits for an election, and for another change that is under way. */
         final <T> T carryOut(
-                CliContext context, Admin admin, String what, Function<Duration, CompletableFuture<T>> change)
+                CliContext context,
+                Admin admin,
+                String doing,
+                BiFunction<Integer, Duration, CompletableFuture<T>> change)
                 throws InterruptedException {
+            String what = doing + " voter " + id;
             Duration timeout = checkedTimeout(spec, timeoutSeconds);
             Patience patience = new Patience(timeout);
             awaitController(admin, timeout.compareTo(CONTROLLER_WAIT) < 0 ? timeout : CONTROLLER_WAIT);
             String lastReason = "";
             while (true) {
                 try {
-                    return await(context, what, change.apply(patience.left()), patience);
+                    return await(context, what, change.apply(id, patience.left()), patience);
                 } catch (LograftException refused) {
                     boolean mayPass = refused.code() == ErrorCode.VOTER_CHANGE_IN_PROGRESS
                             || refused.code() == ErrorCode.CONTROLLER_UNAVAILABLE;
@@ -97,22 +105,18 @@ final class VoterCommands {
             }
         }
 
-        static void print(CliContext context, QuorumDescription.Change change, String done) {
-            if (context.isJson()) {
-                context.printJson(Json.object("leaderId", change.leaderId(), "voters", change.voters()));
-            } else {
-                done.lines().forEach(context.out()::println);
-            }
-        }
-
-        static String configurationHint(QuorumDescription.Change change) {
+        /** Tells the new state of the broker, and what the operator has to do next. */
+        final Result changed(QuorumDescription.Change change, String state) {
             int count = change.voters().size();
-            return System.lineSeparator()
-                    + (count % 2 == 0
-                            ? "there are " + count + " voters now, which survive no more failures than " + (count - 1)
-                                    + "; add or remove another one"
-                            : "set on all brokers, for their next start: metadata.voters="
-                                    + String.join(",", change.voters()));
+            return Result.of(json(change), out -> {
+                out.println("broker " + id + " is " + state);
+                out.println(
+                        count % 2 == 0
+                                ? "there are " + count + " voters now, which survive no more failures than "
+                                        + (count - 1) + "; add or remove another one"
+                                : "set on all brokers, for their next start: metadata.voters="
+                                        + String.join(",", change.voters()));
+            });
         }
     }
 
@@ -141,13 +145,12 @@ final class VoterCommands {
         private CommandSpec spec;
 
         @Override
-        int run(CliContext context, Lograft cluster) {
+        protected Result run(CliContext context, Lograft cluster) {
             Duration timeout = checkedTimeout(spec, timeoutSeconds);
             QuorumDescription.Change change = id == null
                     ? cluster.admin().transferMetadataLeadership(timeout)
                     : cluster.admin().transferMetadataLeadership(id, timeout);
-            Change.print(context, change, "the controller is broker " + change.leaderId());
-            return Main.DONE;
+            return Result.of(json(change), "the controller is broker " + change.leaderId());
         }
     }
 
@@ -157,16 +160,10 @@ final class VoterCommands {
             description = "Make a live broker a voter. It needs no restart.",
             footer = {"", "Example:", "  lograft metadata add-voter 4"})
     static final class AddVoter extends Change {
-        @Parameters(index = "0", paramLabel = "ID", description = "The broker.")
-        private int id;
-
         @Override
-        int run(CliContext context, Lograft cluster) throws InterruptedException {
+        protected Result run(CliContext context, Lograft cluster) throws InterruptedException {
             Admin admin = cluster.admin();
-            QuorumDescription.Change change =
-                    carryOut(context, admin, "adding voter " + id, left -> admin.addVoterAsync(id, left));
-            print(context, change, "broker " + id + " is a voter" + configurationHint(change));
-            return Main.DONE;
+            return changed(carryOut(context, admin, "adding", admin::addVoterAsync), "a voter");
         }
     }
 
@@ -176,16 +173,10 @@ final class VoterCommands {
             description = "Remove a voter, whether it is running or not. It remains a broker.",
             footer = {"", "Example:", "  lograft metadata remove-voter 1"})
     static final class RemoveVoter extends Change {
-        @Parameters(index = "0", paramLabel = "ID", description = "The broker.")
-        private int id;
-
         @Override
-        int run(CliContext context, Lograft cluster) throws InterruptedException {
+        protected Result run(CliContext context, Lograft cluster) throws InterruptedException {
             Admin admin = cluster.admin();
-            QuorumDescription.Change change =
-                    carryOut(context, admin, "removing voter " + id, left -> admin.removeVoterAsync(id, left));
-            print(context, change, "broker " + id + " is no longer a voter" + configurationHint(change));
-            return Main.DONE;
+            return changed(carryOut(context, admin, "removing", admin::removeVoterAsync), "no longer a voter");
         }
     }
 
@@ -193,28 +184,23 @@ final class VoterCommands {
     @Command(
             name = "replace-voter",
             description = {
-                "Replace a voter that has lost its metadata directory or is stalled. Its broker must be" + " running.",
+                "Replace a voter that has lost its metadata directory or is stalled. Its broker must be running.",
                 "A voter that works is left alone. If the command is interrupted, run it again."
             },
             footer = {"", "Example:", "  lograft metadata replace-voter 2"})
     static final class ReplaceVoter extends Change {
-        @Parameters(index = "0", paramLabel = "ID", description = "The broker.")
-        private int id;
-
         @Override
-        int run(CliContext context, Lograft cluster) throws InterruptedException {
+        protected Result run(CliContext context, Lograft cluster) throws InterruptedException {
             Admin admin = cluster.admin();
-            boolean isReplaced =
-                    carryOut(context, admin, "replacing voter " + id, left -> admin.replaceVoterAsync(id, left));
-            if (context.isJson()) {
-                context.printJson(Json.object("brokerId", id, "replaced", isReplaced));
-            } else {
-                context.out()
-                        .println("voter " + id
-                                + (isReplaced ? " was replaced, and votes again" : " works; nothing was changed"));
-            }
-            return Main.DONE;
+            boolean isReplaced = carryOut(context, admin, "replacing", admin::replaceVoterAsync);
+            return Result.of(
+                    Json.object("brokerId", id, "replaced", isReplaced),
+                    "voter " + id + (isReplaced ? " was replaced, and votes again" : " works; nothing was changed"));
         }
+    }
+
+    private static Map<String, Object> json(QuorumDescription.Change change) {
+        return Json.object("leaderId", change.leaderId(), "voters", change.voters());
     }
 
     private static Duration checkedTimeout(CommandSpec spec, int seconds) {

@@ -2,6 +2,7 @@ package io.lograft.cli.explain;
 
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
+import io.lograft.cli.Result;
 import java.util.List;
 import java.util.Map;
 
@@ -19,23 +20,23 @@ record Finding(String what, String next) {
 
     /** Prints the findings about a subject, or that there are none. */
     static void print(CliContext context, String subject, List<Finding> findings) {
-        if (context.isJson()) {
-            context.printJson(Json.object(
-                    "subject",
-                    subject,
-                    "findings",
-                    findings.stream().map(Finding::json).toList()));
-            return;
-        }
-        if (findings.isEmpty()) {
-            context.out().println(subject + ": nothing is wrong");
-        }
-        for (Finding finding : findings) {
-            context.out().println(subject + " " + finding.what);
-            if (!finding.next.isEmpty()) {
-                context.out().println("  -> " + finding.next);
-            }
-        }
+        context.print(Result.of(
+                Json.object(
+                        "subject",
+                        subject,
+                        "findings",
+                        findings.stream().map(Finding::json).toList()),
+                out -> {
+                    if (findings.isEmpty()) {
+                        out.println(subject + ": nothing is wrong");
+                    }
+                    for (Finding finding : findings) {
+                        out.println(subject + " " + finding.what);
+                        if (!finding.next.isEmpty()) {
+                            out.println("  -> " + finding.next);
+                        }
+                    }
+                }));
     }
 
     private Map<String, Object> json() {

@@ -3,6 +3,7 @@ package io.lograft.cli.explain;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.Result;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -48,11 +49,13 @@ public final class SafeToStopCommand implements Callable<Integer> {
                         "not all topics and their settings were shown; this command needs the role viewer");
             }
             List<String> troubles = StopSafety.troubles(broker, topics, admin.describeQuorum());
-            if (context.isJson()) {
-                context.printJson(Json.object("brokerId", broker, "safe", troubles.isEmpty(), "troubles", troubles));
-            } else if (troubles.isEmpty()) {
-                context.out().println("broker " + broker + " can be stopped: clients would notice nothing");
-            }
+            context.print(Result.of(
+                    Json.object("brokerId", broker, "safe", troubles.isEmpty(), "troubles", troubles), out -> {
+                        if (troubles.isEmpty()) {
+                            out.println("broker " + broker + " can be stopped: clients would notice nothing");
+                        }
+                    }));
+
             if (!troubles.isEmpty()) {
                 throw new CliFailure(
                         ErrorCode.UNSAFE_CHANGE.name(),

@@ -3,6 +3,7 @@ package io.lograft.cli.failover;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.Result;
 import io.lograft.cli.Table;
 import io.lograft.cli.local.LocalCluster;
 import io.lograft.client.Credentials;
@@ -212,53 +213,42 @@ public final class FailoverCommand implements Callable<Integer> {
         }
 
         private void outcome(int run, FailoverEvent event, Trial.Outcome outcome) {
-            if (context.isJson()) {
-                Map<String, Object> document = head(run, event);
-                document.putAll(outcome.json());
-                print(document);
-                return;
-            }
-            context.err()
-                    .println("run " + run + ", " + event + ": writable after "
-                            + ms(outcome.strike().longestGapMs()) + " ms");
-            Window.Figures heal = outcome.heal();
-            table.row(
-                    run,
-                    event,
-                    outcome.victim(),
-                    ms(outcome.strike().longestGapMs()),
-                    outcome.failed(),
-                    ms(outcome.strike().p99Ms()),
-                    ms(outcome.strike().maxMs()),
-                    outcome.inSyncMs() == null ? "-" : ms(outcome.inSyncMs()),
-                    heal == null ? "-" : ms(heal.p99Ms()),
-                    heal == null ? "-" : ms(heal.maxMs()));
+            Map<String, Object> document = head(run, event);
+            document.putAll(outcome.json());
+            context.print(Result.of(document, out -> {
+                context.err()
+                        .println("run " + run + ", " + event + ": writable after "
+                                + ms(outcome.strike().longestGapMs()) + " ms");
+                Window.Figures heal = outcome.heal();
+                table.row(
+                        run,
+                        event,
+                        outcome.victim(),
+                        ms(outcome.strike().longestGapMs()),
+                        outcome.failed(),
+                        ms(outcome.strike().p99Ms()),
+                        ms(outcome.strike().maxMs()),
+                        outcome.inSyncMs() == null ? "-" : ms(outcome.inSyncMs()),
+                        heal == null ? "-" : ms(heal.p99Ms()),
+                        heal == null ? "-" : ms(heal.maxMs()));
+            }));
         }
 
         private void failure(int run, FailoverEvent event, String message) {
-            if (context.isJson()) {
-                Map<String, Object> document = head(run, event);
-                document.put("error", message);
-                print(document);
-            } else {
+            Map<String, Object> document = head(run, event);
+            document.put("error", message);
+            context.print(Result.of(document, out -> {
                 context.err().println("run " + run + ", " + event + " FAILED: " + message);
                 table.row(run, event, "-", "FAILED", "-", "-", "-", "-", "-", "-");
-            }
+            }));
         }
 
         private static Map<String, Object> head(int run, FailoverEvent event) {
             return new LinkedHashMap<>(Json.object("event", event.toString(), "run", run));
         }
 
-        private void print(Map<String, Object> document) {
-            context.printJson(document);
-            context.out().flush();
-        }
-
         private void end() {
-            if (!context.isJson()) {
-                context.printTable(table);
-            }
+            context.print(Result.onlyAsText(out -> out.print(table)));
         }
 
         private static String ms(double value) {

@@ -2,6 +2,9 @@ package io.lograft.cli.group;
 
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
+import io.lograft.cli.ClusterVerb;
+import io.lograft.cli.Result;
+import io.lograft.cli.ResultStream;
 import io.lograft.cli.Table;
 import io.lograft.client.Lograft;
 import io.lograft.client.group.GroupDescription;
@@ -23,28 +26,23 @@ import picocli.CommandLine.Mixin;
         name = "describe",
         description = "Show a group's members, and its lag in each partition, in records and seconds.",
         footer = {"", "Example:", "  lograft group describe billing"})
-final class DescribeGroupCommand extends GroupCommand.Verb {
+final class DescribeGroupCommand extends ClusterVerb {
     @Mixin
     private GroupName group;
 
     @Override
-    void run(CliContext context, Lograft cluster) {
+    protected Result run(CliContext context, Lograft cluster) {
         GroupDescription described = cluster.admin().groups().describe(group.id());
-        if (context.isJson()) {
-            context.printJson(json(described));
-        } else {
-            print(context, described);
-        }
+        return Result.of(json(described), out -> print(out, described));
     }
 
-    private static void print(CliContext context, GroupDescription group) {
-        context.out()
-                .println("group " + group.groupId() + ": " + group.state() + ", " + group.kind()
-                        + (group.assignor().isEmpty() ? "" : ", " + group.assignor()) + ", epoch " + group.epoch()
-                        + ", coordinator " + group.coordinator().brokerId() + " ("
-                        + group.coordinator().address() + ")");
+    private static void print(ResultStream out, GroupDescription group) {
+        out.println("group " + group.groupId() + ": " + group.state() + ", " + group.kind()
+                + (group.assignor().isEmpty() ? "" : ", " + group.assignor()) + ", epoch " + group.epoch()
+                + ", coordinator " + group.coordinator().brokerId() + " ("
+                + group.coordinator().address() + ")");
         if (group.members().isEmpty()) {
-            context.out().println("no members");
+            out.println("no members");
         } else {
             Table members = new Table("MEMBER", "CLIENT", "INSTANCE", "HOST", "EPOCH", "JOINED", "PARTITIONS");
             group.members()
@@ -56,7 +54,7 @@ final class DescribeGroupCommand extends GroupCommand.Verb {
                             member.epoch(),
                             time(member.joined()),
                             partitions(member.partitions())));
-            context.printTable(members);
+            out.print(members);
         }
         Map<String, String> names = names(group.members());
         Table partitions =
@@ -74,8 +72,8 @@ final class DescribeGroupCommand extends GroupCommand.Verb {
                                 .orElse("-"),
                         partition.memberId().map(names::get).orElse("-"),
                         time(partition.ownedSince())));
-        context.printTable(partitions);
-        context.out().println("lag of all: " + number(lag(group)));
+        out.print(partitions);
+        out.println("lag of all: " + number(lag(group)));
     }
 
     /** The lag of all partitions together; empty where one of them is not known. */

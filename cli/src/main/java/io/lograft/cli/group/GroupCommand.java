@@ -2,6 +2,8 @@ package io.lograft.cli.group;
 
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
+import io.lograft.cli.ClusterVerb;
+import io.lograft.cli.Result;
 import io.lograft.cli.Table;
 import io.lograft.cli.explain.ExplainGroupCommand;
 import io.lograft.client.Lograft;
@@ -36,53 +38,18 @@ public final class GroupCommand implements Callable<Integer> {
         throw new ParameterException(spec.commandLine(), "a verb is missing");
     }
 
-    /** A verb of groups, connected to the cluster. */
-    abstract static class Verb implements Callable<Integer> {
-        @Spec
-        private CommandSpec spec;
-
-        @Override
-        public final Integer call() {
-            CliContext context = CliContext.of(spec);
-            try (Lograft cluster = context.connect()) {
-                run(context, cluster);
-            }
-            return 0;
-        }
-
-        /** Runs the command. An exception becomes the line of an error and exit status 1. */
-        abstract void run(CliContext context, Lograft cluster);
-
-        /** The end of a command line that makes no sense. */
-        final ParameterException wrongUsage(String message) {
-            return new ParameterException(spec.commandLine(), message);
-        }
-    }
-
     /** {@code group list}. */
     @Command(
             name = "list",
             description = "List all consumer groups.",
             footer = {"", "Example:", "  lograft group list"})
-    static final class ListGroups extends Verb {
+    static final class ListGroups extends ClusterVerb {
         @Override
-        void run(CliContext context, Lograft cluster) {
+        protected Result run(CliContext context, Lograft cluster) {
             List<GroupListing> groups = cluster.admin().groups().list();
             Map<String, OptionalLong> lags = cluster.admin()
                     .groups()
                     .lags(groups.stream().map(GroupListing::groupId).toList());
-            if (context.isJson()) {
-                context.printJson(groups.stream()
-                        .map(group -> Json.object(
-                                "group", group.groupId(),
-                                "state", group.state(),
-                                "kind", group.kind(),
-                                "memberCount", group.memberCount(),
-                                "coordinator", group.coordinator(),
-                                "lag", DescribeGroupCommand.orNull(lags.get(group.groupId()))))
-                        .toList());
-                return;
-            }
             Table table = new Table("GROUP", "STATE", "KIND", "MEMBERS", "COORDINATOR", "LAG");
             groups.forEach(group -> table.row(
                     group.groupId(),
@@ -91,7 +58,17 @@ public final class GroupCommand implements Callable<Integer> {
                     group.memberCount(),
                     group.coordinator(),
                     DescribeGroupCommand.number(lags.get(group.groupId()))));
-            context.printTable(table);
+            return Result.of(
+                    groups.stream()
+                            .map(group -> Json.object(
+                                    "group", group.groupId(),
+                                    "state", group.state(),
+                                    "kind", group.kind(),
+                                    "memberCount", group.memberCount(),
+                                    "coordinator", group.coordinator(),
+                                    "lag", DescribeGroupCommand.orNull(lags.get(group.groupId()))))
+                            .toList(),
+                    table);
         }
     }
 
@@ -100,19 +77,15 @@ public final class GroupCommand implements Callable<Integer> {
             name = "delete",
             description = "Delete a group without members, with its offsets.",
             footer = {"", "Example:", "  lograft group delete billing"})
-    static final class Delete extends Verb {
+    static final class Delete extends ClusterVerb {
         @Mixin
         private GroupName name;
 
         @Override
-        void run(CliContext context, Lograft cluster) {
+        protected Result run(CliContext context, Lograft cluster) {
             String group = name.id();
             cluster.admin().groups().delete(group);
-            if (context.isJson()) {
-                context.printJson(Json.object("deleted", group));
-            } else {
-                context.out().println("deleted group " + group);
-            }
+            return Result.of(Json.object("deleted", group), "deleted group " + group);
         }
     }
 }

@@ -4,7 +4,9 @@ import io.lograft.broker.report.Json;
 import io.lograft.broker.report.PartitionList;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.ClusterVerb;
 import io.lograft.cli.PointInTime;
+import io.lograft.cli.Result;
 import io.lograft.cli.Table;
 import io.lograft.cli.Terminal;
 import io.lograft.client.Lograft;
@@ -47,7 +49,7 @@ import picocli.CommandLine.Option;
             "On a terminal the command asks for confirmation. In a script it does not."
         },
         footer = {"", "Example:", "  lograft group reset-offsets billing --topic orders:3 --to-earliest --dry-run"})
-final class ResetOffsetsCommand extends GroupCommand.Verb {
+final class ResetOffsetsCommand extends ClusterVerb {
     private static final Pattern TOPIC = Pattern.compile("([^:]+)(?::([0-9]{1,9}(?:,[0-9]{1,9})*))?");
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_./:@%+=,-]+");
 
@@ -125,14 +127,14 @@ final class ResetOffsetsCommand extends GroupCommand.Verb {
     private record Plan(List<OffsetMove> moves, SortedSet<TopicPartition> leftAlone, Optional<Instant> time) {}
 
     @Override
-    void run(CliContext context, Lograft cluster) {
+    protected Result run(CliContext context, Lograft cluster) {
         String id = group.id();
         Plan plan = plan(cluster, id);
         boolean isToChange = !isDryRun && !plan.moves().isEmpty();
         boolean isAsking = isToChange && !isExecute && Terminal.isInteractive();
         if (isAsking) {
             checkUnused(cluster, id);
-            PrintStream shown = context.isJson() ? context.err() : context.out();
+            PrintStream shown = context.forPeople();
             shown.print(table(plan).render());
             isToChange = Terminal.confirms("Move the offsets of group " + id + "?", shown);
         }
@@ -144,19 +146,18 @@ final class ResetOffsetsCommand extends GroupCommand.Verb {
             cluster.admin().groups().alter(id, offsets);
         }
         Optional<String> undo = isToChange ? undo(context, id, plan.moves(), isNewGroup) : Optional.empty();
-        if (context.isJson()) {
-            context.printJson(json(id, plan, isToChange, undo));
-            return;
-        }
-        if (!isAsking) {
-            context.printTable(table(plan));
-        }
-        if (!isToChange) {
-            context.out().println("nothing was changed");
-        }
-        // Scripts read the table; notes for people go to the other stream.
-        plan.time().ifPresent(time -> context.err().println("the time is taken as " + time));
-        undo.ifPresent(command -> context.err().println("to undo this: " + command));
+        boolean isChanged = isToChange;
+        return Result.of(json(id, plan, isChanged, undo), out -> {
+            if (!isAsking) {
+                out.print(table(plan));
+            }
+            if (!isChanged) {
+                out.println("nothing was changed");
+            }
+            // Scripts read the table; notes for people go to the other stream.
+            plan.time().ifPresent(time -> context.err().println("the time is taken as " + time));
+            undo.ifPresent(command -> context.err().println("to undo this: " + command));
+        });
     }
 
     // ---- planning

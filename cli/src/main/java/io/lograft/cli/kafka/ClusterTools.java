@@ -55,7 +55,7 @@ final class ClusterTools {
                         line,
                         step(
                                 line.command("broker", "forget", id),
-                                new Shape.Whole(output -> "Broker " + id + " is no longer registered.\n")));
+                                new Shape.Sentence("Broker " + id + " is no longer registered.\n")));
             }
             default ->
                 throw new WrongToolUsageException(

@@ -48,7 +48,7 @@ final class ConfigTool {
             ToolLine.Command command = line.command("topic", "alter", name);
             change.set().forEach((key, value) -> command.with("--config", key + "=" + value));
             return Translation.of(
-                    line, step(command.with("--remove", change.deleted()), new Shape.Whole(output -> done + "\n")));
+                    line, step(command.with("--remove", change.deleted()), new Shape.Sentence(done + "\n")));
         }
         Work work = first.hasQuotas()
                 ? new QuotaConfigs(entities).alteration(change)

@@ -1,8 +1,5 @@
 package io.lograft.cli.kafka;
 
-import static io.lograft.cli.kafka.Documents.text;
-
-import com.google.gson.JsonObject;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,12 +15,12 @@ final class GroupShapes {
 
     private GroupShapes() {}
 
-    static String names(String json, boolean isWithState, Set<String> states) {
+    static String names(Fields result, boolean isWithState, Set<String> states) {
         List<String[]> rows = new ArrayList<>();
-        for (JsonObject group : Documents.objects(json)) {
-            String state = group.get("state").getAsString();
+        for (Fields group : result.items()) {
+            String state = group.text("state");
             if (states.isEmpty() || states.contains(state.toLowerCase(Locale.ROOT))) {
-                rows.add(new String[] {group.get("group").getAsString(), state});
+                rows.add(new String[] {group.text("group"), state});
             }
         }
         if (!isWithState) {
@@ -33,24 +30,23 @@ final class GroupShapes {
         return table(rows, new String[] {"GROUP", "STATE"}, Math.max(WIDTH_MIN, longest) + 10, 20);
     }
 
-    static String offsets(String json) {
-        JsonObject group = Documents.objects(json).get(0);
-        Map<String, JsonObject> members = new HashMap<>();
-        Documents.objects(group, "members").forEach(member -> members.put(text(member, "memberId", "-"), member));
+    static String offsets(Fields group) {
+        Map<String, Fields> members = new HashMap<>();
+        group.items("members").forEach(member -> members.put(member.text("memberId", "-"), member));
         List<String[]> rows = new ArrayList<>();
-        for (JsonObject partition : Documents.objects(group, "partitions")) {
-            String member = text(partition, "memberId", "-");
-            JsonObject owner = members.getOrDefault(member, new JsonObject());
+        for (Fields partition : group.items("partitions")) {
+            String member = partition.text("memberId", "-");
+            Fields owner = members.getOrDefault(member, new Fields(Map.of()));
             rows.add(new String[] {
-                group.get("group").getAsString(),
-                partition.get("topic").getAsString(),
-                partition.get("partition").getAsString(),
-                text(partition, "committed", "-"),
-                text(partition, "logEnd", "-"),
-                text(partition, "lag", "-"),
+                group.text("group"),
+                partition.text("topic"),
+                partition.text("partition"),
+                partition.text("committed", "-"),
+                partition.text("logEnd", "-"),
+                partition.text("lag", "-"),
                 member,
                 host(owner),
-                text(owner, "clientId", "-")
+                owner.text("clientId", "-")
             });
         }
         String[] heads = {
@@ -60,28 +56,26 @@ final class GroupShapes {
     }
 
     /** The notice that Kafka prints on the standard error, so that scripts do not take it for a row. */
-    static String idle(String json) {
-        JsonObject group = Documents.objects(json).get(0);
-        return group.getAsJsonArray("members").isEmpty()
-                ? "\nConsumer group '" + group.get("group").getAsString() + "' has no active members.\n"
+    static String idle(Fields group) {
+        return group.items("members").isEmpty()
+                ? "\nConsumer group '" + group.text("group") + "' has no active members.\n"
                 : "";
     }
 
-    private static String host(JsonObject member) {
-        String host = text(member, "host", "");
+    private static String host(Fields member) {
+        String host = member.text("host", "");
         return host.isEmpty() ? "-" : "/" + host;
     }
 
-    static String members(String json, boolean isVerbose) {
-        JsonObject group = Documents.objects(json).get(0);
+    static String members(Fields group, boolean isVerbose) {
         List<String[]> rows = new ArrayList<>();
-        for (JsonObject member : Documents.objects(group, "members")) {
-            List<JsonObject> partitions = Documents.objects(member, "partitions");
+        for (Fields member : group.items("members")) {
+            List<Fields> partitions = member.items("partitions");
             rows.add(new String[] {
-                group.get("group").getAsString(),
-                member.get("memberId").getAsString(),
+                group.text("group"),
+                member.text("memberId"),
                 host(member),
-                text(member, "clientId", "-"),
+                member.text("clientId", "-"),
                 Integer.toString(partitions.size()),
                 isVerbose ? assignment(partitions) : ""
             });
@@ -91,11 +85,10 @@ final class GroupShapes {
     }
 
     /** {@code orders:0,1;payments:0}. */
-    private static String assignment(List<JsonObject> partitions) {
+    private static String assignment(List<Fields> partitions) {
         Map<String, List<String>> numbers = new TreeMap<>();
-        partitions.forEach(
-                partition -> numbers.computeIfAbsent(partition.get("topic").getAsString(), topic -> new ArrayList<>())
-                        .add(partition.get("partition").getAsString()));
+        partitions.forEach(partition -> numbers.computeIfAbsent(partition.text("topic"), topic -> new ArrayList<>())
+                .add(partition.text("partition")));
         return numbers.isEmpty()
                 ? "-"
                 : numbers.entrySet().stream()
@@ -103,29 +96,24 @@ final class GroupShapes {
                         .collect(Collectors.joining(";"));
     }
 
-    static String state(String json) {
-        JsonObject group = Documents.objects(json).get(0);
-        String coordinator = text(group, "coordinatorAddress", "-") + "  (" + text(group, "coordinator", "-") + ")";
+    static String state(Fields group) {
+        String coordinator = group.text("coordinatorAddress", "-") + "  (" + group.text("coordinator", "-") + ")";
         String[] row = {
-            group.get("group").getAsString(),
+            group.text("group"),
             coordinator,
-            text(group, "assignor", "-"),
-            group.get("state").getAsString(),
-            Integer.toString(group.getAsJsonArray("members").size())
+            group.text("assignor", "-"),
+            group.text("state"),
+            Integer.toString(group.items("members").size())
         };
         String[] heads = {"GROUP", "COORDINATOR (ID)", "ASSIGNMENT-STRATEGY", "STATE", "#MEMBERS"};
         return "\n" + table(List.<String[]>of(row), heads, WIDTH_MIN, 25, 20, 20, 0);
     }
 
-    static String moved(String json) {
-        JsonObject answer = Documents.objects(json).get(0);
+    static String moved(Fields answer) {
         List<String[]> rows = new ArrayList<>();
-        for (JsonObject partition : Documents.objects(answer, "partitions")) {
+        for (Fields partition : answer.items("partitions")) {
             rows.add(new String[] {
-                answer.get("group").getAsString(),
-                partition.get("topic").getAsString(),
-                partition.get("partition").getAsString(),
-                partition.get("after").getAsString()
+                answer.text("group"), partition.text("topic"), partition.text("partition"), partition.text("after")
             });
         }
         return "\n"
@@ -133,13 +121,12 @@ final class GroupShapes {
     }
 
     /** Lines that {@code --from-file} takes. */
-    static String exported(String json, boolean isWithGroup) {
-        JsonObject answer = Documents.objects(json).get(0);
-        String group = isWithGroup ? ResetFile.quoted(answer.get("group").getAsString()) + "," : "";
-        return Documents.objects(answer, "partitions").stream()
-                .map(partition -> group + partition.get("topic").getAsString() + ","
-                        + partition.get("partition").getAsString() + ","
-                        + partition.get("after").getAsString() + "\n")
+    static String exported(Fields answer, boolean isWithGroup) {
+        String group = isWithGroup ? ResetFile.quoted(answer.text("group")) + "," : "";
+        return answer.items("partitions").stream()
+                .map(partition -> group + partition.text("topic") + ","
+                        + partition.text("partition") + ","
+                        + partition.text("after") + "\n")
                 .collect(Collectors.joining());
     }
 

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -50,7 +49,8 @@ final class GroupTools {
                 .map(state -> state.strip().toLowerCase(Locale.ROOT))
                 .collect(Collectors.toSet());
         return Translation.of(
-                line, step(line.command("group", "list"), json -> GroupShapes.names(json, line.has("state"), states)));
+                line,
+                step(line.command("group", "list"), result -> GroupShapes.names(result, line.has("state"), states)));
     }
 
     private static Translation describe(ToolLine line, ToolLookups surroundings) {
@@ -61,9 +61,11 @@ final class GroupTools {
         if (!line.all("state").isEmpty()) {
             throw new WrongToolUsageException("--state takes a value only with --list");
         }
-        UnaryOperator<String> shape = line.has("state")
+        Function<Fields, String> shape = line.has("state")
                 ? GroupShapes::state
-                : line.has("members") ? json -> GroupShapes.members(json, line.has("verbose")) : GroupShapes::offsets;
+                : line.has("members")
+                        ? result -> GroupShapes.members(result, line.has("verbose"))
+                        : GroupShapes::offsets;
         return each(
                 line,
                 named(line, surroundings),
@@ -78,7 +80,7 @@ final class GroupTools {
                 named(line, surroundings),
                 group -> step(
                         line.command("group", "delete", group),
-                        new Shape.Whole(output ->
+                        new Shape.Sentence(
                                 "Deletion of requested consumer groups ('" + group + "') was successful.\n")));
     }
 
@@ -167,12 +169,12 @@ final class GroupTools {
 
     private static Step move(ToolLine line, ToolLine.Command command) {
         boolean isWithGroup = line.all("group").size() != 1;
-        UnaryOperator<String> shape =
-                line.has("export") ? json -> GroupShapes.exported(json, isWithGroup) : GroupShapes::moved;
+        Function<Fields, String> shape =
+                line.has("export") ? result -> GroupShapes.exported(result, isWithGroup) : GroupShapes::moved;
         return step(
                 command.with(line.has("execute") ? "--execute" : "--dry-run"),
                 shape,
-                json -> line.has("execute") || line.has("dry-run") || line.has("export")
+                result -> line.has("execute") || line.has("dry-run") || line.has("export")
                         ? ""
                         : "note: nothing was changed; --execute does that\n");
     }

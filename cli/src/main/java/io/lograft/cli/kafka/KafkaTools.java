@@ -4,6 +4,7 @@ import io.lograft.broker.app.logging.LoggingSetup;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.FileTrouble;
 import io.lograft.cli.Main;
+import io.lograft.cli.Result;
 import io.lograft.cli.ResultStream;
 import io.lograft.cli.TextStream;
 import io.lograft.cli.kafka.Translation.Shape;
@@ -16,20 +17,24 @@ import io.lograft.model.TextEncoding;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -178,41 +183,51 @@ public final class KafkaTools {
     }
 
     private int run(Step step, Credentials credentials) {
-        if (step.shape() instanceof Shape.Whole whole) {
-            return run(step, whole, credentials);
-        }
-        if (step.shape() instanceof Shape.Records records) {
-            RecordLinesOut lines = new RecordLinesOut(out, records.format());
-            int status = status(Main.run(words(step), environment, credentials, lines, err));
-            err.println("Processed a total of " + lines.count() + " messages");
-            return status;
-        }
-        return status(Main.run(words(step), environment, credentials, out, err));
+        return switch (step.shape()) {
+            case Shape.AsItIs unchanged -> command(step, credentials, Optional.empty(), out, err);
+            case Shape.Whole whole -> run(step, whole, credentials);
+            case Shape.Sentence sentence -> {
+                int status = command(step, credentials, Optional.empty(), OutputStream.nullOutputStream(), err);
+                out.print(status == DONE ? sentence.text() : "");
+                yield status;
+            }
+            case Shape.Records records -> {
+                RecordLinesOut lines = new RecordLinesOut(out, records.format());
+                int status = command(step, credentials, Optional.empty(), lines, err);
+                err.println("Processed a total of " + lines.count() + " messages");
+                yield status;
+            }
+        };
     }
 
+    /** A command may have a result and yet fail, as an election does that is held for only some partitions. */
     private int run(Step step, Shape.Whole shape, Credentials credentials) {
-        ByteArrayOutputStream printed = new ByteArrayOutputStream();
-        ByteArrayOutputStream captured = new ByteArrayOutputStream();
+        List<Result> results = new ArrayList<>();
+        ByteArrayOutputStream heldBack = new ByteArrayOutputStream();
         PrintStream notes =
-                step.isHarmless().isPresent() ? new PrintStream(captured, true, StandardCharsets.UTF_8) : err;
-        int status = status(Main.run(words(step), environment, credentials, printed, notes));
-        String output = Documents.withEscapedTexts(printed.toString(StandardCharsets.UTF_8));
-        boolean isShown = !output.isEmpty() || status == DONE;
-        if (isShown) {
-            out.print(shape.print().apply(output));
-            err.print(shape.aside().apply(output));
-        }
-        if (status == DONE
-                || (isShown
-                        && step.isHarmless().filter(test -> test.test(output)).isPresent())) {
+                step.isHarmless().isPresent() ? new PrintStream(heldBack, true, StandardCharsets.UTF_8) : err;
+        int status = command(step, credentials, Optional.of(results::add), out, notes);
+        Optional<Fields> result = results.stream()
+                .filter(told -> told.document().isPresent())
+                .map(Fields::of)
+                .findFirst();
+        result.map(shape.print()).ifPresent(out::print);
+        result.map(shape.aside()).ifPresent(err::print);
+        if (status == DONE || step.isHarmless().flatMap(result::filter).isPresent()) {
             return DONE;
         }
-        err.print(captured.toString(StandardCharsets.UTF_8));
+        err.print(heldBack.toString(StandardCharsets.UTF_8));
         return FAILED;
     }
 
-    private static String[] words(Step step) {
-        return step.command().toArray(String[]::new);
+    private int command(
+            Step step,
+            Credentials credentials,
+            Optional<Consumer<Result>> printer,
+            OutputStream output,
+            PrintStream notes) {
+        return status(
+                Main.run(step.command().toArray(String[]::new), environment, credentials, printer, output, notes));
     }
 
     /** Kafka's tools know no status of their own for wrong usage. */

@@ -102,7 +102,7 @@ final class OffsetTool {
                         step(
                                 line.command("topic", "describe")
                                         .with(asked.keySet().toArray(String[]::new)),
-                                json -> TopicShapes.offsets(json, asked, field)));
+                                result -> TopicShapes.offsets(result, asked, field)));
     }
 
     private static Translation search(ToolLine line, Map<String, IntPredicate> asked, long timeMs) {

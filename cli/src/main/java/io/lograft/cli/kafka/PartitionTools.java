@@ -63,7 +63,7 @@ final class PartitionTools {
                     line.command("topic", "delete-records", item.topic())
                             .with("--partition", Long.toString(item.partition()))
                             .with("--before", Long.toString(item.offset())),
-                    json -> head + TopicShapes.deletion(json)));
+                    result -> head + TopicShapes.deletion(result)));
         }
         return Translation.of(line, steps);
     }

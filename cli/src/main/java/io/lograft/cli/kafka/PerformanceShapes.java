@@ -1,6 +1,5 @@
 package io.lograft.cli.kafka;
 
-import com.google.gson.JsonObject;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -14,30 +13,28 @@ final class PerformanceShapes {
 
     private PerformanceShapes() {}
 
-    static String produced(String json) {
-        JsonObject run = Documents.objects(json).get(0);
-        JsonObject latency = run.getAsJsonObject("latencyMs");
+    static String produced(Fields run) {
+        Fields latency = run.part("latencyMs");
         return String.format(
                 Locale.ROOT,
                 "%d records sent, %.1f records/sec (%.2f MB/sec), %.2f ms avg latency, %.2f ms max latency, %.0f ms 50th,"
                         + " %.0f ms 95th, %.0f ms 99th, %.0f ms 99.9th.\n",
-                run.get("records").getAsLong(),
-                run.get("recordsPerSecond").getAsDouble(),
-                run.get("megabytesPerSecond").getAsDouble() * 1e6 / MEBIBYTE,
-                latency.get("mean").getAsDouble(),
-                latency.get("max").getAsDouble(),
-                latency.get("p50").getAsDouble(),
-                latency.get("p95").getAsDouble(),
-                latency.get("p99").getAsDouble(),
-                latency.get("p999").getAsDouble());
+                run.number("records").longValue(),
+                run.number("recordsPerSecond").doubleValue(),
+                run.number("megabytesPerSecond").doubleValue() * 1e6 / MEBIBYTE,
+                latency.number("mean").doubleValue(),
+                latency.number("max").doubleValue(),
+                latency.number("p50").doubleValue(),
+                latency.number("p95").doubleValue(),
+                latency.number("p99").doubleValue(),
+                latency.number("p999").doubleValue());
     }
 
     /** There is no group to join, so all of the time is for fetching. */
-    static String consumed(String json, boolean isWithHead, Instant end) {
-        JsonObject run = Documents.objects(json).get(0);
-        double seconds = run.get("seconds").getAsDouble();
-        double mebibytes = run.get("bytes").getAsDouble() / MEBIBYTE;
-        long records = run.get("records").getAsLong();
+    static String consumed(Fields run, boolean isWithHead, Instant end) {
+        double seconds = run.number("seconds").doubleValue();
+        double mebibytes = run.number("bytes").doubleValue() / MEBIBYTE;
+        long records = run.number("records").longValue();
         double perSecond = seconds == 0 ? 0 : 1 / seconds;
         String head = "start.time, end.time, data.consumed.in.MB, MB.sec, data.consumed.in.nMsg, nMsg.sec,"
                 + " rebalance.time.ms, fetch.time.ms, fetch.MB.sec, fetch.nMsg.sec\n";

@@ -220,7 +220,7 @@ final class RecordTools {
                         line.command("perf", "consume", line.needed("topic"))
                                 .with("--records", line.needed("num-records"))
                                 .with("--idle-seconds", idleSeconds),
-                        json -> PerformanceShapes.consumed(json, !line.has("hide-header"), Instant.now())));
+                        result -> PerformanceShapes.consumed(result, !line.has("hide-header"), Instant.now())));
     }
 
     /** Rounds up. */

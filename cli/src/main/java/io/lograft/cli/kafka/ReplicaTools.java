@@ -2,8 +2,6 @@ package io.lograft.cli.kafka;
 
 import static io.lograft.cli.kafka.Translation.step;
 
-import com.google.gson.JsonObject;
-import io.lograft.cli.kafka.Translation.Shape;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -43,7 +41,7 @@ final class ReplicaTools {
                                 line.command("partition", "reassign", "plan")
                                         .with("--topics-file", line.needed("topics-to-move-json-file"))
                                         .with("--brokers", line.needed("broker-list")),
-                                new Shape.Whole(ReplicaTools::proposed)));
+                                ReplicaTools::proposed));
             case "execute" ->
                 Translation.of(
                         line,
@@ -75,67 +73,58 @@ final class ReplicaTools {
         return line.needed("reassignment-json-file");
     }
 
-    /** The command prints both assignments as a line of JSON each, the present one first. */
-    private static String proposed(String output) {
-        List<String> assignments =
-                output.lines().filter(line -> line.startsWith("{")).toList();
-        return assignments.size() < 2
-                ? output
-                : "Current partition replica assignment\n" + assignments.get(0)
-                        + "\n\nProposed partition reassignment configuration\n" + assignments.get(1) + "\n";
+    private static String proposed(Fields plan) {
+        return "Current partition replica assignment\n" + plan.json("current")
+                + "\n\nProposed partition reassignment configuration\n" + plan.json("proposed") + "\n";
     }
 
-    private static String begun(String json) {
-        JsonObject answer = Documents.objects(json).get(0);
-        String begun = names(answer, "results", result -> result.get("accepted").getAsBoolean());
-        return "Current partition replica assignment\n\n" + answer.get("previous")
+    private static String begun(Fields answer) {
+        String begun = names(answer, "results", result -> result.is("accepted"));
+        return "Current partition replica assignment\n\n" + answer.json("previous")
                 + "\n\nSave this to use as the --reassignment-json-file option during rollback\n"
                 + (begun.isEmpty()
                         ? ""
                         : "Successfully started partition reassignment" + plural(begun) + " for " + begun + "\n");
     }
 
-    private static String verified(String json) {
+    private static String verified(Fields result) {
         StringBuilder out = new StringBuilder("Status of partition reassignment:\n");
-        for (JsonObject partition : Documents.objects(Documents.objects(json).get(0), "file")) {
+        for (Fields partition : result.items("file")) {
             String name = name(partition);
             out.append(
-                    switch (partition.get("state").getAsString()) {
+                    switch (partition.text("state")) {
                         case "done" -> "Reassignment of partition " + name + " is completed.\n";
                         case "in-progress" -> "Reassignment of partition " + name + " is still in progress.\n";
                         default ->
                             "There is no active reassignment of partition " + name + ", but replica set is "
-                                    + Documents.list(partition, "replicas") + " rather than "
-                                    + Documents.list(partition, "wanted") + ".\n";
+                                    + partition.list("replicas") + " rather than "
+                                    + partition.list("wanted") + ".\n";
                     });
         }
         return out.toString();
     }
 
-    private static String cancelled(String json) {
-        String cancelled = names(
-                Documents.objects(json).get(0),
-                "results",
-                result -> result.get("accepted").getAsBoolean());
+    private static String cancelled(Fields result) {
+        String cancelled = names(result, "results", move -> move.is("accepted"));
         return cancelled.isEmpty()
                 ? "None of the specified partition moves are active.\n"
                 : "Successfully cancelled partition reassignment" + plural(cancelled) + " for: " + cancelled + "\n";
     }
 
-    private static String underWay(String json) {
-        List<JsonObject> moves = Documents.objects(Documents.objects(json).get(0), "underWay");
+    private static String underWay(Fields result) {
+        List<Fields> moves = result.items("underWay");
         return moves.isEmpty()
                 ? "No partition reassignments found.\n"
                 : "Current partition reassignments:\n"
                         + moves.stream().map(ReplicaTools::move).collect(Collectors.joining());
     }
 
-    private static String move(JsonObject move) {
-        List<String> former = List.of(Documents.list(move, "formerReplicas").split(",", -1));
-        List<String> target = List.of(Documents.list(move, "targetReplicas").split(",", -1));
+    private static String move(Fields move) {
+        List<String> former = List.of(move.list("formerReplicas").split(",", -1));
+        List<String> target = List.of(move.list("targetReplicas").split(",", -1));
         String adding = without(target, former);
         String removing = without(former, target);
-        return name(move) + ": replicas: " + Documents.list(move, "replicas") + "."
+        return name(move) + ": replicas: " + move.list("replicas") + "."
                 + (adding.isEmpty() ? "" : " adding: " + adding + ".")
                 + (removing.isEmpty() ? "" : " removing: " + removing + ".") + "\n";
     }
@@ -144,16 +133,15 @@ final class ReplicaTools {
         return some.stream().filter(one -> !others.contains(one)).collect(Collectors.joining(","));
     }
 
-    private static String names(JsonObject answer, String array, Predicate<JsonObject> which) {
-        return Documents.objects(answer, array).stream()
+    private static String names(Fields answer, String array, Predicate<Fields> which) {
+        return answer.items(array).stream()
                 .filter(which)
                 .map(ReplicaTools::name)
                 .collect(Collectors.joining(","));
     }
 
-    private static String name(JsonObject partition) {
-        return partition.get("topic").getAsString() + "-"
-                + partition.get("partition").getAsInt();
+    private static String name(Fields partition) {
+        return partition.text("topic") + "-" + partition.number("partition").intValue();
     }
 
     private static String plural(String names) {

@@ -57,7 +57,7 @@ final class TopicTools {
                                     .with("--replicas", line.one("replication-factor"))
                                     .with("--config", line.all("config"))
                                     .withIf(line.has("if-not-exists"), "--if-not-exists"),
-                            new Shape.Whole(output -> output.startsWith("created ") ? created : "")));
+                            topic -> topic.is("created") ? created : ""));
         }
         line.atMostOne("replica-assignment", "partitions");
         line.atMostOne("replica-assignment", "replication-factor");
@@ -96,7 +96,7 @@ final class TopicTools {
                 line,
                 step(
                         line.command("topic", "list"),
-                        json -> TopicShapes.names(json, asked.asMatchPredicate(), isWithInternal)));
+                        result -> TopicShapes.names(result, asked.asMatchPredicate(), isWithInternal)));
     }
 
     private static Translation describe(ToolLine line, TopicChoice topics) {
@@ -119,7 +119,7 @@ final class TopicTools {
                         line,
                         step(
                                 line.command("topic", "describe").with(names.toArray(String[]::new)),
-                                json -> TopicShapes.description(json, choice)));
+                                result -> TopicShapes.description(result, choice)));
     }
 
     private static Translation alter(ToolLine line, TopicChoice topics) {

@@ -3,8 +3,8 @@ package io.lograft.cli.kafka;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 
 /**
  * What stands for a command line of one of Kafka's tools.
@@ -26,11 +26,11 @@ record Translation(ToolLine line, Work work, List<Step> steps) {
      *
      * @param command the words after {@code lograft}
      * @param shape turns its output into that of Kafka's tool
-     * @param isHarmless tells by the output of a command that failed whether Kafka's tool would call it a success
+     * @param isHarmless tells by the result of a command that failed whether Kafka's tool would call it a success
      */
-    record Step(List<String> command, Shape shape, Optional<Predicate<String>> isHarmless) {
-        Step harmlessIf(Predicate<String> output) {
-            return new Step(command, shape, Optional.of(output));
+    record Step(List<String> command, Shape shape, Optional<Predicate<Fields>> isHarmless) {
+        Step harmlessIf(Predicate<Fields> result) {
+            return new Step(command, shape, Optional.of(result));
         }
     }
 
@@ -40,22 +40,21 @@ record Translation(ToolLine line, Work work, List<Step> steps) {
         Shape AS_IT_IS = new AsItIs();
 
         /** Not at all: Kafka's tool says nothing where all is well. */
-        Shape NOTHING = new Whole(output -> "", output -> "");
+        Shape NOTHING = new Sentence("");
 
         /** See {@link #AS_IT_IS}. */
         record AsItIs() implements Shape {}
 
         /**
-         * All of it at the end.
+         * From the command's result, at the end.
          *
          * @param print for the standard output
          * @param aside for the other one
          */
-        record Whole(UnaryOperator<String> print, UnaryOperator<String> aside) implements Shape {
-            Whole(UnaryOperator<String> print) {
-                this(print, output -> "");
-            }
-        }
+        record Whole(Function<Fields, String> print, Function<Fields, String> aside) implements Shape {}
+
+        /** A fixed text, if the command succeeds. */
+        record Sentence(String text) implements Shape {}
 
         /** Line by line, each a record in JSON. */
         record Records(ConsoleFormat format) implements Shape {}
@@ -77,13 +76,13 @@ record Translation(ToolLine line, Work work, List<Step> steps) {
         return new Step(List.copyOf(command.words()), shape, Optional.empty());
     }
 
-    /** A command whose JSON document is printed by this. */
-    static Step step(ToolLine.Command command, UnaryOperator<String> print) {
-        return step(command, print, output -> "");
+    /** A command whose result is printed by this. */
+    static Step step(ToolLine.Command command, Function<Fields, String> print) {
+        return step(command, print, result -> "");
     }
 
     /** The same, with something for the standard error, too. */
-    static Step step(ToolLine.Command command, UnaryOperator<String> print, UnaryOperator<String> aside) {
-        return step(command.with("--output", "json"), new Shape.Whole(print, aside));
+    static Step step(ToolLine.Command command, Function<Fields, String> print, Function<Fields, String> aside) {
+        return step(command, new Shape.Whole(print, aside));
     }
 }

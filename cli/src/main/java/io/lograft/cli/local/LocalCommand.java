@@ -3,6 +3,7 @@ package io.lograft.cli.local;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.Result;
 import io.lograft.cli.Table;
 import io.lograft.cli.local.LocalCluster.BrokerStatus;
 import io.lograft.cli.security.HolderFiles;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -94,46 +96,45 @@ public final class LocalCommand implements Callable<Integer> {
         }
         List<Integer> started = cluster.start(TIMEOUT);
         double seconds = (System.nanoTime() - start) / 1e9;
+        Optional<String> kafka = cluster.kafkaBootstrap();
         CliContext context = CliContext.of(spec);
-        if (context.isJson()) {
-            context.printJson(Json.object(
-                    "brokers",
-                    cluster.brokerCount(),
-                    "started",
-                    started,
-                    "readyAfterMs",
-                    Math.round(seconds * 1000),
-                    "bootstrap",
-                    cluster.bootstrap(),
-                    "kafkaBootstrap",
-                    cluster.kafkaBootstrap().orElse(null),
-                    "security",
-                    cluster.security().map(Path::toString).orElse(null)));
-            return 0;
-        }
-        context.out()
-                .println(
-                        started.isEmpty()
-                                ? "All " + cluster.brokerCount() + " brokers were running already."
-                                : String.format(
-                                        Locale.ROOT,
-                                        cluster.brokerCount() == 1
-                                                ? "%d of %d broker started, a cluster of its own, ready after %.1f s."
-                                                : "%d of %d brokers started, all ready after %.1f s.",
-                                        started.size(),
-                                        cluster.brokerCount(),
-                                        seconds));
-        context.out().println("Address: " + cluster.bootstrap());
-        cluster.kafkaBootstrap()
-                .ifPresent(address -> context.out().println("For Kafka clients: bootstrap.servers=" + address));
-        if (!cluster.address(1).endsWith(":7400")) {
-            context.out().println("For the next commands: export LOGRAFT_BOOTSTRAP=" + cluster.address(1));
-        }
-        cluster.security().ifPresent(files -> {
-            context.out().println("Settings of Kafka clients: " + files.resolve(HolderFiles.KAFKA_SETTINGS));
-            context.out().println("For the next commands: export " + Credentials.VARIABLE + "=" + files);
-            context.out().println("Then: lograft security user add alice");
-        });
+        context.print(Result.of(
+                Json.object(
+                        "brokers",
+                        cluster.brokerCount(),
+                        "started",
+                        started,
+                        "readyAfterMs",
+                        Math.round(seconds * 1000),
+                        "bootstrap",
+                        cluster.bootstrap(),
+                        "kafkaBootstrap",
+                        kafka.orElse(null),
+                        "security",
+                        cluster.security().map(Path::toString).orElse(null)),
+                out -> {
+                    out.println(
+                            started.isEmpty()
+                                    ? "All " + cluster.brokerCount() + " brokers were running already."
+                                    : String.format(
+                                            Locale.ROOT,
+                                            cluster.brokerCount() == 1
+                                                    ? "%d of %d broker started, a cluster of its own, ready after %.1f s."
+                                                    : "%d of %d brokers started, all ready after %.1f s.",
+                                            started.size(),
+                                            cluster.brokerCount(),
+                                            seconds));
+                    out.println("Address: " + cluster.bootstrap());
+                    kafka.ifPresent(address -> out.println("For Kafka clients: bootstrap.servers=" + address));
+                    if (!cluster.address(1).endsWith(":7400")) {
+                        out.println("For the next commands: export LOGRAFT_BOOTSTRAP=" + cluster.address(1));
+                    }
+                    cluster.security().ifPresent(files -> {
+                        out.println("Settings of Kafka clients: " + files.resolve(HolderFiles.KAFKA_SETTINGS));
+                        out.println("For the next commands: export " + Credentials.VARIABLE + "=" + files);
+                        out.println("Then: lograft security user add alice");
+                    });
+                }));
         return 0;
     }
 
@@ -143,15 +144,9 @@ public final class LocalCommand implements Callable<Integer> {
     int stop(@Mixin Place place) throws IOException, InterruptedException {
         List<Integer> stopped = LocalCluster.open(place.directory, place.port()).stop(TIMEOUT);
         CliContext context = CliContext.of(spec);
-        if (context.isJson()) {
-            context.printJson(Json.object("stopped", stopped));
-        } else {
-            context.out()
-                    .println(
-                            stopped.isEmpty()
-                                    ? "No broker was running."
-                                    : Amount.of(stopped.size(), "broker") + " stopped.");
-        }
+        context.print(Result.of(
+                Json.object("stopped", stopped),
+                stopped.isEmpty() ? "No broker was running." : Amount.of(stopped.size(), "broker") + " stopped."));
         return 0;
     }
 
@@ -162,24 +157,6 @@ public final class LocalCommand implements Callable<Integer> {
         List<BrokerStatus> brokers =
                 LocalCluster.open(place.directory, place.port()).status();
         CliContext context = CliContext.of(spec);
-        if (context.isJson()) {
-            context.printJson(Json.object(
-                    "brokers",
-                    brokers.stream()
-                            .map(broker -> Json.object(
-                                    "brokerId",
-                                    broker.brokerId(),
-                                    "state",
-                                    word(broker),
-                                    "pid",
-                                    broker.pid() < 0 ? null : broker.pid(),
-                                    "address",
-                                    broker.address(),
-                                    "memoryBytes",
-                                    broker.memoryBytes() < 0 ? null : broker.memoryBytes()))
-                            .toList()));
-            return 0;
-        }
         Table table = new Table("BROKER", "STATE", "PROCESS", "ADDRESS", "MEMORY MB");
         brokers.forEach(broker -> table.row(
                 broker.brokerId(),
@@ -187,7 +164,23 @@ public final class LocalCommand implements Callable<Integer> {
                 broker.pid() < 0 ? "-" : broker.pid(),
                 broker.address(),
                 broker.memoryBytes() < 0 ? "-" : broker.memoryBytes() >> 20));
-        context.printTable(table);
+        context.print(Result.of(
+                Json.object(
+                        "brokers",
+                        brokers.stream()
+                                .map(broker -> Json.object(
+                                        "brokerId",
+                                        broker.brokerId(),
+                                        "state",
+                                        word(broker),
+                                        "pid",
+                                        broker.pid() < 0 ? null : broker.pid(),
+                                        "address",
+                                        broker.address(),
+                                        "memoryBytes",
+                                        broker.memoryBytes() < 0 ? null : broker.memoryBytes()))
+                                .toList()),
+                table));
         return 0;
     }
 
@@ -198,11 +191,9 @@ public final class LocalCommand implements Callable<Integer> {
             throws IOException, InterruptedException {
         long pid = LocalCluster.open(place.directory, place.port()).kill(brokerId);
         CliContext context = CliContext.of(spec);
-        if (context.isJson()) {
-            context.printJson(Json.object("brokerId", brokerId, "pid", pid));
-        } else {
-            context.out().println("Broker " + brokerId + " killed (process " + pid + ").");
-        }
+        context.print(Result.of(
+                Json.object("brokerId", brokerId, "pid", pid),
+                "Broker " + brokerId + " killed (process " + pid + ")."));
         return 0;
     }
 
@@ -216,17 +207,14 @@ public final class LocalCommand implements Callable<Integer> {
         cluster.restart(brokerId, TIMEOUT);
         long tookMs = (System.nanoTime() - start) / 1_000_000;
         CliContext context = CliContext.of(spec);
-        if (context.isJson()) {
-            context.printJson(Json.object("brokerId", brokerId, "readyAfterMs", tookMs));
-        } else {
-            context.out()
-                    .println(String.format(
-                            Locale.ROOT,
-                            "Broker %d is ready again at %s after %.1f s.",
-                            brokerId,
-                            cluster.address(brokerId),
-                            tookMs / 1e3));
-        }
+        context.print(Result.of(
+                Json.object("brokerId", brokerId, "readyAfterMs", tookMs),
+                String.format(
+                        Locale.ROOT,
+                        "Broker %d is ready again at %s after %.1f s.",
+                        brokerId,
+                        cluster.address(brokerId),
+                        tookMs / 1e3)));
         return 0;
     }
 

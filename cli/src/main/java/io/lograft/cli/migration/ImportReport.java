@@ -2,6 +2,7 @@ package io.lograft.cli.migration;
 
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
+import io.lograft.cli.Result;
 import io.lograft.cli.Table;
 import io.lograft.cli.migration.files.GroupOffsetsLog;
 import io.lograft.model.Amount;
@@ -91,47 +92,47 @@ final class ImportReport {
 
     void print() {
         partitions.sort(Comparator.comparing(PartitionImport.Result::partition));
-        if (context.isJson()) {
-            context.printJson(Json.object(
-                    "partitions",
-                    partitions.stream().map(ImportReport::json).toList(),
-                    "groups",
-                    groups.stream()
-                            .map(group -> Json.object(
-                                    "group", group.group(),
-                                    "committed", group.committed(),
-                                    "present", group.present(),
-                                    "failure", group.failure()))
-                            .toList(),
-                    "topics",
-                    retentions.entrySet().stream()
-                            .map(topic -> json(topic.getKey(), topic.getValue()))
-                            .toList(),
-                    "notes",
-                    notes,
-                    "missing",
-                    gaps));
-            return;
-        }
-        Table table = new Table("PARTITION", "LOG-START", "LOG-END", "RECORDS", "FROM");
-        partitions.forEach(result -> table.row(
-                result.partition(),
-                result.source().firstOffset(),
-                result.source().endOffset(),
-                result.written(),
-                result.source().best().copy().directory()));
-        context.printTable(table);
-        if (!retentions.isEmpty()) {
-            Table kept = new Table("TOPIC", "CLEANUP.POLICY", "RETENTION.MS", "RETENTION.BYTES");
-            retentions.forEach((topic, retention) ->
-                    kept.row(topic, cell(retention.policy()), cell(retention.time()), cell(retention.size())));
-            context.printTable(kept);
-        }
-        if (!groups.isEmpty()) {
-            Table offsets = new Table("GROUP", "COMMITTED", "WERE-HERE");
-            groups.forEach(group -> offsets.row(group.group(), group.committed(), group.present()));
-            context.printTable(offsets);
-        }
+        context.print(Result.of(
+                Json.object(
+                        "partitions",
+                        partitions.stream().map(ImportReport::json).toList(),
+                        "groups",
+                        groups.stream()
+                                .map(group -> Json.object(
+                                        "group", group.group(),
+                                        "committed", group.committed(),
+                                        "present", group.present(),
+                                        "failure", group.failure()))
+                                .toList(),
+                        "topics",
+                        retentions.entrySet().stream()
+                                .map(topic -> json(topic.getKey(), topic.getValue()))
+                                .toList(),
+                        "notes",
+                        notes,
+                        "missing",
+                        gaps),
+                out -> {
+                    Table table = new Table("PARTITION", "LOG-START", "LOG-END", "RECORDS", "FROM");
+                    partitions.forEach(result -> table.row(
+                            result.partition(),
+                            result.source().firstOffset(),
+                            result.source().endOffset(),
+                            result.written(),
+                            result.source().best().copy().directory()));
+                    out.print(table);
+                    if (!retentions.isEmpty()) {
+                        Table kept = new Table("TOPIC", "CLEANUP.POLICY", "RETENTION.MS", "RETENTION.BYTES");
+                        retentions.forEach((topic, retention) -> kept.row(
+                                topic, cell(retention.policy()), cell(retention.time()), cell(retention.size())));
+                        out.print(kept);
+                    }
+                    if (!groups.isEmpty()) {
+                        Table offsets = new Table("GROUP", "COMMITTED", "WERE-HERE");
+                        groups.forEach(group -> offsets.row(group.group(), group.committed(), group.present()));
+                        out.print(offsets);
+                    }
+                }));
     }
 
     private static Object json(PartitionImport.Result result) {

@@ -3,6 +3,7 @@ package io.lograft.cli.perf;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.Result;
 import io.lograft.cli.Table;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
@@ -97,35 +98,33 @@ final class PerfConsumeCommand implements Callable<Integer> {
 
     private void print(CliContext context, TopicGuarantees settings, ConsumeRun run, Figures figures) {
         PayloadAudit payloads = run.payloads();
-        if (context.isJson()) {
-            Map<String, Object> document = new LinkedHashMap<>();
-            document.put("test", "consume");
-            document.put("topic", topic);
-            figures.addTo(document);
-            document.put("expected", run.expected());
-            document.put("firstRecordSeconds", Figures.rounded(run.firstRecordSeconds()));
-            document.put("offsetsLeftOut", run.offsets().leftOut());
-            document.put("offsetsRepeated", run.offsets().repeated());
-            document.put("content", payloads == null ? null : json(payloads));
-            document.put("clean", run.isClean() && run.isComplete());
-            document.put("settings", settings.json());
-            context.printJson(document);
-            return;
-        }
-        context.out().println("Topic " + topic + ": " + settings.text());
-        Table table = new Table("FIGURE", "VALUE");
-        figures.addTo(table);
-        table.row("seconds to the first records", Figures.decimal(run.firstRecordSeconds()));
-        table.row("records expected", Figures.grouped(run.expected()));
-        table.row("offsets left out", Figures.grouped(run.offsets().leftOut()));
-        table.row("offsets repeated", Figures.grouped(run.offsets().repeated()));
-        if (payloads != null) {
-            table.row("values corrupt", Figures.grouped(payloads.corrupt()));
-            table.row("values twice", Figures.grouped(payloads.duplicates()));
-            table.row("values out of order", Figures.grouped(payloads.outOfOrder()));
-            table.row("values missing", Figures.grouped(payloads.missing()));
-        }
-        context.printTable(table);
+        Map<String, Object> document = new LinkedHashMap<>();
+        document.put("test", "consume");
+        document.put("topic", topic);
+        figures.addTo(document);
+        document.put("expected", run.expected());
+        document.put("firstRecordSeconds", Figures.rounded(run.firstRecordSeconds()));
+        document.put("offsetsLeftOut", run.offsets().leftOut());
+        document.put("offsetsRepeated", run.offsets().repeated());
+        document.put("content", payloads == null ? null : json(payloads));
+        document.put("clean", run.isClean() && run.isComplete());
+        document.put("settings", settings.json());
+        context.print(Result.of(document, out -> {
+            out.println("Topic " + topic + ": " + settings.text());
+            Table table = new Table("FIGURE", "VALUE");
+            figures.addTo(table);
+            table.row("seconds to the first records", Figures.decimal(run.firstRecordSeconds()));
+            table.row("records expected", Figures.grouped(run.expected()));
+            table.row("offsets left out", Figures.grouped(run.offsets().leftOut()));
+            table.row("offsets repeated", Figures.grouped(run.offsets().repeated()));
+            if (payloads != null) {
+                table.row("values corrupt", Figures.grouped(payloads.corrupt()));
+                table.row("values twice", Figures.grouped(payloads.duplicates()));
+                table.row("values out of order", Figures.grouped(payloads.outOfOrder()));
+                table.row("values missing", Figures.grouped(payloads.missing()));
+            }
+            out.print(table);
+        }));
     }
 
     private static Map<String, Object> json(PayloadAudit payloads) {

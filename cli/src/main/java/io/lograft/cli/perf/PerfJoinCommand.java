@@ -3,6 +3,7 @@ package io.lograft.cli.perf;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.Result;
 import io.lograft.cli.Table;
 import io.lograft.client.Consumer;
 import io.lograft.client.Lograft;
@@ -91,21 +92,19 @@ final class PerfJoinCommand implements Callable<Integer> {
         double[] sorted = timesMs.clone();
         Arrays.sort(sorted);
         double median = (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
-        if (context.isJson()) {
-            context.printJson(Json.object(
-                    "test", "join",
-                    "runs", runs,
-                    "firstMs", Figures.rounded(first),
-                    "medianMs", Figures.rounded(median),
-                    "minMs", Figures.rounded(sorted[0]),
-                    "maxMs", Figures.rounded(sorted[sorted.length - 1])));
-            return;
-        }
         Table table = new Table("FIGURE", "MS");
         table.row("first run", Figures.decimal(first));
         table.row("median of " + runs, Figures.decimal(median));
         table.row("least", Figures.decimal(sorted[0]));
         table.row("most", Figures.decimal(sorted[sorted.length - 1]));
-        context.printTable(table);
+        context.print(Result.of(
+                Json.object(
+                        "test", "join",
+                        "runs", runs,
+                        "firstMs", Figures.rounded(first),
+                        "medianMs", Figures.rounded(median),
+                        "minMs", Figures.rounded(sorted[0]),
+                        "maxMs", Figures.rounded(sorted[sorted.length - 1])),
+                table));
     }
 }

@@ -3,6 +3,7 @@ package io.lograft.cli.perf;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.Result;
 import io.lograft.cli.Table;
 import io.lograft.client.Consumer;
 import io.lograft.client.Lograft;
@@ -165,33 +166,31 @@ final class PerfLatencyCommand implements Callable<Integer> {
     private void print(CliContext context, TopicGuarantees settings, LatencyLedger ledger) {
         LatencyLedger.Outcome outcome = ledger.outcome();
         LatencyLedger.Outcome warmUp = ledger.warmUpOutcome();
-        if (context.isJson()) {
-            context.printJson(json(settings, ledger, outcome, warmUp));
-            return;
-        }
-        context.out()
-                .println("Topic " + topic + ": " + writeOptions.text(settings) + ", " + Figures.decimal(rate)
-                        + " records/s wanted");
-        Table latencies = new Table("LATENCY MS", "ACKNOWLEDGED", "END TO END");
-        Map<String, Object> endToEnd = latencies(outcome.endToEndUs());
-        latencies(outcome.acknowledgementUs())
-                .forEach((name, value) -> latencies.row(
-                        label(name), Figures.decimal((Double) value), Figures.decimal((Double) endToEnd.get(name))));
-        context.printTable(latencies);
-        context.out().println();
-        Table table = new Table("FIGURE", "VALUE");
-        LatencyLedger.Arrivals arrivals = outcome.arrivals();
-        table.row("records acknowledged", Figures.grouped(outcome.acknowledged()));
-        table.row("seconds", Figures.decimal(ledger.seconds()));
-        table.row("records/s", Figures.decimal(recordsPerSecond(ledger, outcome)));
-        table.row("failed", Figures.grouped(outcome.failed()));
-        table.row("read in time", Figures.grouped(arrivals.inTime()));
-        table.row("missing", Figures.grouped(arrivals.missing()));
-        table.row("of these, read late", Figures.grouped(arrivals.late()));
-        table.row("read again", Figures.grouped(arrivals.duplicates()));
-        table.row("left out, of the warm-up", Figures.grouped(warmUp.sent()));
-        table.row("left out, not of this run", Figures.grouped(ledger.foreign()));
-        context.printTable(table);
+        context.print(Result.of(json(settings, ledger, outcome, warmUp), out -> {
+            out.println("Topic " + topic + ": " + writeOptions.text(settings) + ", " + Figures.decimal(rate)
+                    + " records/s wanted");
+            Table latencies = new Table("LATENCY MS", "ACKNOWLEDGED", "END TO END");
+            Map<String, Object> endToEnd = latencies(outcome.endToEndUs());
+            latencies(outcome.acknowledgementUs())
+                    .forEach((name, value) ->
+                            latencies.row(label(name), Figures.decimal((Double) value), Figures.decimal((Double)
+                                    endToEnd.get(name))));
+            out.print(latencies);
+            out.println();
+            Table table = new Table("FIGURE", "VALUE");
+            LatencyLedger.Arrivals arrivals = outcome.arrivals();
+            table.row("records acknowledged", Figures.grouped(outcome.acknowledged()));
+            table.row("seconds", Figures.decimal(ledger.seconds()));
+            table.row("records/s", Figures.decimal(recordsPerSecond(ledger, outcome)));
+            table.row("failed", Figures.grouped(outcome.failed()));
+            table.row("read in time", Figures.grouped(arrivals.inTime()));
+            table.row("missing", Figures.grouped(arrivals.missing()));
+            table.row("of these, read late", Figures.grouped(arrivals.late()));
+            table.row("read again", Figures.grouped(arrivals.duplicates()));
+            table.row("left out, of the warm-up", Figures.grouped(warmUp.sent()));
+            table.row("left out, not of this run", Figures.grouped(ledger.foreign()));
+            out.print(table);
+        }));
     }
 
     private Map<String, Object> json(

@@ -2,6 +2,7 @@ package io.lograft.cli.perf;
 
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.Result;
 import io.lograft.cli.Table;
 import io.lograft.client.Acks;
 import io.lograft.client.Lograft;
@@ -160,25 +161,22 @@ final class PerfProduceCommand implements Callable<Integer> {
     }
 
     private void print(CliContext context, TopicGuarantees settings, ProduceTally tally, Figures figures) {
-        if (context.isJson()) {
-            Map<String, Object> document = new LinkedHashMap<>();
-            document.put("test", "produce");
-            document.put("topic", topic);
-            document.put("recordBytes", file == null ? sizeBytes : null);
-            document.put("targetRate", rate == 0 ? null : rate);
-            figures.addTo(document);
-            tally.addTo(document);
-            document.put("settings", writeOptions.json(settings, spec));
-            context.printJson(document);
-            return;
-        }
-        context.out()
-                .println("Topic " + topic + ": " + writeOptions.text(settings) + ", "
-                        + (rate == 0 ? "flat out" : Figures.decimal(rate) + " records/s wanted"));
-        Table table = new Table("FIGURE", "VALUE");
-        figures.addTo(table);
-        tally.addTo(table);
-        context.printTable(table);
+        Map<String, Object> document = new LinkedHashMap<>();
+        document.put("test", "produce");
+        document.put("topic", topic);
+        document.put("recordBytes", file == null ? sizeBytes : null);
+        document.put("targetRate", rate == 0 ? null : rate);
+        figures.addTo(document);
+        tally.addTo(document);
+        document.put("settings", writeOptions.json(settings, spec));
+        context.print(Result.of(document, out -> {
+            out.println("Topic " + topic + ": " + writeOptions.text(settings) + ", "
+                    + (rate == 0 ? "flat out" : Figures.decimal(rate) + " records/s wanted"));
+            Table table = new Table("FIGURE", "VALUE");
+            figures.addTo(table);
+            tally.addTo(table);
+            out.print(table);
+        }));
     }
 
     private static int fail(ProduceTally tally) {

@@ -4,6 +4,7 @@ import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.FileTrouble;
 import io.lograft.cli.LineReader;
+import io.lograft.cli.Result;
 import io.lograft.cli.SavedText;
 import io.lograft.cli.local.LocalCluster;
 import java.io.IOException;
@@ -55,7 +56,7 @@ public final class QuickstartCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         CliContext context = CliContext.of(spec);
-        PrintStream notes = context.isJson() ? context.err() : context.out();
+        PrintStream notes = context.forPeople();
         List<String> lines = lines(file != null ? file : sample());
         LocalCluster cluster = LocalCluster.openOrCreate(directory, BROKERS, port);
         try {
@@ -78,22 +79,19 @@ public final class QuickstartCommand implements Callable<Integer> {
     }
 
     private void print(CliContext context, LocalCluster cluster, Outcome outcome) {
-        if (context.isJson()) {
-            context.printJson(outcome.json(cluster.bootstrap()));
-            return;
-        }
-        context.out().println();
-        context.printTable(outcome.table());
-        if (!isOnce) {
-            String address = cluster.address(1).endsWith(":7400") ? "" : "--bootstrap " + cluster.address(1) + " ";
-            context.out().println();
-            context.out().println("The cluster keeps running at " + cluster.bootstrap() + ". Try next:");
-            context.out().println("  bin/lograft " + address + "topic describe " + outcome.topic());
-            context.out()
-                    .println("  bin/lograft " + address + "consume " + outcome.topic()
-                            + " --from-beginning --max-messages 5");
-            context.out().println("  bin/lograft local stop --dir " + directory);
-        }
+        context.print(Result.of(outcome.json(cluster.bootstrap()), out -> {
+            out.println();
+            out.print(outcome.table());
+            if (!isOnce) {
+                String address = cluster.address(1).endsWith(":7400") ? "" : "--bootstrap " + cluster.address(1) + " ";
+                out.println();
+                out.println("The cluster keeps running at " + cluster.bootstrap() + ". Try next:");
+                out.println("  bin/lograft " + address + "topic describe " + outcome.topic());
+                out.println("  bin/lograft " + address + "consume " + outcome.topic()
+                        + " --from-beginning --max-messages 5");
+                out.println("  bin/lograft local stop --dir " + directory);
+            }
+        }));
     }
 
     static List<String> lines(Path source) {

@@ -3,6 +3,7 @@ package io.lograft.cli.reassign;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.Move;
 import io.lograft.cli.CliContext;
+import io.lograft.cli.Result;
 import io.lograft.cli.Table;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -54,7 +55,7 @@ final class CancelCommand extends ReassignVerb {
     }
 
     @Override
-    int run(CliContext context, Lograft cluster) {
+    protected Result run(CliContext context, Lograft cluster) {
         if (!numbers.isEmpty() && which.topic == null) {
             throw wrongUsage("--partition goes with --topic");
         }
@@ -62,26 +63,32 @@ final class CancelCommand extends ReassignVerb {
         Collection<TopicPartition> asked = asked(cluster, former);
         List<ReassignmentOutcome> outcomes =
                 asked.isEmpty() ? List.of() : cluster.admin().cancelReassignments(asked);
-        if (context.isJson()) {
-            context.printJson(Json.object(
-                    "results",
-                    outcomes.stream()
-                            .map(outcome -> ExecuteCommand.result(outcome, former.get(outcome.topicPartition())))
-                            .toList()));
-        } else if (outcomes.isEmpty()) {
-            context.out().println("no reassignment is in progress");
-        } else {
-            Table table = new Table("TOPIC", "PARTITION", "RESULT");
-            outcomes.forEach(outcome -> table.row(
-                    outcome.topicPartition().topic(),
-                    outcome.topicPartition().partition(),
-                    outcome.refusal()
-                            .map(LograftException::getMessage)
-                            .orElseGet(() -> "cancelled, back to " + formerReplicasText(former, outcome))));
-            context.printTable(table);
-        }
-        failOnRefusal(outcomes);
-        return DONE;
+        return Result.of(
+                        Json.object(
+                                "results",
+                                outcomes.stream()
+                                        .map(outcome ->
+                                                ExecuteCommand.result(outcome, former.get(outcome.topicPartition())))
+                                        .toList()),
+                        out -> {
+                            if (outcomes.isEmpty()) {
+                                out.println("no reassignment is in progress");
+                            } else {
+                                out.print(table(outcomes, former));
+                            }
+                        })
+                .then(() -> failOnRefusal(outcomes));
+    }
+
+    private static Table table(List<ReassignmentOutcome> outcomes, Map<TopicPartition, List<Integer>> former) {
+        Table table = new Table("TOPIC", "PARTITION", "RESULT");
+        outcomes.forEach(outcome -> table.row(
+                outcome.topicPartition().topic(),
+                outcome.topicPartition().partition(),
+                outcome.refusal()
+                        .map(LograftException::getMessage)
+                        .orElseGet(() -> "cancelled, back to " + formerReplicasText(former, outcome))));
+        return table;
     }
 
     private static String formerReplicasText(Map<TopicPartition, List<Integer>> former, ReassignmentOutcome outcome) {

@@ -5,6 +5,7 @@ import io.lograft.broker.report.Move;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Patience;
+import io.lograft.cli.Result;
 import io.lograft.client.Admin;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
@@ -63,7 +64,7 @@ public final class DecommissionCommand extends ReassignVerb {
     private String lastRefusal = "new topics keep being created on it";
 
     @Override
-    int run(CliContext context, Lograft cluster) throws InterruptedException {
+    protected Result run(CliContext context, Lograft cluster) throws InterruptedException {
         ReassignmentOptions options = ReassignmentOptions.unlimited().withThrottle(throttle(throttle));
         if (timeoutSeconds != null && timeoutSeconds < 1) {
             throw wrongUsage("--timeout " + timeoutSeconds + " is not 1 second or more");
@@ -75,8 +76,7 @@ public final class DecommissionCommand extends ReassignVerb {
             Patience.throughOutage(() -> admin.drainBroker(brokerId));
             moveAway(context, admin, options); // Replicas may have been made on the broker before it drained.
         }
-        printResult(context, admin.describeCluster());
-        return DONE;
+        return result(admin.describeCluster());
     }
 
     private ClusterDescription.Broker leaving(ClusterDescription cluster) {
@@ -215,7 +215,7 @@ public final class DecommissionCommand extends ReassignVerb {
         }
     }
 
-    private void printResult(CliContext context, ClusterDescription cluster) {
+    private Result result(ClusterDescription cluster) {
         ClusterDescription.Broker broker = leaving(cluster);
         List<String> steps = new ArrayList<>();
         if (broker.isVoter()) {
@@ -225,24 +225,19 @@ public final class DecommissionCommand extends ReassignVerb {
             steps.add("broker stop");
         }
         steps.add("broker forget " + brokerId);
-        if (context.isJson()) {
-            context.printJson(json(broker, steps));
-            return;
-        }
-        context.out()
-                .println("broker " + brokerId + " has no replicas any more; " + Amount.past(moved.size(), "partition")
-                        + " moved");
-        if (broker.isVoter()) {
-            context.out()
-                    .println("it still votes on the metadata: lograft metadata add-voter OTHER, if there is one, then"
-                            + " lograft metadata remove-voter " + brokerId);
-        }
-        context.out()
-                .println(
-                        broker.isFenced()
-                                ? "it is stopped; to take it off the cluster's lists: lograft broker forget " + brokerId
-                                : "then stop it, on its machine: lograft broker stop, and take it off the cluster's"
-                                        + " lists: lograft broker forget " + brokerId);
+        return Result.of(json(broker, steps), out -> {
+            out.println("broker " + brokerId + " has no replicas any more; " + Amount.past(moved.size(), "partition")
+                    + " moved");
+            if (broker.isVoter()) {
+                out.println("it still votes on the metadata: lograft metadata add-voter OTHER, if there is one, then"
+                        + " lograft metadata remove-voter " + brokerId);
+            }
+            out.println(
+                    broker.isFenced()
+                            ? "it is stopped; to take it off the cluster's lists: lograft broker forget " + brokerId
+                            : "then stop it, on its machine: lograft broker stop, and take it off the cluster's"
+                                    + " lists: lograft broker forget " + brokerId);
+        });
     }
 
     private Map<String, Object> json(ClusterDescription.Broker broker, List<String> steps) {

@@ -3,6 +3,8 @@ package io.lograft.cli.reassign;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.Result;
+import io.lograft.cli.ResultStream;
 import io.lograft.cli.Table;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -53,30 +55,26 @@ final class ExecuteCommand extends ReassignVerb {
     private boolean isDryRun;
 
     @Override
-    int run(CliContext context, Lograft cluster) throws InterruptedException {
+    protected Result run(CliContext context, Lograft cluster) throws InterruptedException {
         ReassignmentOptions options = ReassignmentOptions.unlimited().withThrottle(throttle(throttle));
         Map<TopicPartition, List<Integer>> targets = ReassignmentFile.assignment(file);
         Map<TopicPartition, List<Integer>> previous = settled(cluster, targets.keySet());
         List<ReassignmentOutcome> checked = cluster.admin().reassignPartitions(targets, options.validateOnly());
         boolean isBegun = !isDryRun && checked.stream().allMatch(ReassignmentOutcome::isAccepted);
         List<ReassignmentOutcome> outcomes = isBegun ? cluster.admin().reassignPartitions(targets, options) : checked;
-        if (!context.isJson()) {
-            print(context, previous, targets, outcomes, isBegun);
-        }
+        // A person sees the moves before the wait. A program gets one document at the end.
+        context.print(Result.onlyAsText(out -> print(out, previous, targets, outcomes, isBegun)));
         try {
             failOnRefusal(outcomes, isBegun);
             if (isBegun && isWaiting) {
                 await(context, cluster, targets);
-                if (!context.isJson()) {
-                    context.out().println(Amount.present(targets.size(), "partition") + " as in the file");
-                }
+                context.print(Result.onlyAsText(
+                        out -> out.println(Amount.present(targets.size(), "partition") + " as in the file")));
             }
         } finally {
-            if (context.isJson()) {
-                context.printJson(json(previous, targets, outcomes));
-            }
+            context.print(Result.onlyAsDocument(json(previous, targets, outcomes)));
         }
-        return DONE;
+        return Result.NONE;
     }
 
     /** The replicas that partitions have once their moves are done; throws where one of them does not exist. */
@@ -131,14 +129,14 @@ final class ExecuteCommand extends ReassignVerb {
     }
 
     private void print(
-            CliContext context,
+            ResultStream out,
             Map<TopicPartition, List<Integer>> previous,
             Map<TopicPartition, List<Integer>> targets,
             List<ReassignmentOutcome> outcomes,
             boolean isBegun) {
-        context.out().println("Current assignment, to go back to:");
-        context.out().println(Json.write(ReassignmentFile.json(previous)));
-        context.out().println();
+        out.println("Current assignment, to go back to:");
+        out.println(Json.write(ReassignmentFile.json(previous)));
+        out.println();
         Table table = new Table("TOPIC", "PARTITION", "FROM", "TO", "RESULT");
         for (ReassignmentOutcome outcome : outcomes) {
             TopicPartition partition = outcome.topicPartition();
@@ -152,11 +150,11 @@ final class ExecuteCommand extends ReassignVerb {
                             .map(LograftException::getMessage)
                             .orElse(isSame ? "as it is" : isBegun ? "begun" : "possible"));
         }
-        context.printTable(table);
+        out.print(table);
         if (isDryRun) {
-            context.out().println("nothing was changed");
+            out.println("nothing was changed");
         } else if (isBegun && !isWaiting) {
-            context.out().println("partition reassign status shows the progress");
+            out.println("partition reassign status shows the progress");
         }
     }
 

@@ -2,6 +2,8 @@ package io.lograft.cli.reassign;
 
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
+import io.lograft.cli.Result;
+import io.lograft.cli.ResultStream;
 import io.lograft.cli.Table;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
@@ -80,7 +82,7 @@ final class PlanCommand extends ReassignVerb {
     }
 
     @Override
-    int run(CliContext context, Lograft cluster) {
+    protected Result run(CliContext context, Lograft cluster) {
         SortedSet<Integer> brokers = brokers();
         Collection<String> names = topics.names(cluster);
         check(brokers, cluster.admin().describeCluster(), context);
@@ -94,12 +96,9 @@ final class PlanCommand extends ReassignVerb {
             }
         }
         ReassignmentPlan plan = ReassignmentPlan.of(current, brokers, replication);
-        if (context.isJson()) {
-            context.printJson(ReassignmentFile.json(plan.proposed()));
-        } else {
-            print(context, plan, bytes);
-        }
-        return DONE;
+        return Result.of(ReassignmentFile.json(plan.proposed()), out -> print(out, plan, bytes))
+                .with("current", ReassignmentFile.json(plan.current()))
+                .with("proposed", ReassignmentFile.json(plan.proposed()));
     }
 
     private SortedSet<Integer> brokers() {
@@ -131,7 +130,7 @@ final class PlanCommand extends ReassignVerb {
         }
     }
 
-    private static void print(CliContext context, ReassignmentPlan plan, Map<TopicPartition, Long> bytes) {
+    private static void print(ResultStream out, ReassignmentPlan plan, Map<TopicPartition, Long> bytes) {
         Table table = new Table("TOPIC", "PARTITION", "CURRENT", "PROPOSED", "NEW", "BYTES");
         long bytesMoved = 0;
         int moved = 0;
@@ -148,17 +147,16 @@ final class PlanCommand extends ReassignVerb {
                     Table.numbers(added),
                     size == null ? "-" : size * added.size());
         }
-        context.printTable(table);
-        context.out()
-                .println(Amount.present(moved, "replica")
-                        + String.format(Locale.ROOT, " new, with %,d bytes to copy", bytesMoved));
-        print(context, "Current assignment, to go back to:", plan.current());
-        print(context, "Proposed assignment, for partition reassign execute --file:", plan.proposed());
+        out.print(table);
+        out.println(Amount.present(moved, "replica")
+                + String.format(Locale.ROOT, " new, with %,d bytes to copy", bytesMoved));
+        print(out, "Current assignment, to go back to:", plan.current());
+        print(out, "Proposed assignment, for partition reassign execute --file:", plan.proposed());
     }
 
-    static void print(CliContext context, String heading, Map<TopicPartition, List<Integer>> assignment) {
-        context.out().println();
-        context.out().println(heading);
-        context.out().println(Json.write(ReassignmentFile.json(assignment)));
+    static void print(ResultStream out, String heading, Map<TopicPartition, List<Integer>> assignment) {
+        out.println();
+        out.println(heading);
+        out.println(Json.write(ReassignmentFile.json(assignment)));
     }
 }

@@ -3,6 +3,8 @@ package io.lograft.cli.reassign;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.Result;
+import io.lograft.cli.ResultStream;
 import io.lograft.cli.Table;
 import io.lograft.client.Admin;
 import io.lograft.client.ClusterDescription;
@@ -72,7 +74,7 @@ public final class RebalanceCommand extends ReassignVerb {
     }
 
     @Override
-    int run(CliContext context, Lograft cluster) throws InterruptedException {
+    protected Result run(CliContext context, Lograft cluster) throws InterruptedException {
         long asked = throttle(throttle);
         Admin admin = cluster.admin();
         ClusterDescription described = admin.describeCluster();
@@ -90,38 +92,39 @@ public final class RebalanceCommand extends ReassignVerb {
                 .reduce(Operations.Load.NONE, Operations.Load::plus);
         // A replica that gets less than clients write never catches up.
         long limit = asked > 0 ? asked : COPY_BYTES_PER_SECOND + Math.round(copied.producedBytesRate());
-        if (context.isJson()) {
-            List<Map<String, Object>> brokers = racks.keySet().stream()
-                    .map(id -> Json.object(
-                            "brokerId",
-                            id,
-                            "before",
-                            Holding.of(id, parts, Map.of()).json(),
-                            "after",
-                            Holding.of(id, parts, targets).json()))
-                    .toList();
-            context.printJson(Json.object(
-                    "dryRun",
-                    isDryRun,
-                    "bytesToCopy",
-                    copied.sizeBytes(),
-                    "throttleBytesPerSecond",
-                    limit,
-                    "brokers",
-                    brokers,
-                    "plan",
-                    ReassignmentFile.json(targets)));
-        } else {
-            print(context, racks.keySet(), parts, targets);
-            context.out()
-                    .println(
+
+        List<Map<String, Object>> brokers = racks.keySet().stream()
+                .map(id -> Json.object(
+                        "brokerId",
+                        id,
+                        "before",
+                        Holding.of(id, parts, Map.of()).json(),
+                        "after",
+                        Holding.of(id, parts, targets).json()))
+                .toList();
+        context.print(Result.of(
+                Json.object(
+                        "dryRun",
+                        isDryRun,
+                        "bytesToCopy",
+                        copied.sizeBytes(),
+                        "throttleBytesPerSecond",
+                        limit,
+                        "brokers",
+                        brokers,
+                        "plan",
+                        ReassignmentFile.json(targets)),
+                out -> {
+                    print(out, racks.keySet(), parts, targets);
+                    out.println(
                             targets.isEmpty()
                                     ? "the cluster is balanced"
                                     : Amount.of(targets.size(), "partition") + " to change, "
                                             + megabytes((double) copied.sizeBytes()) + " MB to copy at up to "
                                             + megabytes((double) limit) + " MB/s from each leader"
                                             + (isDryRun ? "; nothing was changed" : ""));
-        }
+                }));
+
         if (!isDryRun && !targets.isEmpty()) {
             context.out().flush();
             ReassignmentOptions options = ReassignmentOptions.unlimited().withThrottle(limit);
@@ -130,7 +133,7 @@ public final class RebalanceCommand extends ReassignVerb {
             ExecuteCommand.await(context, cluster, targets);
             context.err().println("done; preferred leaders take over within the next minutes");
         }
-        return DONE;
+        return Result.NONE;
     }
 
     private static SortedMap<Integer, String> racks(ClusterDescription cluster) {
@@ -175,7 +178,7 @@ public final class RebalanceCommand extends ReassignVerb {
     }
 
     private static void print(
-            CliContext context,
+            ResultStream out,
             Set<Integer> brokers,
             List<BalancePlan.Part> parts,
             Map<TopicPartition, List<Integer>> targets) {
@@ -190,8 +193,8 @@ public final class RebalanceCommand extends ReassignVerb {
                             Table.numbers(part.replicas()),
                             Table.numbers(targets.get(part.name())),
                             megabytes((double) part.load().sizeBytes())));
-            context.printTable(moves);
-            context.out().println();
+            out.print(moves);
+            out.println();
         }
         Table table = new Table("BROKER", "REPLICAS", "LEADERS", "MB", "WRITTEN-MB/S");
         for (int broker : brokers) {
@@ -206,7 +209,7 @@ public final class RebalanceCommand extends ReassignVerb {
                     megabytes(before.load().producedBytesRate()) + " -> "
                             + megabytes(after.load().producedBytesRate()));
         }
-        context.printTable(table);
+        out.print(table);
     }
 
     private static String megabytes(double bytes) {

@@ -4,6 +4,7 @@ import io.lograft.broker.report.Json;
 import io.lograft.broker.report.Move;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.Result;
 import io.lograft.cli.Table;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
@@ -44,7 +45,7 @@ final class StatusCommand extends ReassignVerb {
     private boolean isWaiting;
 
     @Override
-    int run(CliContext context, Lograft cluster) throws InterruptedException {
+    protected Result run(CliContext context, Lograft cluster) throws InterruptedException {
         Map<TopicPartition, List<Integer>> wanted = file == null ? Map.of() : ReassignmentFile.assignment(file);
         if (!topics.isEmpty()) {
             cluster.admin().describeTopics(topics); // One that does not exist is a mistake, and no end of its moves.
@@ -61,30 +62,26 @@ final class StatusCommand extends ReassignVerb {
         }
         Map<TopicPartition, List<Integer>> checked = new LinkedHashMap<>(wanted);
         checked.keySet().removeIf(isAsked.negate());
-        return printResult(context, cluster, moves, checked);
+        return result(cluster, moves, checked);
     }
 
-    private int printResult(
-            CliContext context, Lograft cluster, List<Move> moves, Map<TopicPartition, List<Integer>> wanted) {
+    private Result result(Lograft cluster, List<Move> moves, Map<TopicPartition, List<Integer>> wanted) {
         Map<TopicPartition, List<Integer>> settled =
                 wanted.isEmpty() ? Map.of() : ExecuteCommand.settled(cluster, wanted.keySet());
         List<TopicPartition> different = wanted.keySet().stream()
                 .filter(partition -> !settled.get(partition).equals(wanted.get(partition)))
                 .toList();
-        if (context.isJson()) {
-            context.printJson(json(moves, wanted, settled));
-        } else {
-            if (moves.isEmpty()) {
-                context.out().println("no reassignment is in progress");
-            } else {
-                context.printTable(table(moves, cluster.admin().describeCluster()));
-            }
-            if (!wanted.isEmpty()) {
-                context.printTable(table(moves, wanted, settled));
-            }
-        }
-        failOnDifferent(different, wanted.size());
-        return DONE;
+        return Result.of(json(moves, wanted, settled), out -> {
+                    if (moves.isEmpty()) {
+                        out.println("no reassignment is in progress");
+                    } else {
+                        out.print(table(moves, cluster.admin().describeCluster()));
+                    }
+                    if (!wanted.isEmpty()) {
+                        out.print(table(moves, wanted, settled));
+                    }
+                })
+                .then(() -> failOnDifferent(different, wanted.size()));
     }
 
     /** Throws where there are any. */

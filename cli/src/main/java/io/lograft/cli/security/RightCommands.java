@@ -6,6 +6,7 @@ import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
+import io.lograft.cli.Result;
 import io.lograft.client.Access;
 import java.util.ArrayList;
 import java.util.List;
@@ -159,24 +160,24 @@ final class RightCommands {
         void run(CliContext context) {
             Access.Explanation found =
                     access().explain(Names.user(name), Operation.parse(operation), Resource.parse(resource), host);
-            if (context.isJson()) {
-                context.printJson(Json.object(
-                        "allowed",
-                        found.isAllowed(),
-                        "enforced",
-                        found.isEnforced(),
-                        "reason",
-                        found.reason(),
-                        "nearMisses",
-                        found.nearMisses()));
-                return;
-            }
-            context.out().println((found.isAllowed() ? "allowed: " : "denied: ") + found.reason());
-            found.nearMisses().forEach(miss -> context.out().println("nearly: " + miss));
-            if (!found.isEnforced()) {
-                context.out()
-                        .println("note: ACLs take effect with security.mode=required; this broker allows all clients");
-            }
+            context.print(Result.of(
+                    Json.object(
+                            "allowed",
+                            found.isAllowed(),
+                            "enforced",
+                            found.isEnforced(),
+                            "reason",
+                            found.reason(),
+                            "nearMisses",
+                            found.nearMisses()),
+                    out -> {
+                        out.println((found.isAllowed() ? "allowed: " : "denied: ") + found.reason());
+                        found.nearMisses().forEach(miss -> out.println("nearly: " + miss));
+                        if (!found.isEnforced()) {
+                            out.println(
+                                    "note: ACLs take effect with security.mode=required; this broker allows all clients");
+                        }
+                    }));
         }
     }
 }

@@ -4,6 +4,7 @@ import io.lograft.access.AccessEntry;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.Result;
 import io.lograft.cli.Table;
 import io.lograft.client.Access;
 import io.lograft.client.Lograft;
@@ -78,26 +79,20 @@ abstract class SecurityVerb implements Callable<Integer> {
     /** Prints the action for each item, and for people the next steps. */
     final void tell(String done, List<?> things, String... next) {
         CliContext context = CliContext.of(spec);
-        if (context.isJson()) {
-            context.printJson(
-                    Json.object(done, things.stream().map(Object::toString).toList()));
-        } else {
-            things.forEach(thing -> context.out().println(done + ": " + thing));
-            Stream.of(next).forEach(context.out()::println);
-        }
+        context.print(Result.of(
+                Json.object(done, things.stream().map(Object::toString).toList()), out -> {
+                    things.forEach(thing -> out.println(done + ": " + thing));
+                    Stream.of(next).forEach(out::println);
+                }));
     }
 
     /** Prints objects as JSON, or their values under these headings. */
     final void list(List<Map<String, Object>> rows, String... headings) {
         CliContext context = CliContext.of(spec);
-        if (context.isJson()) {
-            context.printJson(rows);
-            return;
-        }
         Table table = new Table(headings);
         rows.forEach(
                 row -> table.row(row.values().stream().map(SecurityVerb::cell).toArray()));
-        context.printTable(table);
+        context.print(Result.of(rows, table));
     }
 
     private static String cell(Object value) {

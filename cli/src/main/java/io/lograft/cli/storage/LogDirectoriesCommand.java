@@ -2,6 +2,8 @@ package io.lograft.cli.storage;
 
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
+import io.lograft.cli.Result;
+import io.lograft.cli.ResultStream;
 import io.lograft.cli.Table;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
@@ -34,12 +36,8 @@ public final class LogDirectoriesCommand implements Callable<Integer> {
             for (int id : brokers(cluster)) {
                 answers.add(cluster.admin().describeLogDirectories(id));
             }
-            if (context.isJson()) {
-                context.printJson(
-                        answers.stream().map(LogDirectoriesCommand::json).toList());
-            } else {
-                print(context, answers);
-            }
+            context.print(
+                    Result.of(answers.stream().map(LogDirectoriesCommand::json).toList(), out -> print(out, answers)));
             return 0;
         }
     }
@@ -53,7 +51,7 @@ public final class LogDirectoriesCommand implements Callable<Integer> {
                         .toList();
     }
 
-    private static void print(CliContext context, List<LogDirectories> answers) {
+    private static void print(ResultStream out, List<LogDirectories> answers) {
         Table table = new Table("BROKER", "DIRECTORY", "STATE", "REPLICAS", "BYTES", "DISK-FREE", "DISK-SIZE", "ID");
         Table moves = new Table("BROKER", "PARTITION", "STATE", "COPIED", "BYTES", "FROM", "TO", "FAILURE");
         boolean hasMoves = false;
@@ -80,9 +78,9 @@ public final class LogDirectoriesCommand implements Callable<Integer> {
                             move.to(),
                             move.failure().isEmpty() ? "-" : move.failure()));
         }
-        context.printTable(table);
+        out.print(table);
         if (hasMoves) {
-            context.printTable(moves);
+            out.print(moves);
         }
     }
 

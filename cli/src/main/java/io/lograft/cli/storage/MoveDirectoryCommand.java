@@ -3,6 +3,7 @@ package io.lograft.cli.storage;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.Patience;
+import io.lograft.cli.Result;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.storage.LogDirectories;
@@ -59,22 +60,25 @@ final class MoveDirectoryCommand implements Callable<Integer> {
             if (move.state().equals("failed")) {
                 throw new LograftException(ErrorCode.STORAGE_ERROR, move.failure());
             }
-            if (context.isJson()) {
-                context.printJson(json(move));
-            } else {
-                context.out().println(topic + "-" + partition + " is in " + move.to() + " now");
-            }
+            context.print(Result.of(json(move), topic + "-" + partition + " is in " + move.to() + " now"));
             return 0;
         }
     }
 
     private void printStarted(CliContext context) {
-        if (context.isJson()) {
-            context.printJson(Json.object(
-                    "topic", topic, "partition", partition, "brokerId", broker, "to", directory, "state", "waiting"));
-        } else {
-            context.out().println(topic + "-" + partition + " is on its way to " + directory);
-        }
+        context.print(Result.of(
+                Json.object(
+                        "topic",
+                        topic,
+                        "partition",
+                        partition,
+                        "brokerId",
+                        broker,
+                        "to",
+                        directory,
+                        "state",
+                        "waiting"),
+                topic + "-" + partition + " is on its way to " + directory));
     }
 
     private LogDirectories.Move await(CliContext context, Lograft cluster) throws InterruptedException {

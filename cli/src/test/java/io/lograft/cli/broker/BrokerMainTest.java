@@ -12,6 +12,7 @@ import io.lograft.broker.app.member.BrokerRefusedException;
 import io.lograft.broker.app.process.ProcessMark;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.io.NioFileStore;
+import io.lograft.cli.Main;
 import io.lograft.cli.ResultStream;
 import io.lograft.model.ErrorCode;
 import java.io.ByteArrayOutputStream;
@@ -57,7 +58,7 @@ class BrokerMainTest {
                 .isEqualTo(new BrokerArguments(
                         BrokerArguments.Verb.START, Optional.of(Path.of("f")), List.of("a=1"), false, true));
         assertThat(BrokerArguments.parse(List.of("stop")).verb()).isEqualTo(BrokerArguments.Verb.STOP);
-        assertThat(BrokerArguments.parse(List.of("stop", "--output", "json", "-b", "a:1"))
+        assertThat(BrokerArguments.parse(List.of("start", "--output", "json", "-b", "a:1"))
                         .isJson())
                 .as("options of all commands")
                 .isTrue();
@@ -76,11 +77,25 @@ class BrokerMainTest {
         "start -daemon, did you mean --daemon?",
         "start server.properties, configuration file with -c server.properties",
         "start --override a=b, --set KEY=VALUE",
+        "stop -b a:1, broker stop takes no --bootstrap",
+        "stop --bootstrap=a:1, broker stop takes no --bootstrap",
         "stop 3, lograft broker drain 3",
     })
     void wrongUsageIsStatus2(String line, String message) {
         assertThat(run(line.isEmpty() ? new String[0] : line.split(" ", -1))).isEqualTo(2);
         assertThat(errors()).startsWith("error: USAGE: ").contains(message).hasLineCount(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"-b localhost:1 broker stop", "broker -b localhost:1 stop", "-o json broker stop -b localhost:1"
+            })
+    void stopRefusesAnAddressWhereverItStands(String line) {
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        PrintStream print = new PrintStream(printed, true, StandardCharsets.UTF_8);
+        assertThat(Main.run(line.split(" ", -1), Map.of(), printed, print)).isEqualTo(2);
+        assertThat(printed.toString(StandardCharsets.UTF_8))
+                .startsWith("error: USAGE: broker stop takes no --bootstrap");
     }
 
     @Test

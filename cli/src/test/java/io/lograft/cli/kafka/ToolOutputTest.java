@@ -2,6 +2,7 @@ package io.lograft.cli.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.report.Json;
 import io.lograft.cli.ResultStream;
 import io.lograft.client.Lograft;
 import io.lograft.client.Producer;
@@ -195,11 +196,16 @@ class ToolOutputTest {
 
     @Test
     void offsetsStandInThreeFields() {
-        String json = "{\"name\":\"orders\",\"partitions\":[{\"partition\":0,\"logStart\":3,\"highWatermark\":9},"
-                + "{\"partition\":1,\"logStart\":null,\"highWatermark\":null}]}";
-        assertThat(TopicShapes.offsets(json, Map.of("orders", number -> true), "highWatermark"))
+        Fields topic = new Fields(Json.object(
+                "name",
+                "orders",
+                "partitions",
+                List.of(
+                        Json.object("partition", 0, "logStart", 3, "highWatermark", 9),
+                        Json.object("partition", 1, "logStart", null, "highWatermark", null))));
+        assertThat(TopicShapes.offsets(topic, Map.of("orders", number -> true), "highWatermark"))
                 .isEqualTo("orders:0:9\norders:1:\n");
-        assertThat(TopicShapes.offsets(json, Map.of("orders", number -> number == 0), "logStart"))
+        assertThat(TopicShapes.offsets(topic, Map.of("orders", number -> number == 0), "logStart"))
                 .isEqualTo("orders:0:3\n");
     }
 

@@ -74,10 +74,10 @@ class TranslationTest {
                         + "| topic create orders --partitions 1 --replicas 1",
                 "kafka-topics --create --if-not-exists --topic=orders --config retention.ms=1000 --config cleanup.policy=compact"
                         + "| topic create orders --config retention.ms=1000 --config cleanup.policy=compact --if-not-exists",
-                "kafka-topics --list --bootstrap-server a:9092,b:9092 | --bootstrap a:9092,b:9092 topic list --output json",
-                "kafka-topics --describe --topic orders | topic describe orders --output json",
-                "kafka-topics --describe | topic describe orders payments --output json",
-                "kafka-topics --describe --topic 'pay.*' | topic describe payments --output json",
+                "kafka-topics --list --bootstrap-server a:9092,b:9092 | --bootstrap a:9092,b:9092 topic list",
+                "kafka-topics --describe --topic orders | topic describe orders",
+                "kafka-topics --describe | topic describe orders payments",
+                "kafka-topics --describe --topic 'pay.*' | topic describe payments",
                 "kafka-topics --alter --topic orders --partitions 40 | topic add-partitions orders --to 40",
                 "kafka-topics --alter --topic orders --config max.message.bytes=128000 --zookeeper z"
                         + "| topic alter orders --config max.message.bytes=128000",
@@ -86,27 +86,27 @@ class TranslationTest {
                 "kafka-topics --topic orders --create --partitions 3 --replicati 2 | topic create orders --partitions 3 --replicas 2",
                 // what is left over on a line, and does no harm
                 "kafka-topics --create --topic orders --exclude-internal '' | topic create orders",
-                "kafka-topics --describe --topic orders --partitions 3 --replication-factor 1 | topic describe orders --output json",
-                "kafka-topics --list topics --if-exists | topic list --output json",
-                "kafka-topics --list --bootstrap-server a:1 --bootstrap-server b:1 | --bootstrap b:1 topic list --output json",
+                "kafka-topics --describe --topic orders --partitions 3 --replication-factor 1 | topic describe orders",
+                "kafka-topics --list topics --if-exists | topic list",
+                "kafka-topics --list --bootstrap-server a:1 --bootstrap-server b:1 | --bootstrap b:1 topic list",
                 "kafka-configs --entity-name orders --topic orders --alter --add-config a=1 | topic alter orders --config a=1",
-                "kafka-consumer-groups --describe --group g --members --offsets --dry-run | group describe g --output json",
+                "kafka-consumer-groups --describe --group g --members --offsets --dry-run | group describe g",
                 "kafka-consumer-groups --reset-offsets --group g --all-topics --to-latest --execute --dry-run"
-                        + "| group reset-offsets g --to-latest --all-topics --dry-run --output json",
+                        + "| group reset-offsets g --to-latest --all-topics --dry-run",
                 "kafka-consumer-groups --reset-offsets --group a --group b --from-file again.csv"
-                        + "| group reset-offsets a --to-offsets orders:0=4 --dry-run --output json;"
-                        + " group reset-offsets b --to-offsets orders:0=4 --dry-run --output json",
+                        + "| group reset-offsets a --to-offsets orders:0=4 --dry-run;"
+                        + " group reset-offsets b --to-offsets orders:0=4 --dry-run",
                 "kafka-reassign-partitions --verify --reassignment-json-file p --broker-list 1"
-                        + "| partition reassign status --file p --output json",
+                        + "| partition reassign status --file p",
                 "kafka-leader-election --election-type preferred --path-to-json-file twice.json"
-                        + "| topic elect-leader orders --partition 1 --output json",
+                        + "| topic elect-leader orders --partition 1",
                 "kafka-console-consumer --topic t --partition 0 --offset 5 --from-beginning --property print.key"
                         + "| consume t --partition 0 --offset 5 --output json",
                 "kafka-console-consumer --topic t --from-beginning --consumer-property auto.offset.reset=latest --consumer-property interceptor.classes=my.Monitor"
                         + "| consume t --from-beginning --output json",
-                "kafka-consumer-perf-test --topic t --messages 9 --from-latest | perf consume t --records 9 --output json",
+                "kafka-consumer-perf-test --topic t --messages 9 --from-latest | perf consume t --records 9",
                 "kafka-producer-perf-test --topic t --num-records 9 --producer-props partitioner.class=my.Own"
-                        + "| perf produce t --records 9 --output json",
+                        + "| perf produce t --records 9",
                 // settings
                 "kafka-configs --entity-type topics --entity-name orders --alter --add-config retention.ms=1,cleanup.policy=[compact,delete]"
                         + "| topic alter orders --config retention.ms=1 --config cleanup.policy=compact,delete",
@@ -123,10 +123,10 @@ class TranslationTest {
                 "kafka-console-consumer --topic orders --consumer.config client --from-beginning true"
                         + "| --bootstrap a:9092 consume orders --from-beginning --group app --no-commit --output json",
                 "kafka-consumer-groups --reset-offsets --all-groups --from-file groups.csv --topic orders --execute"
-                        + "| group reset-offsets billing --to-offsets orders:0=4 --execute --output json;"
-                        + " group reset-offsets mail --to-offsets orders:1=10 --execute --output json",
+                        + "| group reset-offsets billing --to-offsets orders:0=4 --execute;"
+                        + " group reset-offsets mail --to-offsets orders:1=10 --execute",
                 "kafka-delete-records --offset-json-file sheet.json"
-                        + "| topic delete-records orders --partition 0 --before 5 --output json",
+                        + "| topic delete-records orders --partition 0 --before 5",
                 "kafka-cluster unregister -b a:9092 -i 3 | --bootstrap a:9092 broker forget 3",
                 "kafka-console-producer --topic orders --reader-property parse.key=true --producer-property acks=1 --producer-property compression.type=zstd"
                         + "| produce orders --key-separator=`\t` --strict --acks 1 --compression zstd",
@@ -142,42 +142,41 @@ class TranslationTest {
                 "kafka-console-consumer --topic counts --formatter kafka.tools.DefaultMessageFormatter --property print.key=true --property value.deserializer=org.apache.kafka.common.serialization.LongDeserializer"
                         + "| consume counts --output json",
                 // groups
-                "kafka-consumer-groups --list | group list --output json",
-                "kafka-consumer-groups --describe --group billing | group describe billing --output json",
-                "kafka-consumer-groups --describe --all-groups"
-                        + "| group describe billing --output json; group describe mail --output json",
+                "kafka-consumer-groups --list | group list",
+                "kafka-consumer-groups --describe --group billing | group describe billing",
+                "kafka-consumer-groups --describe --all-groups" + "| group describe billing; group describe mail",
                 "kafka-consumer-groups --delete --group billing --group mail | group delete billing; group delete mail",
                 "kafka-consumer-groups --reset-offsets --group billing --topic orders --to-earliest"
-                        + "| group reset-offsets billing --to-earliest --topic orders --dry-run --output json",
+                        + "| group reset-offsets billing --to-earliest --topic orders --dry-run",
                 "kafka-consumer-groups --reset-offsets --group billing --topic orders:0,1 --to-offset 7 --execute"
-                        + "| group reset-offsets billing --to-offset 7 --topic orders:0,1 --execute --output json",
+                        + "| group reset-offsets billing --to-offset 7 --topic orders:0,1 --execute",
                 "kafka-consumer-groups --reset-offsets --group billing --all-topics --shift-by -10 --execute"
-                        + "| group reset-offsets billing --shift-by -10 --all-topics --execute --output json",
+                        + "| group reset-offsets billing --shift-by -10 --all-topics --execute",
                 "kafka-consumer-groups --reset-offsets --group billing --from-file offsets.csv --execute"
-                        + "| group reset-offsets billing --to-offsets orders:0=4,orders:1=10 --execute --output json",
+                        + "| group reset-offsets billing --to-offsets orders:0=4,orders:1=10 --execute",
                 // replicas and the rest
                 "kafka-reassign-partitions --generate --topics-to-move-json-file t.json --broker-list 1,2"
                         + "| partition reassign plan --topics-file t.json --brokers 1,2",
                 "kafka-reassign-partitions --reassignment-json-file p.json --execute --throttle 50000000"
-                        + "| partition reassign execute --file p.json --throttle 50000000 --output json",
+                        + "| partition reassign execute --file p.json --throttle 50000000",
                 "kafka-reassign-partitions --reassignment-json-file p.json --verify"
-                        + "| partition reassign status --file p.json --output json",
+                        + "| partition reassign status --file p.json",
                 "kafka-reassign-partitions --reassignment-json-file p.json --cancel"
-                        + "| partition reassign cancel --file p.json --output json",
-                "kafka-reassign-partitions --list | partition reassign status --output json",
+                        + "| partition reassign cancel --file p.json",
+                "kafka-reassign-partitions --list | partition reassign status",
                 "kafka-get-offsets --broker-list localhost:9092 --topic orders --time -1"
-                        + "| --bootstrap localhost:9092 topic describe orders --output json",
-                "kafka-run-class kafka.tools.GetOffsetShell --topic orders | topic describe orders --output json",
+                        + "| --bootstrap localhost:9092 topic describe orders",
+                "kafka-run-class kafka.tools.GetOffsetShell --topic orders | topic describe orders",
                 "kafka-leader-election --election-type preferred --topic orders --partition 1"
-                        + "| topic elect-leader orders --partition 1 --output json",
+                        + "| topic elect-leader orders --partition 1",
                 "kafka-leader-election --election-type PREFERRED --all-topic-partitions"
-                        + "| topic elect-leader orders --output json; topic elect-leader payments --output json",
+                        + "| topic elect-leader orders; topic elect-leader payments",
                 "kafka-delete-records --offset-json-file delete.json"
-                        + "| topic delete-records orders --partition 1 --before -1 --output json",
+                        + "| topic delete-records orders --partition 1 --before -1",
                 "kafka-producer-perf-test --topic orders --num-records 1000 --record-size 100 --throughput -1 --producer-props bootstrap.servers=localhost:9092 acks=1 batch.size=8196"
-                        + "| --bootstrap localhost:9092 perf produce orders --records 1000 --size 100 --batch-bytes 8196 --acks 1 --output json",
+                        + "| --bootstrap localhost:9092 perf produce orders --records 1000 --size 100 --batch-bytes 8196 --acks 1",
                 "kafka-consumer-perf-test --topic orders --messages 1000 --broker-list localhost:9092 --timeout 1500"
-                        + "| --bootstrap localhost:9092 perf consume orders --records 1000 --idle-seconds 2 --output json",
+                        + "| --bootstrap localhost:9092 perf consume orders --records 1000 --idle-seconds 2",
             })
     void isACommandOfOurs(String typed, String ours) {
         List<String> words = words(typed);
