@@ -22,10 +22,7 @@ public abstract class ClusterVerb implements Callable<Integer> {
         }
     }
 
-    /**
-     * Runs the command. A {@link LograftException} becomes the line of an error and exit
-     * status 1.
-     */
+    /** Runs the command. A {@link LograftException} becomes the line of an error and exit status 1. */
     protected abstract Result run(CliContext context, Lograft cluster) throws InterruptedException, IOException;
 
     /** The end of a command line that makes no sense. */

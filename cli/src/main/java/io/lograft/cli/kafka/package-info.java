@@ -3,7 +3,7 @@
  * io.lograft.cli.kafka.KafkaTools} runs them.
  *
  * <p>The commands of {@code io.lograft.cli} do most of the work: a pure translation names the command lines, and a shape
- * prints their JSON as Kafka's tool would print the same. Work that is defined by Kafka's admin requests, such as ACL
+ * prints their results as Kafka's tool would print the same. Work that is defined by Kafka's admin requests, such as ACL
  * filters and the sources of settings, goes through Kafka's own client. That library also reads the key stores and the
  * JAAS line of a {@code client.properties}. No other package of this module may use it.
  */

@@ -1,5 +1,5 @@
 /**
- * Clusters on this machine, for development: {@code local start} and its kin, and the {@code broker} commands.
+ * Clusters on this machine, for development: {@code local start} and its kin.
  *
  * <p>{@link io.lograft.cli.local.LocalLayout} decides (ports, directories, configuration text) and touches nothing;
  * {@link io.lograft.cli.local.LocalCluster} does: it starts a process for each broker, asks whether they are ready,
@@ -10,6 +10,6 @@
  *
  * <p>Threading: one thread, that of the command.
  *
- * <p>May use {@code io.lograft.cli} and the JDK; brokers are other processes, so nothing of theirs is used here.
+ * <p>Brokers are other processes. Of their code, only the marks and states of processes are used here.
  */
 package io.lograft.cli.local;

@@ -1,5 +1,4 @@
 /**
- * {@code log …}: files of a broker on this machine. The files are known to the broker's module, which {@link
- * io.lograft.cli.log.LogDumpCommand} calls by name, as it is on the same class path. May use {@code io.lograft.cli}.
+ * {@code log …}: files of a broker on this machine. Package {@code io.lograft.broker.dump} reads them.
  */
 package io.lograft.cli.log;
