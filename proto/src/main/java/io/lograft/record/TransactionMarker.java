@@ -52,19 +52,28 @@ public record TransactionMarker(long producerId, short producerEpoch, Outcome ou
         if (!records.advance()) {
             return Optional.empty();
         }
-        byte[] key = records.record().key();
-        byte[] value = records.record().value();
+        DecodedRecord record = records.record();
+        return outcomeOf(record)
+                .map(outcome ->
+                        new TransactionMarker(header.producerId(), header.producerEpoch(), outcome, numberOf(record)));
+    }
+
+    /** The outcome in the record of a control batch; empty if that is no marker. */
+    public static Optional<Outcome> outcomeOf(DecodedRecord record) {
+        byte[] key = record.key();
+        byte[] value = record.value();
         if (key == null || key.length < KEY_BYTES || value == null || value.length < VALUE_BYTES) {
             return Optional.empty();
         }
-        short type = ByteBuffer.wrap(key).getShort(FIELD_POSITION);
-        if (type != ABORT_TYPE && type != COMMIT_TYPE) {
-            return Optional.empty();
-        }
-        return Optional.of(new TransactionMarker(
-                header.producerId(),
-                header.producerEpoch(),
-                type == COMMIT_TYPE ? Outcome.COMMIT : Outcome.ABORT,
-                ByteBuffer.wrap(value).getInt(FIELD_POSITION)));
+        return switch (ByteBuffer.wrap(key).getShort(FIELD_POSITION)) {
+            case ABORT_TYPE -> Optional.of(Outcome.ABORT);
+            case COMMIT_TYPE -> Optional.of(Outcome.COMMIT);
+            default -> Optional.empty();
+        };
+    }
+
+    /** The number in a record that has an {@link #outcomeOf outcome}. */
+    public static int numberOf(DecodedRecord record) {
+        return ByteBuffer.wrap(record.value()).getInt(FIELD_POSITION);
     }
 }

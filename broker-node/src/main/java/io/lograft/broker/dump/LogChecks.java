@@ -4,6 +4,7 @@ import io.lograft.broker.log.state.ProducerSnapshot;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.model.EpochStart;
 import io.lograft.record.BatchHeader;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ final class LogChecks {
     private final DumpOutput out;
     private final PartitionContext surroundings;
     private final Map<Long, ProducerStates.Entry> producers = new HashMap<>();
+    private final TransactionChecks transactions;
     private String snapshotPath = "";
     private long firstOffset;
     private long nextOffset = -1;
@@ -31,6 +33,7 @@ final class LogChecks {
     LogChecks(DumpOutput out, PartitionContext surroundings) {
         this.out = out;
         this.surroundings = surroundings;
+        this.transactions = new TransactionChecks(out);
     }
 
     /** Takes the entries of a whole snapshot, to be compared with the batches. False where these are too many. */
@@ -40,12 +43,18 @@ final class LogChecks {
             return false;
         }
         snapshotPath = path;
-        entries.forEach(entry -> producers.put(entry.lastOffset(), entry));
+        for (ProducerStates.Entry entry : entries) {
+            if (entry.hasBatch()) {
+                producers.put(entry.lastOffset(), entry);
+            }
+            transactions.expect(path, entry);
+        }
         return true;
     }
 
     /** A segment that begins at this offset is next. */
-    void segment(String path, long base) {
+    void segment(String path, long base) throws IOException {
+        transactions.segment(path, !surroundings.isActive(base));
         if (nextOffset < 0) {
             nextOffset = base;
             firstOffset = base;
@@ -76,6 +85,7 @@ final class LogChecks {
         if (header != null) {
             epoch(path, frame, header.leaderEpoch());
             producer(path, frame, header);
+            transactions.batch(frame, header);
         }
     }
 

@@ -106,8 +106,7 @@ final class PartitionDump {
                     -1,
                     "left by a deletion, replacement or compaction that is under way or" + " was interrupted");
         }
-        // Kafka's index of aborted transactions is not ours to read.
-        return isLeftover || name.endsWith(".txnindex");
+        return isLeftover;
     }
 
     private void indexes(long base) throws IOException {

@@ -229,6 +229,7 @@ final class SegmentDump {
         Document document = BatchDocuments.record(record, sequence);
         if (isControl) {
             document.with("control", BatchDocuments.controlType(record));
+            BatchDocuments.transactionNumber(record).ifPresent(number -> document.with("coordinatorEpoch", number));
         } else if (surroundings.isGroupLog() && record.hasKey()) {
             document.with("group", group(record));
         }

@@ -2,6 +2,8 @@ package io.lograft.broker.dump;
 
 import io.lograft.broker.dump.format.Document;
 import io.lograft.broker.log.io.ReadOnlyFiles;
+import io.lograft.broker.log.state.AbortIndex;
+import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.ProducerSnapshot;
 import io.lograft.broker.log.state.SegmentSummary;
@@ -40,6 +42,7 @@ final class SideFiles {
 
     static boolean isKnown(String name) {
         return FileNames.offset(name, FileNames.SNAPSHOT).isPresent()
+                || FileNames.offset(name, FileNames.TRANSACTION_INDEX).isPresent()
                 || switch (name) {
                     case FileNames.EPOCHS,
                             FileNames.PARTITION_METADATA,
@@ -65,6 +68,10 @@ final class SideFiles {
         OptionalLong snapshot = FileNames.offset(name, FileNames.SNAPSHOT);
         if (snapshot.isPresent()) {
             snapshot(out, path, content, snapshot.getAsLong());
+            return;
+        }
+        if (name.endsWith(FileNames.TRANSACTION_INDEX)) {
+            aborts(out, path, content);
             return;
         }
         switch (name) {
@@ -96,7 +103,7 @@ final class SideFiles {
         }
         ByteBuffer bytes = ByteBuffer.wrap(content);
         Optional<SegmentSummary> summary = SegmentSummary.decodeLast(bytes);
-        int end = content.length - (summary.isPresent() ? SegmentSummary.SIZE_BYTES : 0);
+        int end = content.length - summary.map(SegmentSummary::encodedBytes).orElse(0);
         for (int at = SNAPSHOT_ENTRIES_POSITION; at < end; at += SNAPSHOT_ENTRY_BYTES) {
             bytes.position(at);
             long producerId = bytes.getLong();
@@ -121,7 +128,11 @@ final class SideFiles {
                                 + ", but the snapshot is of the log's end at " + nameOffset);
             }
         }
-        summary.ifPresent(segment -> out.content(Document.of("segmentSummary")
+        summary.ifPresent(segment -> out.content(summary(segment)));
+    }
+
+    private static Document summary(SegmentSummary segment) {
+        Document document = Document.of("segmentSummary")
                 .with("baseOffset", segment.baseOffset())
                 .with("nextOffset", segment.nextOffset())
                 .with("lastEpoch", segment.lastEpoch())
@@ -130,7 +141,31 @@ final class SideFiles {
                 .with("timeIndexEntries", segment.entries().times())
                 .with("maxTimestampMs", segment.times().maxMs())
                 .with("maxTimestampOffset", segment.times().maxOffset())
-                .with("firstAppendMs", segment.times().firstAppendMs())));
+                .with("firstAppendMs", segment.times().firstAppendMs());
+        return segment.aborts().count() == 0
+                ? document
+                : document.with("transactionIndexEntries", segment.aborts().count());
+    }
+
+    private static void aborts(DumpOutput out, String path, byte[] content) {
+        out.file(path, "transaction-index", content.length);
+        long position = 0;
+        long lastMarker = -1;
+        for (AbortedTransaction aborted : AbortIndex.entriesOf(content)) {
+            out.content(Document.of("aborted-transaction")
+                    .with("producerId", aborted.producerId())
+                    .with("firstOffset", aborted.firstOffset())
+                    .with("lastOffset", aborted.markerOffset())
+                    .with("lastStableOffset", aborted.stableOffset()));
+            if (aborted.markerOffset() <= lastMarker || aborted.firstOffset() > aborted.markerOffset()) {
+                out.problem(path, position, aborted.markerOffset(), "the entry's offsets do not ascend");
+            }
+            lastMarker = aborted.markerOffset();
+            position += AbortIndex.ENTRY_BYTES;
+        }
+        if (position < content.length) {
+            out.notice(path, position, -1, "the file ends within an entry: the broker rebuilds it");
+        }
     }
 
     private static void epochs(DumpOutput out, String path, byte[] content) {

@@ -2,6 +2,7 @@ package io.lograft.broker.log;
 
 import io.lograft.broker.invariant.Check;
 import io.lograft.broker.log.compact.BatchCleaner;
+import io.lograft.broker.log.compact.CleanedTransactions;
 import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.compact.KeyHasher;
 import io.lograft.broker.log.compact.OffsetMap;
@@ -9,7 +10,6 @@ import io.lograft.broker.log.compact.SegmentGroups;
 import io.lograft.broker.log.compact.SegmentShape;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.RewriteLimit;
-import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.DecodedRecord;
 import io.lograft.record.RecordBatch;
@@ -25,11 +25,10 @@ import java.util.List;
  * {@link #run} on a thread that may block. The new segments are swapped in on the loop ({@link PartitionLog#replace}),
  * one group of segments after the other, the oldest first. For one use.
  *
- * <p>Memory: the map of offsets, a write buffer, a read buffer, and one batch with its records.
+ * <p>Memory: the map of offsets, a write buffer, a read buffer, one batch with its records, and the aborted
+ * transactions.
  */
 public final class Compaction {
-    private static final int OPAQUE_ATTRIBUTES = BatchHeader.TRANSACTIONAL_ATTRIBUTE | BatchHeader.CONTROL_ATTRIBUTE;
-
     /**
      * The resources of a compaction.
      *
@@ -77,7 +76,7 @@ public final class Compaction {
             LogConfig config,
             List<Source> sources,
             CompactionPolicy.Plan plan,
-            ProducerStates.Needed headers,
+            CleanedTransactions transactions,
             long nowMs) {
 
         /** When tombstones may go that are compacted now for the first time. */
@@ -188,7 +187,7 @@ public final class Compaction {
         OffsetMap newest = new OffsetMap(Math.min(means.mapBytesMax(), OffsetMap.bytesFor(dirtyOffsets)));
         long end = mapKeys(newest);
         BatchCleaner cleaner = new BatchCleaner(
-                new BatchCleaner.Terms(newest, end, input.headers(), hasher, input.nowMs(), input.deleteHorizonMs()));
+                new BatchCleaner.Terms(newest, end, input.transactions(), hasher, input.nowMs(), input.deleteHorizonMs()));
         List<Source> concerned = input.sources().stream()
                 .filter(source -> source.view().baseOffset() < end)
                 .toList();
@@ -241,7 +240,8 @@ public final class Compaction {
 
     /** Returns the offset of the first record that there is no room for; -1 if all have some. */
     private long mapKeys(OffsetMap newest, BatchHeader header, ByteBuffer bytes, long from) {
-        if ((header.attributes() & OPAQUE_ATTRIBUTES) != 0 || header.recordCount() == 0) {
+        input.transactions().mapped(header);
+        if (header.isControl() || header.recordCount() == 0 || input.transactions().isAborted(header)) {
             return -1;
         }
         RecordCursor records = RecordBatch.at(bytes, bytes.position()).records(RewriteLimit.DECOMPRESSED_BYTES_MAX);

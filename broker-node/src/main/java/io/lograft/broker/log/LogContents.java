@@ -72,6 +72,24 @@ final class LogContents {
         return producers;
     }
 
+    /** See {@link PartitionLog#producersBelow}. */
+    List<ProducerStates.Entry> producersBelow(long offset) throws IOException {
+        if (!producers.hasTransactions()) {
+            return producers.entriesBelow(offset);
+        }
+        Segment.View segment = LogReplay.viewOf(segments, offset);
+        boolean isWithin = offset > segment.baseOffset() && offset < segment.nextOffset();
+        long end = isWithin ? segment.seek(offset).header().baseOffset() : Math.min(offset, active().nextOffset());
+        long appendedMs = segments.stream()
+                .mapToLong(each -> each.retained().lastAppendMs())
+                .max()
+                .orElseThrow();
+        return ProducerStates.withoutOpenTransactions(
+                ProducerReplay.statesAt(files, segments, end, appendedMs).entries().stream()
+                        .filter(entry -> producers.knows(entry.producerId()))
+                        .toList());
+    }
+
     /** Counts truncations, so that work begun before one is recognised as out of date. */
     long truncations() {
         return truncations;

@@ -2,7 +2,6 @@ package io.lograft.broker.log;
 
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.DiskFullException;
-import io.lograft.broker.log.state.AbortIndex;
 import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.ProducerSnapshot;
 import io.lograft.broker.log.state.ProducerStates;
@@ -292,7 +291,6 @@ final class LogRecovery {
     private void dropAfter(List<Long> bases, int index) throws IOException {
         for (int i = bases.size() - 1; i > index; i--) {
             Segment.open(files, bases.get(i)).delete();
-            files.writeAborts(bases.get(i), AbortIndex.EMPTY);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.lograft.broker.log;
 
+import io.lograft.broker.log.compact.CleanedTransactions;
 import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.io.Deletion;
@@ -80,13 +81,17 @@ final class LogUpkeep {
     Compaction beginCompaction(CompactionPolicy.Plan plan, long nowMs, Compaction.Means means) {
         compactions.begin(contents.truncations());
         var sources = Compaction.sources(contents.segments(), contents.sealed().views(), plan.end());
+        CleanedTransactions transactions = new CleanedTransactions(
+                contents.view().aborted(contents.segments().getFirst().baseOffset(), plan.end()),
+                contents.producers().neededBelow(plan.end()),
+                compactions.checkpoint().tombstonesGoneBelow());
         return new Compaction(
                 new Compaction.Input(
                         files,
                         contents.config(),
                         sources,
                         plan,
-                        contents.producers().neededBelow(plan.end()),
+                        transactions,
                         nowMs),
                 means);
     }

@@ -151,20 +151,7 @@ public final class PartitionLog {
      * transactions they are read from the snapshot before the offset and the batches between.
      */
     public List<ProducerStates.Entry> producersBelow(long offset) throws IOException {
-        if (!contents.producers().hasTransactions()) {
-            return contents.producers().entriesBelow(offset);
-        }
-        List<Segment> segments = contents.segments();
-        Segment.View segment = LogReplay.viewOf(segments, offset);
-        boolean isWithin = offset > segment.baseOffset() && offset < segment.nextOffset();
-        long end = isWithin ? segment.seek(offset).header().baseOffset() : Math.min(offset, logEndOffset());
-        long appendedMs = contents.active().retained().lastAppendMs();
-        if (appendedMs < 0 && segments.size() > 1) {
-            appendedMs = segments.get(segments.size() - 2).retained().lastAppendMs();
-        }
-        return ProducerStates.withoutOpenTransactions(
-                ProducerReplay.statesAt(contents.files(), segments, end, appendedMs)
-                        .entries());
+        return contents.producersBelow(offset);
     }
 
     /** See {@link PartitionFiles#recordLostProducers}. */

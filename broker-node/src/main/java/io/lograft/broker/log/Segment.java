@@ -224,9 +224,18 @@ final class Segment {
         areAbortsUnwritten = true;
     }
 
+    int abortCount() {
+        return aborts.count();
+    }
+
     /** Takes the aborts from their file. */
     void restoreAborts(AbortIndex written) {
         aborts = written;
+    }
+
+    /** Their file was deleted. */
+    void abortsLost() {
+        areAbortsUnwritten = aborts.count() > 0;
     }
 
     void writeAborts() throws IOException {
@@ -344,8 +353,9 @@ final class Segment {
     /** Cuts the log file to the batches that lie wholly below the offset and makes both indexes fit, durably. */
     void truncateTo(long offset, int indexIntervalBytes) throws IOException {
         int end = sizeBytes;
-        areAbortsUnwritten |= aborts.count() > 0;
+        deleteAborts();
         aborts = aborts.below(offset);
+        areAbortsUnwritten = aborts.count() > 0;
         offsets.truncate(offsets.view().floor(offset - 1 - baseOffset) + 1);
         times.truncate(timeEntriesBelow(offset));
         if (!resume(end, offset, indexIntervalBytes)) {

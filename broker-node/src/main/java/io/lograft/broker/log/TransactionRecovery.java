@@ -49,6 +49,7 @@ final class TransactionRecovery {
             uncommitted.advanceTo(end);
             producers.takeEndedTransactions(uncommitted.producers(), end);
         }
+        deleteStale();
         saveRebuilt();
         return producers;
     }
@@ -57,8 +58,8 @@ final class TransactionRecovery {
     private long restore(Segment segment, long needed) throws IOException {
         Optional<SegmentSummary> summary = snapshots.summaryAt(needed);
         if (summary.isEmpty()) {
-            // Every marker leaves its producer in the next snapshot, if that was made without a summary.
-            boolean isPlain = snapshots
+            // Older versions wrote snapshots without a summary, and their segments need not be read at each start.
+            boolean isPlain = !files.store().exists(files.path(segment.baseOffset(), PartitionFiles.ABORTS_SUFFIX)) && snapshots
                     .producersAt(needed)
                     .filter(known -> known.stream().noneMatch(ProducerStates.Entry::isTransactional))
                     .isPresent();
@@ -95,6 +96,20 @@ final class TransactionRecovery {
 
     private void add(AbortedTransaction aborted) {
         LogReplay.segmentOf(segments, aborted.markerOffset()).aborted(aborted);
+    }
+
+    /** A crash may leave the index of a segment that is gone, or entries of markers that are. */
+    private void deleteStale() throws IOException {
+        for (long base : files.offsets(PartitionFiles.ABORTS_SUFFIX)) {
+            String path = files.path(base, PartitionFiles.ABORTS_SUFFIX);
+            Segment segment = LogReplay.segmentOf(segments, base);
+            if (segment.baseOffset() != base) {
+                files.store().delete(path);
+            } else if (files.store().sizeBytes(path) != (long) segment.abortCount() * AbortIndex.ENTRY_BYTES) {
+                files.store().delete(path);
+                segment.abortsLost();
+            }
+        }
     }
 
     private void saveRebuilt() throws IOException {

@@ -281,33 +281,6 @@ final class CompactionTest {
     }
 
     @Test
-    void whatBelongsToATransactionIsLeftAlone() throws IOException {
-        LogHarness harness = harness(CONFIG);
-        BatchOptions options = BatchOptions.idempotent(Compression.NONE, 5, (short) 0, 0);
-        append(harness, Compactions.batch("a", "1"));
-        append(
-                harness,
-                Compactions.batch(options.withFlags(BatchHeader.TRANSACTIONAL_ATTRIBUTE), 500, "a", "2", "a", null));
-        append(
-                harness,
-                Compactions.batch(
-                        options.withFlags(BatchHeader.TRANSACTIONAL_ATTRIBUTE | BatchHeader.CONTROL_ATTRIBUTE),
-                        500,
-                        "marker",
-                        "commit"));
-        append(harness, Compactions.batch("b", "1"));
-        append(harness, Compactions.batch("b", "2"));
-        roll(harness);
-        byte[] before = harness.readFrom(1, 10_000);
-        compact(harness);
-        assertThat(offsets(harness)).containsExactly(0L, 1L, 2L, 3L, 5L);
-        byte[] after = harness.readFrom(1, 10_000);
-        int opaque =
-                headers(harness).get(1).sizeBytes() + headers(harness).get(2).sizeBytes();
-        assertThat(java.util.Arrays.copyOf(after, opaque)).isEqualTo(java.util.Arrays.copyOf(before, opaque));
-    }
-
-    @Test
     void smallSegmentsBecomeOneAndReadersOfTheOldOnesGoOn() throws IOException {
         LogHarness harness = harness(CONFIG);
         for (int i = 0; i < 60; i++) {

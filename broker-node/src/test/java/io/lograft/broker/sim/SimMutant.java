@@ -2,6 +2,7 @@ package io.lograft.broker.sim;
 
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.retention.RetentionPolicy;
+import io.lograft.broker.log.state.ProducerStatus;
 import io.lograft.broker.log.state.SequenceCheck;
 import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.PartitionConfiguration.Member;
@@ -95,6 +96,16 @@ final class SimMutant {
         @Override
         public long tombstonesGoneBelow() {
             return mutation == Mutation.EXPIRED_TOMBSTONES_FORGOTTEN ? 0 : log.tombstonesGoneBelow();
+        }
+
+        @Override
+        public ProducerStatus producer(long producerId) {
+            return log.producer(producerId);
+        }
+
+        @Override
+        public List<ProducerStatus> openTransactions() {
+            return log.openTransactions();
         }
 
         @Override

@@ -4,10 +4,12 @@ import io.lograft.record.BatchHeader;
 import io.lograft.record.Compression;
 import io.lograft.record.DecodedRecord;
 import io.lograft.record.RecordHeader;
+import io.lograft.record.TransactionMarker;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Batches, messages of the older formats, and records as documents. Pure. */
 public final class BatchDocuments {
@@ -108,6 +110,11 @@ public final class BatchDocuments {
             case 1 -> "commit";
             default -> Integer.toString(type);
         };
+    }
+
+    /** The number in the value of a transaction's marker, where Kafka has its coordinator's epoch. */
+    public static Optional<Integer> transactionNumber(DecodedRecord record) {
+        return TransactionMarker.outcomeOf(record).map(outcome -> TransactionMarker.numberOf(record));
     }
 
     private static Map<String, Object> header(RecordHeader header) {

@@ -1,16 +1,17 @@
 package io.lograft.broker.log.compact;
 
 import io.lograft.broker.log.config.RewriteLimit;
-import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.model.ErrorCode;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchRewriter;
 import io.lograft.record.DecodedRecord;
 import io.lograft.record.RecordBatch;
 import io.lograft.record.RecordCursor;
+import io.lograft.record.TransactionMarker;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Decides which records stay in each batch of a log, in the order of their offsets, and hands them to a {@link Sink}.
@@ -18,15 +19,16 @@ import java.util.List;
  *
  * <p>A record stays if its key has none that is newer, among those that the {@link OffsetMap} covers; one without a key
  * goes. A tombstone stays until the delete horizon, which the first compaction that meets it writes into its batch. A
- * transactional batch stays untouched, and so does a batch whose records cannot be decoded.
+ * batch whose records cannot be decoded stays untouched.
+ *
+ * <p>Committed records are cleaned like any others, and aborted ones all go. A marker is a tombstone for its
+ * transaction: it gets its horizon once no batch of the transaction is left.
  *
  * <p>Offsets have no gap afterwards either (R6): for each run of batches that are gone there is one batch without
  * records, which stands for their offsets. Such a batch never spans leader epochs, so that the history of epochs can be
  * read from the batches still. A batch that a producer may retry leaves its header.
  */
 public final class BatchCleaner {
-    private static final int OPAQUE_ATTRIBUTES = BatchHeader.TRANSACTIONAL_ATTRIBUTE | BatchHeader.CONTROL_ATTRIBUTE;
-
     /** Takes the cleaned batches. */
     public interface Sink<X extends Exception> {
         /** A whole batch, whose bytes are valid until the call returns. */
@@ -38,14 +40,14 @@ public final class BatchCleaner {
      *
      * @param newest newest offsets of all keys below {@code end}, but for the part that was compacted before
      * @param end records from here on stay
-     * @param headers batches whose sequences must stay known
+     * @param transactions has seen the batches that {@code newest} covers
      * @param nowMs time that is compared with delete horizons
      * @param deleteHorizonMs the horizon for tombstones that have none yet
      */
     public record Terms(
             OffsetMap newest,
             long end,
-            ProducerStates.Needed headers,
+            CleanedTransactions transactions,
             KeyHasher hasher,
             long nowMs,
             long deleteHorizonMs) {}
@@ -73,11 +75,43 @@ public final class BatchCleaner {
     /** Takes the next batch, which follows the one before without a gap and lies alone in the buffer. */
     public <X extends Exception> void take(BatchHeader header, ByteBuffer bytes, Sink<X> sink) throws X {
         recordsRead += header.recordCount();
-        boolean isOpaque = (header.attributes() & OPAQUE_ATTRIBUTES) != 0;
-        if (isOpaque || header.baseOffset() >= terms.end()) {
+        // Also beyond the end of the map: the new segment has no index of aborts.
+        if (terms.transactions().isAborted(header)) {
+            drop(header, sink);
+        } else if (header.baseOffset() >= terms.end()) {
             keep(header, bytes, sink);
-            return;
+        } else if (header.isControl()) {
+            takeControl(header, bytes, sink);
+        } else {
+            takeRecords(header, bytes, sink);
         }
+    }
+
+    private <X extends Exception> void takeControl(BatchHeader header, ByteBuffer bytes, Sink<X> sink) throws X {
+        Optional<TransactionMarker> marker = TransactionMarker.read(bytes, bytes.position());
+        if (marker.isEmpty() || terms.transactions().isNeeded(marker.get())) {
+            keep(header, bytes, sink);
+        } else if (!header.hasDeleteHorizon()) {
+            RecordCursor records = RecordBatch.at(bytes, bytes.position()).records();
+            kept.clear();
+            while (records.advance()) {
+                kept.add(records.record());
+            }
+            nextHorizonMs = Math.min(nextHorizonMs, terms.deleteHorizonMs());
+            rewrite(header, true, sink);
+        } else if (!isPastHorizon(header)) {
+            nextHorizonMs = Math.min(nextHorizonMs, header.baseTimestampMs());
+            keep(header, bytes, sink);
+        } else if (terms.transactions().goneBelowWithout(header) > terms.end()) {
+            // Followers that lack nothing would start over. The marker goes when the log has grown.
+            keep(header, bytes, sink);
+        } else {
+            tombstonesGoneBelow = Math.max(tombstonesGoneBelow, terms.transactions().goneBelowWithout(header));
+            drop(header, sink);
+        }
+    }
+
+    private <X extends Exception> void takeRecords(BatchHeader header, ByteBuffer bytes, Sink<X> sink) throws X {
         kept.clear();
         boolean hasTombstones = false;
         long goneBelow = 0;
@@ -133,6 +167,7 @@ public final class BatchCleaner {
     private <X extends Exception> void keep(BatchHeader header, ByteBuffer bytes, Sink<X> sink) throws X {
         endGap(sink);
         recordsKept += header.recordCount();
+        terms.transactions().kept(header);
         sink.batch(header, bytes);
     }
 
@@ -145,7 +180,7 @@ public final class BatchCleaner {
     }
 
     private <X extends Exception> void drop(BatchHeader header, Sink<X> sink) throws X {
-        boolean mayBeRetried = terms.headers().has(header);
+        boolean mayBeRetried = terms.transactions().needsHeader(header);
         changes += header.recordCount() > 0 || (header.hasProducer() && !mayBeRetried) ? 1 : 0;
         if (mayBeRetried) {
             ByteBuffer empty = BatchRewriter.empty(header);
@@ -196,7 +231,7 @@ public final class BatchCleaner {
         return nextHorizonMs;
     }
 
-    /** The offset that follows the last tombstone that was removed for good, 0 if none was. */
+    /** The offset that follows the last tombstone or marker that was removed for good, 0 if none was. */
     public long tombstonesGoneBelow() {
         return tombstonesGoneBelow;
     }

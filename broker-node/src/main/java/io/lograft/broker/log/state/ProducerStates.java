@@ -9,7 +9,6 @@ import io.lograft.record.SentSequences;
 import io.lograft.record.TransactionMarker;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -361,6 +360,10 @@ public final class ProducerStates {
                 .toList();
     }
 
+    public boolean knows(long producerId) {
+        return producers.containsKey(producerId);
+    }
+
     public int count() {
         return producers.size();
     }
@@ -372,44 +375,9 @@ public final class ProducerStates {
         return entries;
     }
 
-    /** Which batches have to leave their header when compaction takes their records. Immutable. */
-    public static final class Needed {
-        private final long[] lastOffsets;
-        private final long[] producerIds;
-
-        /**
-         * Both ascending.
-         *
-         * @param lastOffsets last offsets of the batches that are remembered
-         * @param producerIds producers of which a truncation could take all that is remembered: whichever of their
-         *     batches were the last ones before has to be known then
-         */
-        private Needed(long[] lastOffsets, long[] producerIds) {
-            this.lastOffsets = lastOffsets;
-            this.producerIds = producerIds;
-        }
-
-        public boolean has(BatchHeader batch) {
-            return batch.hasProducer()
-                    && (Arrays.binarySearch(lastOffsets, batch.lastOffset()) >= 0
-                            || Arrays.binarySearch(producerIds, batch.producerId()) >= 0);
-        }
-    }
-
-    /** The batch headers that compaction has to keep below an offset, from which on the log may be truncated. */
-    public Needed neededBelow(long offset) {
-        long[] lastOffsets = producers.values().stream()
-                .flatMap(producer -> producer.batches.stream())
-                .mapToLong(Entry::lastOffset)
-                .sorted()
-                .toArray();
-        long[] producerIds = producers.values().stream()
-                .map(producer -> producer.batches.peekFirst())
-                .filter(oldest -> oldest != null && oldest.lastOffset() >= offset)
-                .mapToLong(Entry::producerId)
-                .sorted()
-                .toArray();
-        return new Needed(lastOffsets, producerIds);
+    /** What compaction has to keep below an offset, from which on the log may be truncated. */
+    public NeededBatches neededBelow(long offset) {
+        return new NeededBatches(producers.values(), offset);
     }
 
     /**

@@ -49,7 +49,8 @@ public record SegmentSummary(
 
     private static final int CRC_BYTES = 4;
 
-    int encodedBytes() {
+    /** Size of the encoded form of this summary. */
+    public int encodedBytes() {
         return aborts.count() == 0 ? SIZE_BYTES : SIZE_BYTES_MAX;
     }
 

@@ -1,0 +1,56 @@
+package io.lograft.broker.log.state;
+
+import io.lograft.record.BatchHeader;
+import io.lograft.record.TransactionMarker;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * What compaction has to leave in a log, so that a replica that is filled from it learns the same producer states.
+ * Immutable; all arrays are ascending but for the numbers.
+ */
+public final class NeededBatches {
+    private final long[] rememberedLastOffsets;
+    private final long[] producersAtRisk;
+    private final long[] producersWithMarker;
+    private final int[] markerNumbers;
+
+    /** The log may be truncated from {@code stableOffset} on. */
+    NeededBatches(Collection<KnownProducer> producers, long stableOffset) {
+        rememberedLastOffsets = producers.stream()
+                .flatMap(producer -> producer.batches.stream())
+                .mapToLong(ProducerStates.Entry::lastOffset)
+                .sorted()
+                .toArray();
+        producersAtRisk = producers.stream()
+                .map(producer -> producer.batches.peekFirst())
+                .filter(oldest -> oldest != null && oldest.lastOffset() >= stableOffset)
+                .mapToLong(ProducerStates.Entry::producerId)
+                .sorted()
+                .toArray();
+        List<KnownProducer> marked = producers.stream()
+                .filter(producer -> producer.markerNumber != ProducerStatus.NONE)
+                .sorted(Comparator.comparingLong(producer -> producer.id))
+                .toList();
+        producersWithMarker = marked.stream().mapToLong(producer -> producer.id).toArray();
+        markerNumbers = marked.stream().mapToInt(producer -> producer.markerNumber).toArray();
+    }
+
+    /** True for a batch that its producer may retry. */
+    public boolean isRemembered(BatchHeader batch) {
+        return Arrays.binarySearch(rememberedLastOffsets, batch.lastOffset()) >= 0;
+    }
+
+    /** True if a truncation could take all remembered batches of a producer: its earlier ones have to be known then. */
+    public boolean mayLoseAll(long producerId) {
+        return Arrays.binarySearch(producersAtRisk, producerId) >= 0;
+    }
+
+    /** True for the last marker of a producer that has not expired. */
+    public boolean isLast(TransactionMarker marker) {
+        int index = Arrays.binarySearch(producersWithMarker, marker.producerId());
+        return index >= 0 && markerNumbers[index] == marker.number();
+    }
+}
