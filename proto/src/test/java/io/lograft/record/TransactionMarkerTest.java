@@ -19,7 +19,12 @@ final class TransactionMarkerTest {
     void hasTheBytesThatKafkaWrites(Outcome outcome) {
         TransactionMarker marker = new TransactionMarker(7, (short) 3, outcome, 41);
         ByteBuffer kafkas = MemoryRecords.withEndTransactionMarker(
-                        0, 1000, -1, 7, (short) 3, new EndTransactionMarker(ControlRecordType.valueOf(outcome.name()), 41))
+                        0,
+                        1000,
+                        -1,
+                        7,
+                        (short) 3,
+                        new EndTransactionMarker(ControlRecordType.valueOf(outcome.name()), 41))
                 .buffer();
         assertThat(marker.toBatch(1000)).isEqualTo(kafkas);
         assertThat(TransactionMarker.read(kafkas, 0)).contains(marker);

@@ -186,8 +186,8 @@ public final class Compaction {
         long dirtyOffsets = input.plan().end() - input.plan().dirtyFrom();
         OffsetMap newest = new OffsetMap(Math.min(means.mapBytesMax(), OffsetMap.bytesFor(dirtyOffsets)));
         long end = mapKeys(newest);
-        BatchCleaner cleaner = new BatchCleaner(
-                new BatchCleaner.Terms(newest, end, input.transactions(), hasher, input.nowMs(), input.deleteHorizonMs()));
+        BatchCleaner cleaner = new BatchCleaner(new BatchCleaner.Terms(
+                newest, end, input.transactions(), hasher, input.nowMs(), input.deleteHorizonMs()));
         List<Source> concerned = input.sources().stream()
                 .filter(source -> source.view().baseOffset() < end)
                 .toList();
@@ -241,7 +241,9 @@ public final class Compaction {
     /** Returns the offset of the first record that there is no room for; -1 if all have some. */
     private long mapKeys(OffsetMap newest, BatchHeader header, ByteBuffer bytes, long from) {
         input.transactions().mapped(header);
-        if (header.isControl() || header.recordCount() == 0 || input.transactions().isAborted(header)) {
+        if (header.isControl()
+                || header.recordCount() == 0
+                || input.transactions().isAborted(header)) {
             return -1;
         }
         RecordCursor records = RecordBatch.at(bytes, bytes.position()).records(RewriteLimit.DECOMPRESSED_BYTES_MAX);

@@ -86,14 +86,7 @@ final class LogUpkeep {
                 contents.producers().neededBelow(plan.end()),
                 compactions.checkpoint().tombstonesGoneBelow());
         return new Compaction(
-                new Compaction.Input(
-                        files,
-                        contents.config(),
-                        sources,
-                        plan,
-                        transactions,
-                        nowMs),
-                means);
+                new Compaction.Input(files, contents.config(), sources, plan, transactions, nowMs), means);
     }
 
     boolean replace(Compaction.Replacement replacement, long nowMs) throws IOException {

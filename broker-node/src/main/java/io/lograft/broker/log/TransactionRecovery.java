@@ -59,10 +59,11 @@ final class TransactionRecovery {
         Optional<SegmentSummary> summary = snapshots.summaryAt(needed);
         if (summary.isEmpty()) {
             // Older versions wrote snapshots without a summary, and their segments need not be read at each start.
-            boolean isPlain = !files.store().exists(files.path(segment.baseOffset(), PartitionFiles.ABORTS_SUFFIX)) && snapshots
-                    .producersAt(needed)
-                    .filter(known -> known.stream().noneMatch(ProducerStates.Entry::isTransactional))
-                    .isPresent();
+            boolean isPlain = !files.store().exists(files.path(segment.baseOffset(), PartitionFiles.ABORTS_SUFFIX))
+                    && snapshots
+                            .producersAt(needed)
+                            .filter(known -> known.stream().noneMatch(ProducerStates.Entry::isTransactional))
+                            .isPresent();
             return isPlain ? needed : segment.baseOffset();
         }
         if (isCompactedSince(segment, summary.get())) {

@@ -59,7 +59,10 @@ final class TransactionDumpTest {
 
     @Test
     void markersAbortsAndOpenTransactionsAreShownAndSound() throws IOException {
-        assertThat(String.join("\n", Dumps.run(partition, options -> options.withRecords().asJson()).lines()))
+        assertThat(String.join(
+                        "\n",
+                        Dumps.run(partition, options -> options.withRecords().asJson())
+                                .lines()))
                 .contains("\"control\":\"abort\",\"coordinatorEpoch\":1")
                 .contains("\"producerId\":9,\"firstOffset\":" + (first + 2) + ",\"lastOffset\":" + (first + 3))
                 .contains("\"coordinatorEpoch\":1,\"transactionFirstOffset\":" + (first + 4))
@@ -72,13 +75,19 @@ final class TransactionDumpTest {
     @Test
     void anEntryThatMissesABatchIsAProblem() throws IOException {
         overwrite(FIRST_OFFSET_POSITION, first + 3);
-        assertThat(Dumps.verify(partition).kind("problem")).singleElement().asString().contains("it began at offset");
+        assertThat(Dumps.verify(partition).kind("problem"))
+                .singleElement()
+                .asString()
+                .contains("it began at offset");
     }
 
     @Test
     void anEntryWithoutItsMarkerIsAProblem() throws IOException {
         overwrite(MARKER_OFFSET_POSITION, first + 2);
-        assertThat(Dumps.verify(partition).kind("problem")).singleElement().asString().contains("no abort marker");
+        assertThat(Dumps.verify(partition).kind("problem"))
+                .singleElement()
+                .asString()
+                .contains("no abort marker");
     }
 
     @Test

@@ -141,7 +141,8 @@ final class TransactionModelTest {
                     ? Compactions.batch(fields)
                     : Transactions.batch(id, producer.epoch, producer.nextSequence, fields);
             if (knowsProducers) {
-                assertThat(harness.log.checkSequence(BatchHeader.read(batch, 0))).isEqualTo(SequenceCheck.NEW);
+                assertThat(harness.log.checkSequence(BatchHeader.read(batch, 0)))
+                        .isEqualTo(SequenceCheck.NEW);
             }
             model.add(new Appended(offset, id, records, null));
             harness.append(batch, 1, nowMs);

@@ -79,7 +79,8 @@ final class ImportCommand implements Callable<Integer> {
 
     @Option(
             names = "--incomplete",
-            description = "Import the rest if files are damaged or missing. Default: report them, and import nothing.")
+            description =
+                    "Import the rest if files are damaged or missing, or transactions are open. Default: report them, and import nothing.")
     private boolean isIncomplete;
 
     @Option(
@@ -111,7 +112,7 @@ final class ImportCommand implements Callable<Integer> {
                 throw new CliFailure(
                         "STORAGE_ERROR",
                         "this Kafka is not complete, see above; nothing was written. Give the log directories of all its"
-                                + " brokers; let one that crashed start and stop once; or import the rest with"
+                                + " brokers; let one that crashed start and stop once; end open transactions; or import the rest with"
                                 + " --incomplete");
             }
             if (!isDryRun) {

@@ -7,6 +7,7 @@ import io.lograft.cli.migration.files.KafkaLogDirectory;
 import io.lograft.cli.migration.files.LogCopy;
 import io.lograft.cli.migration.files.TopicsLog;
 import io.lograft.cli.migration.files.TransactionsLog;
+import io.lograft.model.Amount;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -86,7 +87,8 @@ final class KafkaSource implements AutoCloseable {
                     .forEach(key -> notes.add(
                             "Kafka's brokers differ in " + key + "; the values of single brokers are ignored"));
         }
-        Set<Long> committing = TransactionsLog.committing(best(TRANSACTIONS, Set.of()));
+        TransactionsLog transactions = TransactionsLog.read(best(TRANSACTIONS, Set.of()));
+        Set<Long> committing = transactions.committing();
         for (LogCopy copy : best(OFFSETS, committing)) {
             try {
                 groups.read(copy, committing);
@@ -99,6 +101,7 @@ final class KafkaSource implements AutoCloseable {
                 add(topic.getKey(), topic.getValue(), committing);
             }
         }
+        topics.values().forEach(topic -> topic.partitions().values().forEach(each -> nameOpen(each, transactions)));
         if (described != null) {
             described.keySet().stream()
                     .filter(name -> !INTERNAL.contains(name) && !topics.containsKey(name))
@@ -189,6 +192,19 @@ final class KafkaSource implements AutoCloseable {
         if (source.best().damage() != null && source.others().isEmpty()) {
             gaps.add(new Gap(copy.partition().topic(), source.best().damage().getMessage()));
         }
+    }
+
+    /** An application may count on committing such a transaction later, as Flink does after a checkpoint. */
+    private void nameOpen(PartitionSource source, TransactionsLog transactions) {
+        TopicPartition partition = source.best().copy().partition();
+        source.best().transactions().undecided().forEach((producerId, recordCount) -> {
+            if (!transactions.isAborting(producerId)) {
+                gaps.add(new Gap(
+                        partition.topic(),
+                        Amount.of(recordCount, "record") + " of " + partition + " in an open transaction of "
+                                + transactions.nameOf(producerId) + "; let Kafka commit or abort it first"));
+            }
+        });
     }
 
     /** All but Kafka's own, by name. */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.migration.files.DamagedLogException;
 import io.lograft.record.BatchBuilder;
+import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
 import io.lograft.record.RecordBatch;
@@ -140,6 +141,57 @@ class KafkaSourceTest {
                     .anySatisfy(gap -> assertThat(gap).contains("orders-1 is in none of the directories"))
                     .anySatisfy(gap -> assertThat(gap).contains("tiered-0: offsets 20 to 49 are in tiered storage"));
         }
+    }
+
+    @Test
+    void anOpenTransactionIsNamedUnlessKafkaHasDecidedIt() throws IOException {
+        int ongoing = 1;
+        int prepareCommit = 2;
+        int prepareAbort = 3;
+        segment("a", "orders-0", 0, transactional(0), transactional(1), transactional(2), transactional(3));
+        segment(
+                "a",
+                "__transaction_state-0",
+                0,
+                state(0, "flink-0-7", ongoing),
+                state(1, "committing", prepareCommit),
+                state(2, "aborting", prepareAbort));
+        try (KafkaSource source = KafkaSource.open(List.of(root.resolve("a")))) {
+            assertThat(partition(source).best().recordCount()).isOne();
+            assertThat(source.gaps())
+                    .extracting(KafkaSource.Gap::text)
+                    .containsExactly(
+                            "1 record of orders-0 in an open transaction of transactional id flink-0-7; let Kafka"
+                                    + " commit or abort it first",
+                            "1 record of orders-0 in an open transaction of producer 3; let Kafka commit or abort it"
+                                    + " first");
+        }
+    }
+
+    /** One record, whose offset is also its producer's id. */
+    private static byte[] transactional(long offset) {
+        BatchOptions options = BatchOptions.idempotent(Compression.NONE, offset, (short) 0, 0)
+                .withFlags(BatchHeader.TRANSACTIONAL_ATTRIBUTE);
+        return single(offset, options, null, Long.toString(offset).getBytes(UTF_8));
+    }
+
+    /** A record of {@code __transaction_state}, whose offset is also the producer's id. */
+    private static byte[] state(long offset, String transactionalId, int state) {
+        byte[] id = transactionalId.getBytes(UTF_8);
+        ByteBuffer key = ByteBuffer.allocate(4 + id.length)
+                .putShort((short) 0)
+                .putShort((short) id.length)
+                .put(id);
+        ByteBuffer value = ByteBuffer.allocate(17).putLong(2, offset).put(16, (byte) state);
+        return single(offset, BatchOptions.plain(Compression.NONE), key.array(), value.array());
+    }
+
+    private static byte[] single(long offset, BatchOptions options, byte[] key, byte[] value) {
+        BatchBuilder builder = new BatchBuilder(1_000);
+        builder.append(0, key, value);
+        RecordBatch batch = RecordBatch.of(builder.build(options));
+        batch.assign(offset, 1);
+        return batch.bytes().array();
     }
 
     @Test

@@ -61,7 +61,9 @@ class KafkaImportTest {
             refusesWhatIsInUse(kafka);
             refusesATopicWithOtherRecords(cluster, kafka);
             takesWhatIsWholeOfADamagedDirectory(cluster);
-            assertThat(run(kafka)).as(this::said).isZero();
+            assertThat(run(kafka)).isOne();
+            assertThat(said()).contains("open transaction of transactional id t2", "nothing was written");
+            assertThat(run(kafka, "--incomplete")).as(this::said).isOne();
             assertThat(KafkaSample.read(brokers.kafkaBootstrap())).containsExactlyElementsOf(expected);
             assertThat(read(cluster, TRANSFERS))
                     .containsExactlyElementsOf(expected.stream()
@@ -71,7 +73,10 @@ class KafkaImportTest {
             assertThat(settings(cluster, "latest")).containsEntry("cleanup.policy", "compact");
             assertThat(settings(cluster, "orders")).containsEntry("retention.ms", "2592000000");
             assertThat(settings(cluster, "empty")).doesNotContainKey("retention.ms");
-            assertThat(run(kafka)).as(this::said).isZero();
+            assertThat(run(kafka, "--exclude", TRANSFERS.topic()))
+                    .as(this::said)
+                    .isZero();
+            assertThat(run(kafka, "--incomplete")).as(this::said).isOne();
             assertThat(said()).contains("\"records\":0").doesNotContainPattern("\"records\":[1-9]");
             assertThat(read(cluster, TRANSFERS)).hasSize(9);
         }
@@ -91,7 +96,7 @@ class KafkaImportTest {
         cluster.producer()
                 .send(ProducerRecord.of("orders", "a", "of somebody else"))
                 .join();
-        assertThat(run(kafka)).isOne();
+        assertThat(run(kafka, "--incomplete")).isOne();
         assertThat(said()).contains("TOPIC_ALREADY_EXISTS: topic orders has other records");
         assertThat(cluster.admin().listTopics())
                 .singleElement()

@@ -106,7 +106,8 @@ public final class BatchCleaner {
             // Followers that lack nothing would start over. The marker goes when the log has grown.
             keep(header, bytes, sink);
         } else {
-            tombstonesGoneBelow = Math.max(tombstonesGoneBelow, terms.transactions().goneBelowWithout(header));
+            tombstonesGoneBelow =
+                    Math.max(tombstonesGoneBelow, terms.transactions().goneBelowWithout(header));
             drop(header, sink);
         }
     }

@@ -35,7 +35,8 @@ public final class NeededBatches {
                 .sorted(Comparator.comparingLong(producer -> producer.id))
                 .toList();
         producersWithMarker = marked.stream().mapToLong(producer -> producer.id).toArray();
-        markerNumbers = marked.stream().mapToInt(producer -> producer.markerNumber).toArray();
+        markerNumbers =
+                marked.stream().mapToInt(producer -> producer.markerNumber).toArray();
     }
 
     /** True for a batch that its producer may retry. */

@@ -78,8 +78,8 @@ final class TransactionalProducerStatesTest {
         end(ID, 0, 2, 25);
         append(ID, 0, 1, 30);
         append(ID, 0, 2, 40);
-        ProducerStates restored = ProducerStates.of(
-                ProducerSnapshot.decode(ProducerSnapshot.encode(states.entries())).orElseThrow());
+        ProducerStates restored = ProducerStates.of(ProducerSnapshot.decode(ProducerSnapshot.encode(states.entries()))
+                .orElseThrow());
         assertThat(restored.status(1)).isEqualTo(new ProducerStatus(1, (short) 4, -1, 10, 6, -1, -1));
         assertThat(restored.openTransactions()).containsExactly(new ProducerStatus(ID, (short) 0, 2, 40, 2, 3, 30));
     }

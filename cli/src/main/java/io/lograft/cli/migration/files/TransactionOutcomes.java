@@ -5,6 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Which batches of transactions count. Kafka writes them as they come, and a marker behind them says whether they were
@@ -14,6 +16,8 @@ import java.util.Set;
 public final class TransactionOutcomes {
     private final Map<Long, Open> open = new HashMap<>();
     private final Map<Long, List<Span>> aborted = new HashMap<>();
+
+    private final SortedMap<Long, Long> undecided = new TreeMap<>();
 
     private long abortedRecordCount;
 
@@ -45,6 +49,7 @@ public final class TransactionOutcomes {
         open.forEach((producerId, left) -> {
             if (!committing.contains(producerId)) {
                 abort(producerId, left, Long.MAX_VALUE);
+                undecided.put(producerId, left.recordCount());
             }
         });
         open.clear();
@@ -53,6 +58,11 @@ public final class TransactionOutcomes {
     private void abort(long producerId, Open batches, long end) {
         aborted.computeIfAbsent(producerId, id -> new ArrayList<>()).add(new Span(batches.first(), end));
         abortedRecordCount += batches.recordCount();
+    }
+
+    /** How many records are left out only because their transaction has no marker, by producer id. */
+    public SortedMap<Long, Long> undecided() {
+        return undecided;
     }
 
     long abortedRecordCount() {

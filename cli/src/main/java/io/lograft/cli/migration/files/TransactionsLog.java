@@ -2,10 +2,10 @@ package io.lograft.cli.migration.files;
 
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Reads {@code __transaction_state}, which says of each transactional id how far its last transaction is. One that was
@@ -15,13 +15,20 @@ public final class TransactionsLog {
     /** Kafka's number of the state in which the decision to commit is written, and the markers are not. */
     private static final int PREPARE_COMMIT = 2;
 
+    /** The same for the decision to abort. */
+    private static final int PREPARE_ABORT = 3;
+
+    private record Last(String transactionalId, long producerId, int state) {}
+
+    private final Map<Long, Last> byProducer = new HashMap<>();
+
     private TransactionsLog() {}
 
-    /** Producers whose open transactions are committed. */
-    public static Set<Long> committing(List<LogCopy> copies) throws IOException {
-        Set<Long> committing = new HashSet<>();
+    /** Reads the most complete copy of each partition. */
+    public static TransactionsLog read(List<LogCopy> copies) throws IOException {
+        TransactionsLog log = new TransactionsLog();
         for (LogCopy copy : copies) {
-            Map<String, Long> byId = new HashMap<>();
+            Map<String, Last> byId = new HashMap<>();
             ValidRecords.of(copy, Set.of(), record -> {
                 if (!record.hasKey()) {
                     return;
@@ -31,24 +38,42 @@ public final class TransactionsLog {
                     return;
                 }
                 String id = key.string();
-                Long producerId = record.hasValue() ? producerOfCommit(new MessageInput(record.valueBuffer())) : null;
-                if (producerId == null) {
-                    byId.remove(id);
+                if (record.hasValue()) {
+                    byId.put(id, decode(id, new MessageInput(record.valueBuffer())));
                 } else {
-                    byId.put(id, producerId);
+                    byId.remove(id);
                 }
             });
-            committing.addAll(byId.values());
+            byId.values().forEach(last -> log.byProducer.put(last.producerId(), last));
         }
-        return committing;
+        return log;
     }
 
-    /** Null in any other state. */
-    private static Long producerOfCommit(MessageInput value) {
+    private static Last decode(String transactionalId, MessageInput value) {
         value.int16(); // The version; these fields are the same in all.
         long producerId = value.int64();
         value.int16(); // producer epoch
         value.int32(); // time-out
-        return value.int8() == PREPARE_COMMIT ? producerId : null;
+        return new Last(transactionalId, producerId, value.int8());
+    }
+
+    /** Producers whose open transactions are committed. */
+    public Set<Long> committing() {
+        return byProducer.values().stream()
+                .filter(last -> last.state() == PREPARE_COMMIT)
+                .map(Last::producerId)
+                .collect(Collectors.toSet());
+    }
+
+    /** True if Kafka had decided to abort the producer's open transaction. */
+    public boolean isAborting(long producerId) {
+        Last last = byProducer.get(producerId);
+        return last != null && last.state() == PREPARE_ABORT;
+    }
+
+    /** The producer's transactional id in words, or its number if the directories do not have the id. */
+    public String nameOf(long producerId) {
+        Last last = byProducer.get(producerId);
+        return last == null ? "producer " + producerId : "transactional id " + last.transactionalId();
     }
 }
