@@ -55,6 +55,7 @@ final class FrontArchitectureTest {
     static final ArchRule READS = mayUseOnly(
             "service.read",
             ROOT + "log",
+            ROOT + "log.state",
             ROOT + "metrics",
             ROOT + "replica",
             ROOT + "replica.runtime",

@@ -12,9 +12,9 @@ import io.lograft.broker.kafka.connection.LogSlices;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaFields;
 import io.lograft.broker.kafka.security.RequestRules;
-import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.replica.FetchVerdict;
 import io.lograft.broker.service.offset.OffsetFinding;
+import io.lograft.broker.service.read.AbortedBatches;
 import io.lograft.broker.service.read.ReadBuffers;
 import io.lograft.broker.service.read.ReadCursor;
 import io.lograft.broker.service.read.ReadStart;
@@ -78,7 +78,7 @@ final class Fetch {
         final ReadCursor cursor;
         final PartitionData answer;
         final List<ByteBuffer> slices = new ArrayList<>();
-        List<AbortedTransaction> aborted = List.of();
+        AbortedBatches aborted = AbortedBatches.NONE;
         int bytes;
         int bytesLeft;
 
@@ -246,7 +246,7 @@ final class Fetch {
         int takenMax = bytesRead == 0 ? environment.memory().firstBatchBytesMax(lease) : room;
         ReadCursor.Batches batches = position.cursor.read(Math.max(1, room), takenMax, loan);
         position.slices.addAll(batches.slices());
-        position.aborted = AbortedTransaction.union(position.aborted, batches.aborted());
+        position.aborted = position.aborted.and(batches.aborted());
         position.bytes += batches.sizeBytes();
         position.bytesLeft -= batches.sizeBytes();
         bytesRead += batches.sizeBytes();
@@ -266,7 +266,7 @@ final class Fetch {
             if (position.bytes > 0 && position.answer.errorCode() == 0) {
                 position.answer.setRecords(new LogSlices(position.slices, position.bytes));
                 if (!position.aborted.isEmpty()) {
-                    position.answer.setAbortedTransactions(AbortedList.of(position.aborted, position.slices));
+                    position.answer.setAbortedTransactions(abortedIn(position));
                 }
                 bytes += position.bytes;
                 position.cursor.countSent(position.bytes);
@@ -276,6 +276,19 @@ final class Fetch {
         call.caller().charge(Quota.Kind.CONSUMER_BYTE_RATE, bytes);
         session.end(response);
         call.answer(response);
+    }
+
+    /**
+     * Each entry names the first batch of its transaction in this answer, and the entries are in that order. Kafka sends
+     * the offsets at which the transactions began, in the order of their markers. KafkaJS then delivers aborted records,
+     * because it takes at most one entry off the front of the list for each record. Other clients read both lists alike.
+     */
+    private static List<FetchResponseData.AbortedTransaction> abortedIn(Position position) {
+        return position.aborted.firstAmong(position.slices).stream()
+                .map(batch -> new FetchResponseData.AbortedTransaction()
+                        .setProducerId(batch.producerId())
+                        .setFirstOffset(batch.baseOffset()))
+                .toList();
     }
 
     private void end() {

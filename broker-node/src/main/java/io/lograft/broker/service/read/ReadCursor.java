@@ -3,7 +3,6 @@ package io.lograft.broker.service.read;
 import io.lograft.broker.log.CommittedRead;
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.log.ReadLimit;
-import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.replica.FetchVerdict;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ReadView;
@@ -48,7 +47,7 @@ public final class ReadCursor implements AutoCloseable {
     private ReadView view = UNSEEN;
 
     /** Collected during one read, which may span segments. */
-    private List<AbortedTransaction> aborted = List.of();
+    private AbortedBatches aborted = AbortedBatches.NONE;
 
     private Optional<FetchVerdict.Refused> refusal = Optional.empty();
     private Optional<OffsetFinding.Found> divergence = Optional.empty();
@@ -65,11 +64,10 @@ public final class ReadCursor implements AutoCloseable {
      * Whole batches in order. The first one may begin before the cursor's offset.
      *
      * @param slices valid as long as the loan that they were read with; their bytes must not be changed
-     * @param aborted for a reader of committed records, the aborted transactions that overlap the batches, in the order
-     *     of their markers. Their batches are still among the slices
+     * @param aborted for a reader of committed records, those among the slices that it must skip
      */
-    public record Batches(List<ByteBuffer> slices, int sizeBytes, List<AbortedTransaction> aborted) {
-        static final Batches NONE = new Batches(List.of(), 0, List.of());
+    public record Batches(List<ByteBuffer> slices, int sizeBytes, AbortedBatches aborted) {
+        static final Batches NONE = new Batches(List.of(), 0, AbortedBatches.NONE);
     }
 
     ReadCursor(
@@ -128,7 +126,7 @@ public final class ReadCursor implements AutoCloseable {
      */
     public Batches read(int bytesMax, int hardBytesMax, ReadBuffers.Loan memory) {
         ReadLimit size = new ReadLimit(bytesMax, hardBytesMax);
-        aborted = List.of();
+        aborted = AbortedBatches.NONE;
         try {
             LogRead read = style == ReadStart.Style.STREAM
                     ? readSegment(offset, size, memory)
@@ -164,7 +162,7 @@ public final class ReadCursor implements AutoCloseable {
     }
 
     private LogRead noteAborted(CommittedRead committed) {
-        aborted = AbortedTransaction.union(aborted, committed.aborted());
+        aborted = aborted.and(AbortedBatches.of(committed.aborted()));
         return committed.read();
     }
 
