@@ -1,6 +1,6 @@
 # What all benchmarks here share; to be sourced. Sets `home`, the project; `dir`, where data and results go (BENCH_DIR, or
-# target/bench); `port`, empty until find_ports; and `peer`, the scripts that run Kafka, empty if KAFKA_PEER=none. It builds
-# Lograft and its start-up caches, so that neither happens during a measurement.
+# target/bench); `jdk` and its `java`; `port`, empty until find_ports; and `peer`, the scripts that run Kafka, empty if
+# KAFKA_PEER=none. It builds Lograft and its start-up caches, so that neither happens during a measurement.
 # shellcheck shell=bash
 home=$(cd -P "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 dir=${BENCH_DIR:-$home/target/bench}
@@ -11,7 +11,8 @@ peer=${KAFKA_PEER:-$home/bench/kafka}
 [[ $peer != none ]] || peer=
 export PEER_HOME=${PEER_HOME:-$dir/kafka}
 "$home/bin/lograft" --prepare
-java=$("$home/bin/lograft" --build-tools)/bin/java
+jdk=$("$home/bin/lograft" --build-tools)
+java=$jdk/bin/java
 
 now_ms() { date +%s%3N; }
 note() { printf '%s\n' "$*" >&2; }
@@ -78,6 +79,13 @@ stop_three() {
   [[ -z $port ]] || lograft local stop --dir "$three" --port "$port" > /dev/null 2>&1 || true
   rm -rf "$three"
   port=
+}
+
+# start_kafka: three new Kafka brokers, which are stopped and deleted when the calling shell ends, so call it in a subshell.
+start_kafka() {
+  trap '"$peer/cluster.sh" stop; rm -rf "${PEER_HOME:?}/data"' EXIT
+  "$peer/setup.sh" >&2
+  "$peer/cluster.sh" start 3 >&2
 }
 
 # memory_mib VmRSS|VmHWM: the resident memory of each of the three, now or at its peak.

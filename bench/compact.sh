@@ -16,8 +16,7 @@ data=$dir/compact-data
 trap 'rm -rf "$data"' EXIT
 rm -rf "$data"
 mkdir -p "$data"
-JAVA_HOME=$("$home/bin/lograft" --build-tools)
-export JAVA_HOME
+export JAVA_HOME=$jdk
 cd "$home"
 mvn -B -q test -pl broker-node -am -Dtest=CompactionBench -Dsurefire.failIfNoSpecifiedTests=false \
   -Dcompaction.bench="$data" -Dcompaction.runs="${RUNS:-3}" -Dcompaction.records="${RECORDS:-5000000}" \

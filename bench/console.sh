@@ -16,6 +16,6 @@ npm --prefix "$browser" ci --ignore-scripts --no-audit --no-fund >&2
 
 "$home/bin/lograft" --version >&2
 start_three "$dir/console-data"
-"$("$home/bin/lograft" --build-tools)/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
+"$java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
   -cp "$home/cli/target/dist/lib/*" "$home/bench/ConsoleTimes.java" "$port" "${COUNT:-10000}" "${RUNS:-21}"
 node "$browser/times.js" "http://localhost:$((port + 2))" "${RUNS:-21}"

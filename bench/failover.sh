@@ -166,8 +166,7 @@ cut_runs() {
 # kafka_runs: one run of each event on a new cluster of Kafka.
 kafka_runs() (
   local event figures gap_ms failed in_sync_ms
-  trap '"$peer/cluster.sh" stop; rm -rf "${PEER_HOME:?}/data"' EXIT
-  "$peer/cluster.sh" start 3 >&2
+  start_kafka
   for event in kill-leader kill-controller stop-leader; do
     sleep 3
     figures=$(kafka_java "$home/bench/kafka/KafkaFailover.java" "$("$peer/cluster.sh" bootstrap)" "$peer/cluster.sh" "$event" | tail -n 1)
@@ -205,7 +204,6 @@ note "machine: $(nproc) cores, load $(cut -d' ' -f1-3 /proc/loadavg); results go
 lograft --version >&2
 : >> "$results"
 if [[ -n $peer ]]; then
-  "$peer/setup.sh" >&2
   for ((i = 1; i <= runs; i++)); do
     kafka_runs
     local_runs 1

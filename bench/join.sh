@@ -16,9 +16,7 @@ results=$dir/join-$(date +%Y%m%d-%H%M%S).tsv
 
 kafka_runs() (
   local i topic
-  trap '"$peer/cluster.sh" stop; rm -rf "${PEER_HOME:?}/data"' EXIT
-  "$peer/setup.sh" >&2
-  "$peer/cluster.sh" start 3 >&2
+  start_kafka
   topic=(--bootstrap-server "$("$peer/cluster.sh" bootstrap)" --topic join)
   kafka_java org.apache.kafka.tools.TopicCommand "${topic[@]}" --create --partitions 6 --replication-factor 3 >&2
   kafka_java org.apache.kafka.tools.ProducerPerformance "${topic[@]}" --num-records 60 --record-size 100 --throughput -1 >&2

@@ -91,12 +91,12 @@ ask() {
   shift
   [[ $system != Kafka ]] || path="$PEER_HOME/libs/*"
   [[ $system == Kafka || $verb != create-forced ]] || verb=create
-  "$java_home/bin/java" -Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
+  "$java" -Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
     -cp "$classes:$path" "${system}Many" "$verb" "$bootstrap" "$@" 2>> "$dir/many.log"
 }
 
 # heap PID: bytes of live objects, after a full collection.
-heap() { "$java_home/bin/jcmd" "$1" GC.class_histogram | awk '/^Total/ { print $3 }'; }
+heap() { "$jdk/bin/jcmd" "$1" GC.class_histogram | awk '/^Total/ { print $3 }'; }
 resident_kb() { awk '/^VmRSS/ { print $2 }' "/proc/$1/status"; }
 cpu_ticks() { sed 's/.*) //' "/proc/$1/stat" | awk '{ print $12 + $13 }'; }
 
@@ -201,7 +201,7 @@ written_at_once() {
 fsyncs() {
   local line how
   # shellcheck disable=SC2086,SC2001  # each number in $active is an argument
-  "$java_home/bin/java" "$home/bench/many/Fsyncs.java" "$data/fsyncs" $active | while IFS= read -r line; do
+  "$java" "$home/bench/many/Fsyncs.java" "$data/fsyncs" $active | while IFS= read -r line; do
     how=${line#*, }
     row disk "write to ${line%% *} files" "round of fsyncs with ${how%%:*}, ms" "$(sed 's/.*: \(.*\) ms/\1/' <<< "$line")"
   done
@@ -216,13 +216,12 @@ one_run() {
 
 note "machine: $(nproc) cores, load $(cut -d' ' -f1-3 /proc/loadavg), ulimit -n $(ulimit -n); results go to $results"
 lograft --version >&2
-java_home=$("$home/bin/lograft" --build-tools)
 rm -rf "$classes"
 mkdir -p "$classes"
-"$java_home/bin/javac" -d "$classes" -cp "$lib" "$home"/bench/many/{LograftMany,SpreadLoad}.java
+"$jdk/bin/javac" -d "$classes" -cp "$lib" "$home"/bench/many/{LograftMany,SpreadLoad}.java
 if [[ -n $peer ]]; then
   "$peer/setup.sh" >&2
-  "$java_home/bin/javac" -d "$classes" -cp "$PEER_HOME/libs/*" "$home"/bench/many/{KafkaMany,SpreadLoad}.java
+  "$jdk/bin/javac" -d "$classes" -cp "$PEER_HOME/libs/*" "$home"/bench/many/{KafkaMany,SpreadLoad}.java
 fi
 : >> "$results"
 for ((i = 1; i <= runs; i++)); do

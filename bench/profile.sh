@@ -13,7 +13,6 @@ set -euo pipefail
 # shellcheck source-path=SCRIPTDIR
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 graphs=$dir/profile
-jdk=$("$home/bin/lograft" --build-tools)
 
 fetch_profiler() {
   local platform=linux-x64
