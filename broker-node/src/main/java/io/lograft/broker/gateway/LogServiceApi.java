@@ -173,7 +173,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
         };
         Runnable begin = () -> {
             publishSessions.add(session);
-            publishStreams.run(tenant, session::run, released).ifPresent(session::endWith);
+            publishStreams.run(tenant, session::run, released).ifPresent(session::end);
         };
         return new FirstRequest<>(session, begin, released);
     }

@@ -3,18 +3,13 @@ package io.lograft.broker.gateway;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.StreamObserver;
-import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.PublishRequest;
 import io.lograft.proto.v1.PublishResponse;
 import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.GrpcErrors;
 import java.util.ArrayDeque;
-import java.util.Map;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One Publish stream. Requests come on a network thread and are queued; a thread of the stream's own, which may wait,
@@ -22,9 +17,7 @@ import org.slf4j.LoggerFactory;
  * too many bytes wait to be written or too many records wait for their answer, which includes answers that the client
  * does not read.
  */
-final class PublishSession implements StreamObserver<PublishRequest> {
-    private static final Logger LOG = LoggerFactory.getLogger(PublishSession.class);
-
+final class PublishSession extends GatewaySession<PublishRequest, PublishResponse> {
     /** How much of a stream may be under way; a request that is read at the bound may pass that of the bytes. */
     record Limits(int recordsMax, long sizeBytesMax) {}
 
@@ -41,11 +34,11 @@ final class PublishSession implements StreamObserver<PublishRequest> {
         }
     }
 
-    private final ServerCallStreamObserver<PublishResponse> observer;
     private final Function<String, RecordWriter> writers;
     private final Limits limits;
-    private final QueuedBytes memory;
     private final PublishOrder order = new PublishOrder();
+    /** Owned by: the stream's thread. Null before the first record. */
+    private RecordWriter writer;
 
     @GuardedBy("this")
     private final ArrayDeque<Entry> unanswered = new ArrayDeque<>();
@@ -55,15 +48,6 @@ final class PublishSession implements StreamObserver<PublishRequest> {
 
     @GuardedBy("this")
     private long sizeBytes;
-
-    @GuardedBy("this")
-    private boolean isReadingPaused;
-
-    @GuardedBy("this")
-    private boolean hasEnded;
-
-    @GuardedBy("this")
-    private boolean isClosed;
 
     /**
      * Begins to read.
@@ -75,14 +59,10 @@ final class PublishSession implements StreamObserver<PublishRequest> {
             Function<String, RecordWriter> writers,
             Limits limits,
             QueuedBytes memory) {
-        this.memory = memory;
-        this.observer = observer;
+        super(observer, memory);
         this.writers = writers;
         this.limits = limits;
-        observer.disableAutoRequest();
-        observer.setOnReadyHandler(this::flush);
-        observer.setOnCancelHandler(this::abandon);
-        observer.request(1);
+        begin();
     }
 
     @Override
@@ -110,64 +90,39 @@ final class PublishSession implements StreamObserver<PublishRequest> {
             unwritten.add(entry);
         }
         isReadingPaused = true;
-        flush();
+        wake();
     }
 
     @Override
-    public synchronized void onCompleted() {
-        hasEnded = true;
-        flush();
-    }
-
-    @Override
-    public void onError(Throwable failure) {
-        abandon();
-    }
-
-    /** The broker stops: ends the stream, whatever is under way. */
     void stop() {
-        endWith(GrpcErrors.exception(
+        end(GrpcErrors.exception(
                 ErrorCode.UNAVAILABLE, "this broker is stopping; records without an answer may have been written"));
     }
 
-    /** Ends the stream, if it has not ended. */
-    synchronized void endWith(StatusRuntimeException end) {
-        if (!isClosed) {
-            abandon();
-            observer.onError(end);
-        }
-    }
-
-    /** Drops all requests, as no answer can be sent any more. */
-    private synchronized void abandon() {
-        isClosed = true;
+    @Override
+    synchronized void dropRequests() {
         unwritten.clear();
         unanswered.clear();
-        notifyAll();
     }
 
     /** Writes the incoming records until the stream has ended and everything is answered. On a thread that may wait. */
     void run() {
-        RecordWriter writer = null;
         try {
-            for (Entry entry = next(); entry != null; entry = next()) {
-                if (writer == null) {
-                    writer = writers.apply(producerName());
-                }
-                write(writer, entry);
-            }
-        } catch (InterruptedException stopped) {
-            stop();
-        } catch (LograftException e) {
-            endWith(GrpcErrors.exception(e.code(), e.reason(), Map.of()));
-        } catch (RuntimeException e) {
-            // The embedded client's fault must not end the broker, whose own state it does not touch.
-            LOG.error("a Publish stream failed", e);
-            endWith(GrpcErrors.exception(ErrorCode.INTERNAL, "the stream failed in the broker: " + e));
+            serve("Publish", this::writeAll);
         } finally {
+            // Closing may wait for records in flight, so the client is told of a failure first.
             if (writer != null) {
                 writer.close();
             }
+        }
+    }
+
+    private void writeAll() throws InterruptedException {
+        for (Entry entry = next(); entry != null; entry = next()) {
+            if (writer == null) {
+                writer = writers.apply(producerName());
+            }
+            write(entry);
         }
     }
 
@@ -186,7 +141,7 @@ final class PublishSession implements StreamObserver<PublishRequest> {
         return unwritten.poll();
     }
 
-    private void write(RecordWriter writer, Entry entry) throws InterruptedException {
+    private void write(Entry entry) throws InterruptedException {
         PublishRequest request = entry.request;
         entry.request = null;
         writer.write(PlainRecords.toSdk(request), request.getSequence(), new RecordWriter.Answer() {
@@ -221,15 +176,16 @@ final class PublishSession implements StreamObserver<PublishRequest> {
         entry.response = response;
         sizeBytes -= entry.sizeBytes;
         memory.release(entry.sizeBytes);
-        flush();
+        wake();
     }
 
     /** Sends the answers that are next, as far as the client takes them, and reads on if there is room. */
-    private synchronized void flush() {
+    @Override
+    synchronized void wake() {
         while (!isClosed && !unanswered.isEmpty() && observer.isReady()) {
             Entry head = unanswered.peek();
             if (head.end != null) {
-                endWith(head.end);
+                end(head.end);
                 return;
             }
             if (head.response == null) {
@@ -241,8 +197,7 @@ final class PublishSession implements StreamObserver<PublishRequest> {
             return;
         }
         if (hasEnded && unanswered.isEmpty()) {
-            isClosed = true;
-            observer.onCompleted();
+            complete();
         } else if (isReadingPaused && mayRead()) {
             isReadingPaused = false;
             observer.request(1);

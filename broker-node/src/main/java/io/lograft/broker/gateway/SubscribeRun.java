@@ -6,14 +6,11 @@ import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.LogRecord;
 import io.lograft.proto.v1.SubscribeRequest;
 import io.lograft.proto.v1.SubscribeResponse;
-import io.lograft.wire.GrpcErrors;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The life of one Subscribe stream: polls its reader, sends records as far as the client's credit goes, and carries the
@@ -21,7 +18,6 @@ import org.slf4j.LoggerFactory;
  * reader's prefetch. Owned by: the stream's thread.
  */
 final class SubscribeRun implements RecordReader.Partitions {
-    private static final Logger LOG = LoggerFactory.getLogger(SubscribeRun.class);
     // Below the 4 MiB that gRPC clients take in one message unless told otherwise.
     private static final int MESSAGE_BYTES_MAX = 3 << 20;
     private static final long POLL_MS = 1_000;
@@ -51,21 +47,13 @@ final class SubscribeRun implements RecordReader.Partitions {
 
     /** Serves the stream until it ends. */
     void run() {
-        try {
+        session.serve("Subscribe", () -> {
             SubscribeRequest.Start start = session.awaitStart();
             if (start != null) {
                 serve(start);
             }
             session.complete();
-        } catch (InterruptedException stopped) {
-            session.stop();
-        } catch (LograftException e) {
-            session.end(GrpcErrors.exception(e.code(), e.reason(), Map.of()));
-        } catch (RuntimeException e) {
-            // The embedded client's fault must not end the broker, whose own state it does not touch.
-            LOG.error("a Subscribe stream failed", e);
-            session.end(GrpcErrors.exception(ErrorCode.INTERNAL, "the stream failed in the broker: " + e));
-        }
+        });
     }
 
     private void serve(SubscribeRequest.Start start) throws InterruptedException {

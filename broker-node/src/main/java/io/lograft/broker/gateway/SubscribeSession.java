@@ -1,9 +1,7 @@
 package io.lograft.broker.gateway;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.StreamObserver;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.SubscribeRequest;
 import io.lograft.proto.v1.SubscribeResponse;
@@ -15,12 +13,9 @@ import java.util.function.Consumer;
  * The gRPC end of one Subscribe stream: validates requests, queues them for the stream's thread, and sends that
  * thread's responses. While the queue is full the stream is not read. For all threads.
  */
-final class SubscribeSession implements StreamObserver<SubscribeRequest> {
+final class SubscribeSession extends GatewaySession<SubscribeRequest, SubscribeResponse> {
     private static final int INBOX_MAX = 64;
     private static final long NANOS_PER_MS = 1_000_000;
-
-    private final ServerCallStreamObserver<SubscribeResponse> observer;
-    private final QueuedBytes memory;
 
     @GuardedBy("this")
     private final ArrayDeque<SubscribeRequest> inbox = new ArrayDeque<>();
@@ -37,23 +32,10 @@ final class SubscribeSession implements StreamObserver<SubscribeRequest> {
     @GuardedBy("this")
     private boolean hasGroup;
 
-    @GuardedBy("this")
-    private boolean isReadingPaused;
-
-    @GuardedBy("this")
-    private boolean hasEnded;
-
-    @GuardedBy("this")
-    private boolean isClosed;
-
     /** Begins to read. */
     SubscribeSession(ServerCallStreamObserver<SubscribeResponse> observer, QueuedBytes memory) {
-        this.memory = memory;
-        this.observer = observer;
-        observer.disableAutoRequest();
-        observer.setOnReadyHandler(this::wake);
-        observer.setOnCancelHandler(this::abandon);
-        observer.request(1);
+        super(observer, memory);
+        begin();
     }
 
     @Override
@@ -85,20 +67,8 @@ final class SubscribeSession implements StreamObserver<SubscribeRequest> {
     }
 
     @Override
-    public synchronized void onCompleted() {
-        hasEnded = true;
-        wake();
-    }
-
-    @Override
-    public void onError(Throwable failure) {
-        abandon();
-    }
-
-    private synchronized void abandon() {
-        isClosed = true;
+    synchronized void dropRequests() {
         inbox.clear();
-        wake();
     }
 
     /** Sets an action that each {@link #wake} runs as well; null for none. */
@@ -107,6 +77,7 @@ final class SubscribeSession implements StreamObserver<SubscribeRequest> {
     }
 
     /** Wakes the stream's thread. */
+    @Override
     synchronized void wake() {
         isWoken = true;
         notifyAll();
@@ -178,23 +149,7 @@ final class SubscribeSession implements StreamObserver<SubscribeRequest> {
         }
     }
 
-    /** Ends the stream well, if it has not ended. */
-    synchronized void complete() {
-        if (!isClosed) {
-            abandon();
-            observer.onCompleted();
-        }
-    }
-
-    /** Ends the stream, if it has not ended. */
-    synchronized void end(StatusRuntimeException failure) {
-        if (!isClosed) {
-            abandon();
-            observer.onError(failure);
-        }
-    }
-
-    /** The broker stops. */
+    @Override
     void stop() {
         end(GrpcErrors.exception(ErrorCode.UNAVAILABLE, "this broker is stopping; subscribe at another one"));
     }

@@ -1,0 +1,110 @@
+package io.lograft.broker.gateway;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.lograft.client.LograftException;
+import io.lograft.model.ErrorCode;
+import io.lograft.wire.GrpcErrors;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * How a Publish or Subscribe stream begins and ends. Requests are read one by one, so that a subclass can pause the
+ * reading. A stream ends once, whether the client, the stream's thread or the broker ends it. For all threads.
+ */
+abstract class GatewaySession<Q, R> implements StreamObserver<Q> {
+    private static final Logger LOG = LoggerFactory.getLogger(GatewaySession.class);
+
+    final ServerCallStreamObserver<R> observer;
+    final QueuedBytes memory;
+
+    @GuardedBy("this")
+    boolean isReadingPaused;
+
+    /** No more requests are taken, but responses may still be sent. */
+    @GuardedBy("this")
+    boolean hasEnded;
+
+    /** No response can be sent any more. */
+    @GuardedBy("this")
+    boolean isClosed;
+
+    /** The work of the stream's thread. */
+    interface Work {
+        void run() throws InterruptedException;
+    }
+
+    GatewaySession(ServerCallStreamObserver<R> observer, QueuedBytes memory) {
+        this.observer = observer;
+        this.memory = memory;
+    }
+
+    /** Continues after the client has become ready for responses, or has sent its last request, or the stream closed. */
+    abstract void wake();
+
+    /** Drops the requests that wait. */
+    abstract void dropRequests();
+
+    /** Ends the stream because the broker stops, and tells the client what that means for it. */
+    abstract void stop();
+
+    /** Begins to read. The subclass calls it once it is constructed. */
+    final void begin() {
+        observer.disableAutoRequest();
+        observer.setOnReadyHandler(this::wake);
+        observer.setOnCancelHandler(this::abandon);
+        observer.request(1);
+    }
+
+    /** Does the work on the calling thread, and ends the stream with the reason if it fails. */
+    final void serve(String method, Work work) {
+        try {
+            work.run();
+        } catch (InterruptedException stopped) {
+            stop();
+        } catch (LograftException e) {
+            end(GrpcErrors.exception(e.code(), e.reason(), Map.of()));
+        } catch (RuntimeException e) {
+            // The embedded client's fault must not end the broker, whose own state it does not touch.
+            LOG.error("a {} stream failed", method, e);
+            end(GrpcErrors.exception(ErrorCode.INTERNAL, "the stream failed in the broker: " + e));
+        }
+    }
+
+    @Override
+    public final synchronized void onCompleted() {
+        hasEnded = true;
+        wake();
+    }
+
+    @Override
+    public final void onError(Throwable failure) {
+        abandon();
+    }
+
+    /** Ends the stream well, if it has not ended. */
+    final synchronized void complete() {
+        if (!isClosed) {
+            abandon();
+            observer.onCompleted();
+        }
+    }
+
+    /** Ends the stream with a failure, if it has not ended. */
+    final synchronized void end(StatusRuntimeException failure) {
+        if (!isClosed) {
+            abandon();
+            observer.onError(failure);
+        }
+    }
+
+    private synchronized void abandon() {
+        isClosed = true;
+        dropRequests();
+        notifyAll();
+        wake();
+    }
+}
