@@ -9,7 +9,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.Arrays;
 
-/** Which package may use what: {@code ratis -> codec, control -> image -> command -> setting -> model}. */
+/** Which package may use what: {@code ratis -> codec, control -> placement -> image -> command -> setting -> model}. */
 @AnalyzeClasses(packages = "io.lograft.metadata", importOptions = ImportOption.DoNotIncludeTests.class)
 final class MetadataArchitectureTest {
     // What the compiler generates for switches and records is in java.lang.
@@ -19,6 +19,7 @@ final class MetadataArchitectureTest {
     private static final String SETTING = "io.lograft.metadata.setting";
     private static final String COMMAND = "io.lograft.metadata.command..";
     private static final String IMAGE = "io.lograft.metadata.image..";
+    private static final String PLACEMENT = "io.lograft.metadata.placement";
     private static final String CONTROL = "io.lograft.metadata.control..";
     private static final String CODEC = "io.lograft.metadata.codec..";
 
@@ -33,7 +34,10 @@ final class MetadataArchitectureTest {
             only(IMAGE, JAVA, COLLECTIONS, MODEL, SETTING, COMMAND, "org.pcollections..");
 
     @ArchTest
-    static final ArchRule CONTROL_USES_IMAGE = only(CONTROL, JAVA, COLLECTIONS, MODEL, SETTING, COMMAND, IMAGE);
+    static final ArchRule PLACEMENT_USES_IMAGE = only(PLACEMENT, JAVA, COLLECTIONS, MODEL, COMMAND, IMAGE);
+
+    @ArchTest
+    static final ArchRule CONTROL_USES_IMAGE = only(CONTROL, JAVA, COLLECTIONS, MODEL, SETTING, COMMAND, IMAGE, PLACEMENT);
 
     @ArchTest
     static final ArchRule CODEC_USES_COMMAND = only(
@@ -51,7 +55,7 @@ final class MetadataArchitectureTest {
     @ArchTest
     static final ArchRule NO_CONCURRENCY_IN_CORES = noClasses()
             .that()
-            .resideInAnyPackage(SETTING, COMMAND, IMAGE, CONTROL, CODEC)
+            .resideInAnyPackage(SETTING, COMMAND, IMAGE, PLACEMENT, CONTROL, CODEC)
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("java.util.concurrent..");

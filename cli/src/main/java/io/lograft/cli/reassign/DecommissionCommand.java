@@ -1,5 +1,6 @@
 package io.lograft.cli.reassign;
 
+import io.lograft.metadata.placement.DecommissionPlan;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.Move;
 import io.lograft.cli.CliContext;
@@ -119,7 +120,14 @@ public final class DecommissionCommand extends ReassignVerb {
                 .forEach(broker -> takers.add(broker.id()));
         Map<Integer, String> racks = cluster.brokers().stream()
                 .collect(Collectors.toMap(ClusterDescription.Broker::id, ClusterDescription.Broker::rack));
-        DecommissionPlan plan = DecommissionPlan.of(topics, brokerId, takers, racks);
+        List<DecommissionPlan.Part> parts = topics.stream()
+                .flatMap(topic -> topic.partitions().stream().map(partition -> new DecommissionPlan.Part(
+                        new TopicPartition(topic.name(), partition.number()),
+                        partition.replicas(),
+                        partition.settledReplicas(),
+                        partition.reassignment().map(TopicDescription.Reassignment::joiningReplicas).orElse(List.of()))))
+                .toList();
+        DecommissionPlan plan = DecommissionPlan.of(parts, brokerId, takers, racks);
         if (!plan.unplaced().isEmpty()) {
             String none = takers.isEmpty()
                     ? "no other broker is live and not draining, which leaves no place for "

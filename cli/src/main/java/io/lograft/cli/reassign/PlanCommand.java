@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "plan",
         description = {
-            "Propose replicas that spread topics evenly over brokers, and change nothing.",
+            "Propose replicas that spread topics evenly over racks and brokers, and change nothing.",
             "Replicas that need not move stay where they are. With --output json, it prints a plan"
                     + " that 'partition reassign execute --file' can read."
         },
@@ -85,7 +85,7 @@ final class PlanCommand extends ReassignVerb {
     protected Result run(CliContext context, Lograft cluster) {
         SortedSet<Integer> brokers = brokers();
         Collection<String> names = topics.names(cluster);
-        check(brokers, cluster.admin().describeCluster(), context);
+        SortedMap<Integer, String> racks = racks(brokers, cluster.admin().describeCluster(), context);
         SortedMap<TopicPartition, List<Integer>> current = new TreeMap<>();
         Map<TopicPartition, Long> bytes = new HashMap<>();
         for (TopicDescription topic : cluster.admin().describeReplicas(names)) {
@@ -95,7 +95,7 @@ final class PlanCommand extends ReassignVerb {
                 partition.log().ifPresent(log -> bytes.put(name, log.sizeBytes()));
             }
         }
-        ReassignmentPlan plan = ReassignmentPlan.of(current, brokers, replication);
+        ReassignmentPlan plan = ReassignmentPlan.of(current, racks, replication);
         return Result.of(ReassignmentFile.json(plan.proposed()), out -> print(out, plan, bytes))
                 .with("current", ReassignmentFile.json(plan.current()))
                 .with("proposed", ReassignmentFile.json(plan.proposed()));
@@ -112,9 +112,11 @@ final class PlanCommand extends ReassignVerb {
         return brokers;
     }
 
-    private static void check(SortedSet<Integer> brokers, ClusterDescription cluster, CliContext context) {
+    /** Refuses a broker that is not known, and warns of one that takes no replicas. */
+    private static SortedMap<Integer, String> racks(SortedSet<Integer> brokers, ClusterDescription cluster, CliContext context) {
         Map<Integer, ClusterDescription.Broker> known = new HashMap<>();
         cluster.brokers().forEach(broker -> known.put(broker.id(), broker));
+        SortedMap<Integer, String> racks = new TreeMap<>();
         for (Integer id : brokers) {
             ClusterDescription.Broker broker = known.get(id);
             if (broker == null) {
@@ -127,7 +129,9 @@ final class PlanCommand extends ReassignVerb {
                         .println("warning: broker " + id + (broker.isFenced() ? " is fenced" : " is draining")
                                 + ": it accepts no new replicas in that state");
             }
+            racks.put(id, broker.rack());
         }
+        return racks;
     }
 
     private static void print(ResultStream out, ReassignmentPlan plan, Map<TopicPartition, Long> bytes) {

@@ -1,5 +1,6 @@
 package io.lograft.cli.reassign;
 
+import io.lograft.metadata.placement.ReplicaSpread;
 import io.lograft.client.LograftException;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
@@ -7,12 +8,10 @@ import io.lograft.model.TopicPartition;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * Where the replicas of partitions go, so that brokers carry the same of them: {@link ReplicaSpread}, then {@link
- * LeaderSpread}. The same input gives the same plan, and nothing changes where all is even already. Pure.
+ * Where the replicas of partitions go, so that brokers carry the same of them: {@link ReplicaSpread}. The same input gives the same plan, and nothing changes where all is even already. Pure.
  *
  * @param current replicas in assignment order
  * @param proposed the same partitions with the replicas that they are to have
@@ -24,21 +23,21 @@ record ReassignmentPlan(
      * Plans. Throws LograftException with INVALID_REPLICATION_FACTOR where a partition would have more replicas than
      * there are brokers.
      *
+     * @param racks of the brokers that may have replicas
      * @param replication replicas of each partition; null for as many as each has
      */
     static ReassignmentPlan of(
-            SortedMap<TopicPartition, List<Integer>> current, SortedSet<Integer> brokers, Integer replication) {
+            SortedMap<TopicPartition, List<Integer>> current, SortedMap<Integer, String> racks, Integer replication) {
         current.forEach((partition, replicas) -> {
             int count = replication == null ? replicas.size() : replication;
-            if (count < 1 || count > brokers.size()) {
+            if (count < 1 || count > racks.size()) {
                 throw new LograftException(
                         ErrorCode.INVALID_REPLICATION_FACTOR,
                         partition + " cannot have " + Amount.of(count, "replica") + " on "
-                                + Amount.of(brokers.size(), "broker") + " " + brokers);
+                                + Amount.of(racks.size(), "broker") + " " + racks.keySet());
             }
         });
-        SortedMap<TopicPartition, List<Integer>> proposed = new ReplicaSpread(current, brokers).spread(replication);
-        new LeaderSpread(proposed, brokers).evenOut();
+        SortedMap<TopicPartition, List<Integer>> proposed = ReplicaSpread.of(current, racks, replication);
         proposed.replaceAll((partition, replicas) -> List.copyOf(replicas));
         return new ReassignmentPlan(
                 Collections.unmodifiableSortedMap(new TreeMap<>(current)), Collections.unmodifiableSortedMap(proposed));

@@ -1,5 +1,6 @@
 package io.lograft.cli.reassign;
 
+import io.lograft.metadata.placement.BalancePlan;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
@@ -47,11 +48,18 @@ public final class RebalanceCommand extends ReassignVerb {
                     + " clients write to those partitions, plus 50 MB a second.")
     private Long throttle;
 
+    /** A partition with the load that its leader reports. */
+    private record Loaded(TopicPartition name, List<Integer> replicas, Operations.Load load) {
+        BalancePlan.Part weighed() {
+            return new BalancePlan.Part(name, replicas, load.sizeBytes(), load.producedBytesRate(), load.fetchedBytesRate());
+        }
+    }
+
     /** The replicas, leaderships and load of a broker. */
     private record Holding(int replicas, int leaders, Operations.Load load) {
-        static Holding of(int broker, List<BalancePlan.Part> parts, Map<TopicPartition, List<Integer>> targets) {
+        static Holding of(int broker, List<Loaded> parts, Map<TopicPartition, List<Integer>> targets) {
             Holding sum = new Holding(0, 0, Operations.Load.NONE);
-            for (BalancePlan.Part part : parts) {
+            for (Loaded part : parts) {
                 int place = targets.getOrDefault(part.name(), part.replicas()).indexOf(broker);
                 if (place >= 0) {
                     sum = new Holding(sum.replicas + 1, sum.leaders + (place == 0 ? 1 : 0), sum.load.plus(part.load()));
@@ -83,8 +91,8 @@ public final class RebalanceCommand extends ReassignVerb {
                 .filter(broker -> broker.fullDirectories() > 0)
                 .map(ClusterDescription.Broker::id)
                 .collect(Collectors.toSet());
-        List<BalancePlan.Part> parts = parts(admin, racks.keySet());
-        Map<TopicPartition, List<Integer>> targets = BalancePlan.of(parts, racks, full);
+        List<Loaded> parts = parts(admin, racks.keySet());
+        Map<TopicPartition, List<Integer>> targets = BalancePlan.of(parts.stream().map(Loaded::weighed).toList(), racks, full);
         Operations.Load copied = parts.stream()
                 .flatMap(part -> targets.getOrDefault(part.name(), List.of()).stream()
                         .filter(broker -> !part.replicas().contains(broker))
@@ -145,14 +153,14 @@ public final class RebalanceCommand extends ReassignVerb {
     }
 
     /** Refuses a cluster that is not at rest, as a plan for it would be wrong a moment later. */
-    private static List<BalancePlan.Part> parts(Admin admin, Set<Integer> brokers) {
+    private static List<Loaded> parts(Admin admin, Set<Integer> brokers) {
         Operations.ClusterLoad load = admin.operations().load();
         if (!load.silentBrokers().isEmpty()) {
             throw new CliFailure(
                     "UNAVAILABLE",
                     "broker " + Table.numbers(load.silentBrokers()) + " did not report its load; try again");
         }
-        List<BalancePlan.Part> parts = new ArrayList<>();
+        List<Loaded> parts = new ArrayList<>();
         for (TopicDescription topic : Moves.topics(admin)) {
             for (TopicDescription.Partition partition : topic.partitions()) {
                 TopicPartition name = new TopicPartition(topic.name(), partition.number());
@@ -170,7 +178,7 @@ public final class RebalanceCommand extends ReassignVerb {
                                     + ", which is down or drained: start it, or lograft broker decommission "
                                     + away.get(0));
                 }
-                parts.add(new BalancePlan.Part(
+                parts.add(new Loaded(
                         name, partition.replicas(), load.partitions().getOrDefault(name, Operations.Load.NONE)));
             }
         }
@@ -180,13 +188,13 @@ public final class RebalanceCommand extends ReassignVerb {
     private static void print(
             ResultStream out,
             Set<Integer> brokers,
-            List<BalancePlan.Part> parts,
+            List<Loaded> parts,
             Map<TopicPartition, List<Integer>> targets) {
         if (!targets.isEmpty()) {
             Table moves = new Table("TOPIC", "PARTITION", "FROM", "TO", "MB");
             parts.stream()
                     .filter(part -> targets.containsKey(part.name()))
-                    .sorted(Comparator.comparing(BalancePlan.Part::name))
+                    .sorted(Comparator.comparing(Loaded::name))
                     .forEach(part -> moves.row(
                             part.name().topic(),
                             part.name().partition(),

@@ -2,7 +2,7 @@
  * {@code partition reassign …} and {@code broker decommission}: other replicas for partitions. {@link
  * io.lograft.cli.reassign.ReassignCommand} and {@link io.lograft.cli.reassign.DecommissionCommand} are the entries.
  *
- * <p>The moves are decided by pure code ({@code ReassignmentPlan}, {@code DecommissionPlan}), which does the same for
- * the same input; the commands ask the cluster, print, and wait. Runs on the main thread; uses the public SDK only.
+ * <p>Package {@code metadata.placement} decides the moves. The commands ask the cluster by the public SDK, print, and
+ * wait. They run on the main thread.
  */
 package io.lograft.cli.reassign;

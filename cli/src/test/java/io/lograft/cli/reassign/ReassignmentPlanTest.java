@@ -30,7 +30,7 @@ class ReassignmentPlanTest {
         for (int i = 0; i < 6; i++) {
             current.put(new TopicPartition("t", i), List.of(1 + i % 3, 1 + (i + 1) % 3, 1 + (i + 2) % 3));
         }
-        ReassignmentPlan plan = ReassignmentPlan.of(current, brokers(1, 2, 3, 4), null);
+        ReassignmentPlan plan = plan(current, brokers(1, 2, 3, 4), null);
         assertThat(moved(plan)).as("18 replicas, of which broker 4 gets 4").isEqualTo(4);
         assertThat(replicaCounts(plan.proposed().values(), brokers(1, 2, 3, 4)))
                 .isEqualTo(Map.of(1, 5, 2, 5, 3, 4, 4, 4));
@@ -43,7 +43,7 @@ class ReassignmentPlanTest {
         SortedMap<TopicPartition, List<Integer>> current = new TreeMap<>(Map.of(
                 new TopicPartition("a", 0), List.of(1, 9, 2),
                 new TopicPartition("a", 1), List.of(2, 1, 9)));
-        assertThat(ReassignmentPlan.of(current, brokers(1, 2, 3), null).proposed())
+        assertThat(plan(current, brokers(1, 2, 3), null).proposed())
                 .isEqualTo(Map.of(
                         new TopicPartition("a", 0), List.of(1, 3, 2),
                         new TopicPartition("a", 1), List.of(2, 1, 3)));
@@ -54,12 +54,12 @@ class ReassignmentPlanTest {
         SortedMap<TopicPartition, List<Integer>> current =
                 new TreeMap<>(Map.of(new TopicPartition("a", 0), List.of(2), new TopicPartition("a", 1), List.of(3)));
         SortedMap<TopicPartition, List<Integer>> risen =
-                ReassignmentPlan.of(current, brokers(1, 2, 3), 3).proposed();
+                plan(current, brokers(1, 2, 3), 3).proposed();
         assertThat(risen)
                 .isEqualTo(Map.of(
                         new TopicPartition("a", 0), List.of(2, 1, 3),
                         new TopicPartition("a", 1), List.of(3, 1, 2)));
-        ReassignmentPlan fallen = ReassignmentPlan.of(risen, brokers(1, 2, 3), 1);
+        ReassignmentPlan fallen = plan(risen, brokers(1, 2, 3), 1);
         assertThat(fallen.proposed()).isEqualTo(current);
         assertThat(moved(fallen)).isZero();
     }
@@ -68,10 +68,10 @@ class ReassignmentPlanTest {
     void moreReplicasThanBrokersAreRefused() {
         SortedMap<TopicPartition, List<Integer>> current =
                 new TreeMap<>(Map.of(new TopicPartition("a", 0), List.of(1, 2)));
-        assertThatThrownBy(() -> ReassignmentPlan.of(current, brokers(1, 2), 3))
+        assertThatThrownBy(() -> plan(current, brokers(1, 2), 3))
                 .isInstanceOf(LograftException.class)
                 .hasMessage("INVALID_REPLICATION_FACTOR: a-0 cannot have 3 replicas on 2 brokers [1, 2]");
-        assertThatThrownBy(() -> ReassignmentPlan.of(current, brokers(1), null))
+        assertThatThrownBy(() -> plan(current, brokers(1), null))
                 .hasMessageContaining("a-0 cannot have 2 replicas on 1 broker");
     }
 
@@ -87,7 +87,7 @@ class ReassignmentPlanTest {
             int replication = 1 + random.nextInt(brokerCount);
             SortedMap<TopicPartition, List<Integer>> current = cluster(all, random);
 
-            ReassignmentPlan plan = ReassignmentPlan.of(current, named, replication);
+            ReassignmentPlan plan = plan(current, named, replication);
             String what = "seed " + seed + ": " + current + " on " + named + " became " + plan.proposed();
             assertThat(plan.proposed().keySet()).isEqualTo(current.keySet());
             for (List<Integer> replicas : plan.proposed().values()) {
@@ -95,10 +95,10 @@ class ReassignmentPlanTest {
                 assertThat(replicas).as(what).hasSize(replication).isSubsetOf(named);
             }
             checkEven(plan.proposed(), named, what);
-            assertThat(ReassignmentPlan.of(plan.proposed(), named, null).proposed())
+            assertThat(plan(plan.proposed(), named, null).proposed())
                     .as("even already, " + what)
                     .isEqualTo(plan.proposed());
-            assertThat(ReassignmentPlan.of(current, named, replication)).isEqualTo(plan);
+            assertThat(plan(current, named, replication)).isEqualTo(plan);
         }
     }
 
@@ -131,7 +131,7 @@ class ReassignmentPlanTest {
             for (int i = 0; i < partitionCount; i++) {
                 current.put(new TopicPartition("t", i), shuffled(all, random).subList(0, 3));
             }
-            ReassignmentPlan plan = ReassignmentPlan.of(current, named, null);
+            ReassignmentPlan plan = plan(current, named, null);
             List<Integer> loads = replicaCounts(current.values(), named).values().stream()
                     .sorted(Collections.reverseOrder())
                     .toList();
@@ -165,6 +165,13 @@ class ReassignmentPlanTest {
         List<Integer> shuffled = new ArrayList<>(brokers);
         Collections.shuffle(shuffled, random);
         return shuffled;
+    }
+
+    private static ReassignmentPlan plan(
+            SortedMap<TopicPartition, List<Integer>> current, SortedSet<Integer> brokers, Integer replication) {
+        SortedMap<Integer, String> racks = new TreeMap<>();
+        brokers.forEach(broker -> racks.put(broker, ""));
+        return ReassignmentPlan.of(current, racks, replication);
     }
 
     private static SortedSet<Integer> brokers(int... ids) {

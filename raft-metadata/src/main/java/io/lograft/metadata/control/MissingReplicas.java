@@ -1,19 +1,18 @@
 package io.lograft.metadata.control;
 
+import io.lograft.metadata.placement.TopicPlacement;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.command.TopicGrowth;
-import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -94,13 +93,7 @@ public final class MissingReplicas {
     }
 
     private static Optional<PartitionTarget> target(ClusterImage image, TopicImage topic, PartitionImage partition) {
-        List<BrokerId> free = new ArrayList<>(image.replicaBrokers().stream()
-                .filter(broker -> broker.isAvailableForMore() && !partition.isReplica(broker.id()))
-                .map(BrokerImage::id)
-                .toList());
-        Collections.rotate(free, partition.partition());
-        List<BrokerId> replicas =
-                Racks.fill(image, partition.replicaIds(), free, topic.growth().wantedReplicaCount());
+        List<BrokerId> replicas = TopicPlacement.complete(image, partition, topic.growth().wantedReplicaCount());
         return replicas.size() > partition.replicas().size()
                 ? Optional.of(new PartitionTarget(new PartitionId(topic.id(), partition.partition()), replicas))
                 : Optional.empty();

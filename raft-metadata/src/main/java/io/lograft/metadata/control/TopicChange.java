@@ -1,5 +1,6 @@
 package io.lograft.metadata.control;
 
+import io.lograft.metadata.placement.TopicPlacement;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand.AddPartitions;
 import io.lograft.metadata.command.MetadataCommand.CreateTopic;
@@ -100,10 +101,8 @@ final class TopicChange {
                 image,
                 command,
                 chosenReplicas.isPresent() ? TopicGrowth.NONE : MissingReplicas.of(image, command, replicationFactor)));
-        List<List<ReplicaAssignment>> placement = chosenReplicas
-                .map(replicas -> ChosenReplicas.place(image, replicas))
-                .orElseGet(
-                        () -> TopicPlacement.place(image, partitionCount, replicationFactor, command.placementSeed()));
+        List<List<ReplicaAssignment>> placement = ChosenReplicas.place(image, chosenReplicas.orElseGet(
+                        () -> TopicPlacement.place(image, partitionCount, replicationFactor, command.placementSeed())));
         for (int partition = 0; partition < partitionCount; partition++) {
             records.add(partitionRecord(new PartitionId(command.id(), partition), placement.get(partition)));
         }
@@ -214,11 +213,9 @@ final class TopicChange {
             TopicGrowth growth = topic.growth().withAddition(present, command.timeMs());
             records.add(topic.withGrowth(growth).toRecord());
         }
-        List<List<ReplicaAssignment>> placement = chosenReplicas
-                .map(replicas -> ChosenReplicas.place(image, replicas))
-                .orElseGet(() -> added == 0
+        List<List<ReplicaAssignment>> placement = ChosenReplicas.place(image, chosenReplicas.orElseGet(() -> added == 0
                         ? List.of()
-                        : TopicPlacement.place(image, added, replicationFactor, command.placementSeed()));
+                        : TopicPlacement.place(image, added, replicationFactor, command.placementSeed())));
         for (int index = 0; index < added; index++) {
             PartitionId id = new PartitionId(topic.id(), present + index);
             records.add(partitionRecord(id, placement.get(index)));

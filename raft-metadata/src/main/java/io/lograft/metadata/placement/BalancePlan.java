@@ -1,6 +1,5 @@
-package io.lograft.cli.reassign;
+package io.lograft.metadata.placement;
 
-import io.lograft.client.Operations;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,9 +19,9 @@ import java.util.function.UnaryOperator;
  * Replicas and preferred leaders that even out bytes, traffic and the number of replicas over brokers, with few moves.
  *
  * <p>Each measure counts as a share of the cluster's whole. A move is taken where it lowers the sum of the squared
- * shares of brokers, the heaviest partitions first, so the search ends. Racks come before all of that. Pure.
+ * shares of brokers, the heaviest partitions first, so the search ends. {@linkplain Racks Racks} come before all of that. Pure.
  */
-final class BalancePlan {
+public final class BalancePlan {
     /** A fraction of a broker's fair share. Rates wander, and a second run must not move for that. */
     private static final double TOLERANCE = 0.05;
     /** Clusters with less than these are not evened out by that measure as strongly. */
@@ -30,8 +29,8 @@ final class BalancePlan {
 
     private static final double RATE_MIN = 100e3;
 
-    /** A partition as it is; the first replica is its preferred leader. */
-    record Part(TopicPartition name, List<Integer> replicas, Operations.Load load) {}
+    /** A partition as it is; the first replica is its preferred leader. Rates are bytes a second. */
+    public record Part(TopicPartition name, List<Integer> replicas, long sizeBytes, double producedRate, double fetchedRate) {}
 
     private record Share(double bytes, double traffic, double count) {
         static final Share NONE = new Share(0, 0, 0);
@@ -59,14 +58,16 @@ final class BalancePlan {
     private record Step(int from, int to, int rackGain, double gain) {}
 
     private final List<Part> parts;
-    private final Map<Integer, String> racks;
+    private final Set<Integer> brokers;
+    private final Racks<Integer> racks;
     private final Set<Integer> full;
     private final Map<TopicPartition, List<Integer>> planned = new TreeMap<>();
     private final Map<Integer, Share> carried = new HashMap<>();
 
     private BalancePlan(List<Part> parts, SortedMap<Integer, String> racks, Set<Integer> full) {
         this.parts = parts;
-        this.racks = racks;
+        this.brokers = racks.keySet();
+        this.racks = Racks.of(racks);
         this.full = full;
         parts.forEach(part -> planned.put(part.name(), new ArrayList<>(part.replicas())));
     }
@@ -77,15 +78,15 @@ final class BalancePlan {
      * @param racks of all brokers that have replicas or may get some
      * @param full brokers that only give replicas away
      */
-    static Map<TopicPartition, List<Integer>> of(
+    public static Map<TopicPartition, List<Integer>> of(
             List<Part> parts, SortedMap<Integer, String> racks, Set<Integer> full) {
         BalancePlan plan = new BalancePlan(parts, racks, full);
         plan.evenOut(
-                load -> new Share((double) load.sizeBytes(), load.producedBytesRate(), 1),
+                part -> new Share((double) part.sizeBytes(), part.producedRate(), 1),
                 replicas -> replicas,
                 plan::moveReplica);
         plan.evenOut(
-                load -> new Share(0, load.producedBytesRate() + load.fetchedBytesRate(), 1),
+                part -> new Share(0, part.producedRate() + part.fetchedRate(), 1),
                 replicas -> replicas.subList(0, 1),
                 plan::moveLeader);
         parts.forEach(part -> plan.planned.remove(part.name(), part.replicas()));
@@ -97,18 +98,18 @@ final class BalancePlan {
      * weight.
      */
     private void evenOut(
-            Function<Operations.Load, Share> weigh,
+            Function<Part, Share> weigh,
             UnaryOperator<List<Integer>> carriers,
             BiPredicate<List<Integer>, Share> improve) {
         Share whole = Share.NONE;
         for (Part part : parts) {
             whole = whole.plus(
-                    weigh.apply(part.load()), carriers.apply(part.replicas()).size());
+                    weigh.apply(part), carriers.apply(part.replicas()).size());
         }
-        racks.keySet().forEach(broker -> carried.put(broker, Share.NONE));
+        brokers.forEach(broker -> carried.put(broker, Share.NONE));
         Map<TopicPartition, Share> shares = new HashMap<>();
         for (Part part : parts) {
-            Share share = weigh.apply(part.load()).of(whole);
+            Share share = weigh.apply(part).of(whole);
             shares.put(part.name(), share);
             carriers.apply(planned.get(part.name())).forEach(broker -> carry(broker, share, 1));
         }
@@ -128,17 +129,13 @@ final class BalancePlan {
     }
 
     private boolean moveReplica(List<Integer> replicas, Share share) {
-        List<String> used = replicas.stream().map(racks::get).toList();
         List<Step> steps = new ArrayList<>();
         for (int from : replicas) {
-            racks.forEach((to, rack) -> {
+            for (int to : brokers) {
                 if (!replicas.contains(to) && !full.contains(to)) {
-                    int rackGain = rack.equals(racks.get(from))
-                            ? 0
-                            : Collections.frequency(used, racks.get(from)) - Collections.frequency(used, rack) - 1;
-                    steps.add(new Step(from, to, rackGain, gain(from, to, share)));
+                    steps.add(new Step(from, to, racks.gain(replicas, from, to), gain(from, to, share)));
                 }
-            });
+            }
         }
         Optional<Step> taken = takeBest(steps, share);
         taken.ifPresent(step -> replicas.set(replicas.indexOf(step.from()), step.to()));
@@ -158,7 +155,7 @@ final class BalancePlan {
 
     private double gain(int from, int to, Share share) {
         Share gap = carried.get(from).plus(carried.get(to), -1).plus(share, -1);
-        return share.times(gap) - share.sum() * TOLERANCE / racks.size();
+        return share.times(gap) - share.sum() * TOLERANCE / brokers.size();
     }
 
     private Optional<Step> takeBest(List<Step> steps, Share share) {

@@ -1,12 +1,8 @@
-package io.lograft.cli.reassign;
+package io.lograft.metadata.placement;
 
-import io.lograft.client.TopicDescription;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -21,102 +17,67 @@ import java.util.TreeMap;
  * @param targets replicas in assignment order of the partitions that another broker is found for
  * @param unplaced partitions that no broker can take
  */
-record DecommissionPlan(SortedMap<TopicPartition, List<Integer>> targets, List<TopicPartition> unplaced) {
+public record DecommissionPlan(SortedMap<TopicPartition, List<Integer>> targets, List<TopicPartition> unplaced) {
+
+    /**
+     * A partition, which may be moving.
+     *
+     * @param replicas all that it has now
+     * @param settled those that it has once its move has ended
+     * @param joining those that its move adds
+     */
+    public record Part(TopicPartition name, List<Integer> replicas, List<Integer> settled, List<Integer> joining) {}
 
     /**
      * Plans.
      *
-     * @param topics all of the cluster
+     * @param parts all of the cluster
      * @param takers live brokers that can take replicas; whether the leaving one is among them does not matter
-     * @param racks of brokers; those without one count as one rack
+     * @param racks of brokers
      */
-    static DecommissionPlan of(
-            Collection<TopicDescription> topics, int leaving, SortedSet<Integer> takers, Map<Integer, String> racks) {
+    public static DecommissionPlan of(List<Part> parts, int leaving, SortedSet<Integer> takers, Map<Integer, String> racks) {
         DecommissionPlan plan = new DecommissionPlan(new TreeMap<>(), new ArrayList<>());
-        Loads loads = new Loads(racks);
-        for (TopicDescription topic : topics) {
-            topic.partitions().forEach(partition -> loads.add(topic.name(), partition.settledReplicas(), 1));
-        }
-        for (TopicDescription topic : topics) {
-            for (TopicDescription.Partition partition : topic.partitions()) {
-                List<Integer> leavers = leavers(partition, leaving, takers);
-                if (!leavers.isEmpty()) {
-                    plan.replace(
-                            new TopicPartition(topic.name(), partition.number()), partition, leavers, loads, takers);
-                }
+        ReplicaCounts counts = new ReplicaCounts();
+        parts.forEach(part -> part.settled().forEach(broker -> counts.add(part.name().topic(), broker, 1)));
+        for (Part part : parts) {
+            List<Integer> leavers = leavers(part, leaving, takers);
+            if (!leavers.isEmpty()) {
+                plan.replace(part, leavers, takers, Racks.of(racks), counts);
             }
         }
         return plan;
     }
 
     /** The leaving broker; and of a partition that it is in, those that join and cannot, as they are down, say. */
-    private static List<Integer> leavers(TopicDescription.Partition partition, int leaving, SortedSet<Integer> takers) {
-        if (!partition.replicas().contains(leaving)
-                && !partition.settledReplicas().contains(leaving)) {
+    private static List<Integer> leavers(Part part, int leaving, SortedSet<Integer> takers) {
+        if (!part.replicas().contains(leaving) && !part.settled().contains(leaving)) {
             return List.of();
         }
-        List<Integer> joining = partition
-                .reassignment()
-                .map(TopicDescription.Reassignment::joiningReplicas)
-                .orElse(List.of());
-        return partition.settledReplicas().stream()
-                .filter(broker -> broker == leaving || (joining.contains(broker) && !takers.contains(broker)))
+        return part.settled().stream()
+                .filter(broker -> broker == leaving || (part.joining().contains(broker) && !takers.contains(broker)))
                 .toList();
     }
 
-    private void replace(
-            TopicPartition name,
-            TopicDescription.Partition partition,
-            List<Integer> leavers,
-            Loads loads,
-            SortedSet<Integer> takers) {
-        List<Integer> replicas = new ArrayList<>(partition.settledReplicas());
+    private void replace(Part part, List<Integer> leavers, SortedSet<Integer> takers, Racks<Integer> racks, ReplicaCounts counts) {
+        String topic = part.name().topic();
+        List<Integer> replicas = new ArrayList<>(part.settled());
         for (Integer leaver : leavers) {
+            List<Integer> staying = replicas.stream().filter(broker -> !leavers.contains(broker)).toList();
             Integer taker = takers.stream()
                     .filter(broker -> !leavers.contains(broker) && !replicas.contains(broker))
-                    .min(loads.order(
-                            name.topic(),
-                            replicas.stream()
-                                    .filter(broker -> !leavers.contains(broker))
-                                    .toList()))
+                    .min(racks.byNeighbours(staying)
+                            .thenComparingInt(counts::total)
+                            .thenComparingInt(broker -> counts.of(topic, broker))
+                            .thenComparing(Comparator.naturalOrder()))
                     .orElse(null);
             if (taker == null) {
-                unplaced.add(name);
+                unplaced.add(part.name());
                 return;
             }
             replicas.set(replicas.indexOf(leaver), taker);
-            loads.add(name.topic(), List.of(taker), 1);
-            loads.add(name.topic(), List.of(leaver), -1);
+            counts.add(topic, taker, 1);
+            counts.add(topic, leaver, -1);
         }
-        targets.put(name, List.copyOf(replicas));
-    }
-
-    /** How many replicas brokers have. */
-    private static final class Loads {
-        private final Map<Integer, Integer> all = new HashMap<>();
-        private final Map<String, Map<Integer, Integer>> ofTopic = new HashMap<>();
-        private final Map<Integer, String> racks;
-
-        Loads(Map<Integer, String> racks) {
-            this.racks = racks;
-        }
-
-        void add(String topic, List<Integer> brokers, int count) {
-            for (Integer broker : brokers) {
-                all.merge(broker, count, Integer::sum);
-                ofTopic.computeIfAbsent(topic, name -> new HashMap<>()).merge(broker, count, Integer::sum);
-            }
-        }
-
-        Comparator<Integer> order(String topic, List<Integer> staying) {
-            List<String> used = staying.stream()
-                    .map(broker -> racks.getOrDefault(broker, ""))
-                    .toList();
-            return Comparator.comparingInt(
-                            (Integer broker) -> Collections.frequency(used, racks.getOrDefault(broker, "")))
-                    .thenComparingInt(broker -> all.getOrDefault(broker, 0))
-                    .thenComparingInt(broker -> ofTopic.get(topic).getOrDefault(broker, 0))
-                    .thenComparing(Comparator.naturalOrder());
-        }
+        targets.put(part.name(), List.copyOf(replicas));
     }
 }

@@ -1,4 +1,4 @@
-package io.lograft.cli.reassign;
+package io.lograft.metadata.placement;
 
 import io.lograft.model.TopicPartition;
 import java.util.ArrayDeque;

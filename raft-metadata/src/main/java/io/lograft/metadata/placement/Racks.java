@@ -1,45 +1,62 @@
-package io.lograft.metadata.control;
+package io.lograft.metadata.placement;
 
-import io.lograft.metadata.image.BrokerImage;
-import io.lograft.metadata.image.ClusterImage;
-import io.lograft.model.BrokerId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
- * Keeps the replicas of a partition in different racks. Brokers without a rack count as one rack, and keep their order.
+ * The rule for racks: a replica goes to a rack that has the fewest other replicas of its partition. Brokers without a
+ * rack count as one rack.
+ *
+ * @param <B> the id of a broker
  */
-final class Racks {
-    private Racks() {}
+record Racks<B>(Function<B, String> rackOf) {
 
-    /** The first broker of each rack, then the second of each, and so on. */
-    static List<BrokerImage> alternating(ClusterImage image, List<BrokerImage> brokers) {
-        Map<String, Integer> counts = new HashMap<>();
-        Map<BrokerId, Integer> places = new HashMap<>();
-        brokers.forEach(broker -> places.put(broker.id(), counts.merge(image.rack(broker.id()), 1, Integer::sum)));
-        return brokers.stream()
-                .sorted(Comparator.comparing((BrokerImage broker) -> places.get(broker.id()))
-                        .thenComparing(broker -> image.rack(broker.id())))
-                .toList();
+    static Racks<Integer> of(Map<Integer, String> racks) {
+        return new Racks<>(broker -> racks.getOrDefault(broker, ""));
     }
 
-    /**
-     * Adds candidates until there are {@code count} replicas: each time the first of those whose rack has the fewest.
-     */
-    static List<BrokerId> fill(ClusterImage image, List<BrokerId> present, List<BrokerId> candidates, int count) {
-        List<BrokerId> replicas = new ArrayList<>(present);
-        List<BrokerId> left = new ArrayList<>(candidates);
+    /** Orders brokers by how many of these replicas are in their rack, the fewest first. */
+    Comparator<B> byNeighbours(List<B> replicas) {
+        return Comparator.comparingInt(broker -> count(replicas, broker));
+    }
+
+    /** How many fewer replicas share a rack with one that moves. The rule asks for the move above 0, and bars it below. */
+    int gain(List<B> replicas, B from, B to) {
+        return rackOf.apply(from).equals(rackOf.apply(to)) ? 0 : count(replicas, from) - 1 - count(replicas, to);
+    }
+
+    /** Adds candidates until there are {@code count} replicas: each time the first one that the rule allows. */
+    List<B> fill(List<B> present, List<B> candidates, int count) {
+        List<B> replicas = new ArrayList<>(present);
+        List<B> left = new ArrayList<>(candidates);
         while (replicas.size() < count && !left.isEmpty()) {
-            List<String> racks = replicas.stream().map(image::rack).toList();
-            List<Integer> neighbours = left.stream()
-                    .map(broker -> Collections.frequency(racks, image.rack(broker)))
-                    .toList();
+            List<Integer> neighbours = left.stream().map(broker -> count(replicas, broker)).toList();
             replicas.add(left.remove(neighbours.indexOf(Collections.min(neighbours))));
         }
         return replicas;
+    }
+
+    /** The first broker of each rack, then the second of each, and so on. */
+    List<B> alternating(List<B> brokers) {
+        Map<String, Integer> counts = new HashMap<>();
+        Map<B, Integer> places = new HashMap<>();
+        brokers.forEach(broker -> places.put(broker, counts.merge(rackOf.apply(broker), 1, Integer::sum)));
+        return brokers.stream()
+                .sorted(Comparator.<B>comparingInt(places::get).thenComparing(rackOf))
+                .toList();
+    }
+
+    private int count(List<B> replicas, B broker) {
+        String rack = rackOf.apply(broker);
+        int count = 0;
+        for (B replica : replicas) {
+            count += rackOf.apply(replica).equals(rack) ? 1 : 0;
+        }
+        return count;
     }
 }

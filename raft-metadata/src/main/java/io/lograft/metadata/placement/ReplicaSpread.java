@@ -1,39 +1,43 @@
-package io.lograft.cli.reassign;
+package io.lograft.metadata.placement;
 
+import java.util.function.ToIntFunction;
+import java.util.function.BiPredicate;
+import java.util.TreeSet;
+import java.util.Set;
+import java.util.Optional;
+import java.util.HashSet;
 import io.lograft.model.Amount;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * Spreads replicas over brokers: of each topic, and of all together, no broker has more than one replica more than
- * another. A replica that need not move for that stays where it is, also in the order of its partition. Pure; for one
- * use.
+ * Spreads replicas over brokers. {@linkplain Racks Racks} come first. Then, of each topic and of all together, no broker
+ * has more than one replica more than another of its rack, and replicas cross racks where that evens out brokers and
+ * the rule allows it. A replica that need not move for that stays where it is, also in the order of its partition.
  *
- * <p>Why the loops end where they should: a broker with two replicas of a topic more than another has one in a
- * partition that the other is not in; and where topics are even, a broker with two more in all has one more in some
- * topic.
+ * <p>Why it ends even within a rack: a broker with two replicas of a topic more than another has one in a partition that
+ * the other is not in; and where topics are even, a broker with two more in all has one more in some topic.
  */
-final class ReplicaSpread {
+public final class ReplicaSpread {
     private static final int NO_BROKER = -1;
 
     private final SortedMap<TopicPartition, List<Integer>> current;
     private final SortedSet<Integer> brokers;
     private final SortedMap<TopicPartition, List<Integer>> spread = new TreeMap<>();
     private final SortedMap<String, List<TopicPartition>> partitions = new TreeMap<>();
-    private final Map<Integer, Integer> replicas = new HashMap<>();
-    private final Map<String, Map<Integer, Integer>> replicasOfTopic = new HashMap<>();
+    private final ReplicaCounts counts = new ReplicaCounts();
+    private final Racks<Integer> racks;
 
-    ReplicaSpread(SortedMap<TopicPartition, List<Integer>> current, SortedSet<Integer> brokers) {
+    private ReplicaSpread(SortedMap<TopicPartition, List<Integer>> current, SortedMap<Integer, String> racks) {
         this.current = current;
-        this.brokers = brokers;
+        this.brokers = new TreeSet<>(racks.keySet());
+        this.racks = Racks.of(racks);
         current.keySet()
                 .forEach(partition -> partitions
                         .computeIfAbsent(partition.topic(), topic -> new ArrayList<>())
@@ -41,16 +45,31 @@ final class ReplicaSpread {
     }
 
     /**
-     * The new replicas of each partition.
+     * The new replicas of each partition, in an order that {@linkplain LeaderSpread spreads the leaders}, too.
      *
+     * @param racks of the brokers that may have replicas
      * @param replication how many each has; null for as many as now, of which there must not be more than brokers
      */
-    SortedMap<TopicPartition, List<Integer>> spread(Integer replication) {
+    public static SortedMap<TopicPartition, List<Integer>> of(
+            SortedMap<TopicPartition, List<Integer>> current, SortedMap<Integer, String> racks, Integer replication) {
+        return new ReplicaSpread(current, racks).spread(replication);
+    }
+
+    private SortedMap<TopicPartition, List<Integer>> spread(Integer replication) {
         current.forEach((partition, now) -> keep(partition, now, replication == null ? now.size() : replication));
         current.forEach((partition, now) -> shrink(partition, replication == null ? now.size() : replication));
         spread.keySet().forEach(this::fill);
-        partitions.keySet().forEach(this::evenOut);
-        evenOutAll();
+        spread.keySet().forEach(this::separate);
+        // A move changes what the racks allow, so a topic that was as even as it could be may get another chance.
+        boolean hasMoved = true;
+        while (hasMoved) {
+            hasMoved = false;
+            for (String topic : partitions.keySet()) {
+                hasMoved |= evenOut(byLoad(topic), broker -> counts.of(topic, broker), (from, to) -> move(topic, from, to));
+            }
+            hasMoved |= evenOut(Comparator.comparingInt(counts::total), counts::total, this::moveOfAnyTopic);
+        }
+        new LeaderSpread(spread, brokers).evenOut();
         return spread;
     }
 
@@ -63,7 +82,7 @@ final class ReplicaSpread {
         }
         places.addAll(Collections.nCopies(Math.max(0, count - places.size()), NO_BROKER));
         spread.put(partition, places);
-        places.stream().filter(broker -> broker != NO_BROKER).forEach(broker -> count(partition, broker, 1));
+        places.stream().filter(broker -> broker != NO_BROKER).forEach(broker -> counts.add(partition.topic(), broker, 1));
     }
 
     /** Takes replicas from where most are; the first, which leads, is not among them. */
@@ -72,89 +91,110 @@ final class ReplicaSpread {
         while (places.size() > count) {
             Integer dropped = places.stream()
                     .skip(1)
-                    .max(byLoad(partition.topic()).thenComparingInt(places::indexOf))
+                    .max(racks.byNeighbours(places).thenComparing(byLoad(partition.topic())))
                     .orElseThrow();
             places.remove(/* element */ dropped);
-            count(partition, dropped, -1);
+            counts.add(partition.topic(), dropped, -1);
         }
     }
 
     private void fill(TopicPartition partition) {
         List<Integer> places = spread.get(partition);
         while (places.contains(NO_BROKER)) {
+            List<Integer> placed = places.stream().filter(brokers::contains).toList();
             Integer added = brokers.stream()
                     .filter(broker -> !places.contains(broker))
-                    .min(byLoad(partition.topic()))
+                    .min(racks.byNeighbours(placed).thenComparing(byLoad(partition.topic())))
                     .orElseThrow(() -> new IllegalArgumentException(
                             partition + " gets " + Amount.of(places.size(), "replica") + " on brokers " + brokers));
             places.set(places.indexOf(NO_BROKER), added);
-            count(partition, added, 1);
+            counts.add(partition.topic(), added, 1);
         }
     }
 
-    private void evenOut(String topic) {
-        while (true) {
-            int from = Collections.max(brokers, byLoad(topic));
-            int to = Collections.min(brokers, byLoad(topic));
-            if (load(topic, from) - load(topic, to) < 2) {
-                return;
-            }
-            move(topic, from, to);
-        }
-    }
-
-    private void evenOutAll() {
-        Comparator<Integer> byAll = Comparator.comparingInt((Integer broker) -> load(broker))
-                .thenComparing(Comparator.<Integer>naturalOrder());
-        while (true) {
-            int from = Collections.max(brokers, byAll);
-            int to = Collections.min(brokers, byAll);
-            if (load(from) - load(to) < 2) {
-                return;
-            }
-            String topic = partitions.keySet().stream()
-                    .filter(candidate -> load(candidate, from) > load(candidate, to))
-                    .findFirst()
+    /** Moves replicas out of racks that have too many of the partition, followers before the leader. */
+    private void separate(TopicPartition partition) {
+        List<Integer> places = spread.get(partition);
+        Comparator<Integer> byRack = racks.byNeighbours(places);
+        while (places.size() < brokers.size()) {
+            Integer from = Collections.max(
+                    places,
+                    byRack.thenComparing(broker -> places.indexOf(broker) > 0).thenComparing(byLoad(partition.topic())));
+            Integer to = brokers.stream()
+                    .filter(broker -> !places.contains(broker))
+                    .min(byRack.thenComparing(byLoad(partition.topic())))
                     .orElseThrow();
-            move(topic, from, to);
+            if (racks.gain(places, from, to) <= 0) {
+                return;
+            }
+            replace(partition, from, to);
         }
     }
 
-    /** Moves a replica of the topic: best one that moves anyway, or comes home, or does not lead. */
-    private void move(String topic, Integer from, Integer to) {
-        TopicPartition chosen = partitions.get(topic).stream()
-                .filter(partition -> spread.get(partition).contains(from)
-                        && !spread.get(partition).contains(to))
+    /** Moves replicas from the fullest brokers to the emptiest until none can move; true if any did. */
+    private boolean evenOut(Comparator<Integer> order, ToIntFunction<Integer> load, BiPredicate<Integer, Integer> move) {
+        // A broker that is alone in its rack stays the fullest, and each try searches all partitions.
+        Set<List<Integer>> barred = new HashSet<>();
+        boolean hasMoved = false;
+        while (moveOne(brokers.stream().sorted(order).toList(), load, move, barred)) {
+            hasMoved = true;
+        }
+        return hasMoved;
+    }
+
+    private static boolean moveOne(
+            List<Integer> emptiestFirst,
+            ToIntFunction<Integer> load,
+            BiPredicate<Integer, Integer> move,
+            Set<List<Integer>> barred) {
+        for (Integer from : emptiestFirst.reversed()) {
+            for (Integer to : emptiestFirst) {
+                if (load.applyAsInt(from) - load.applyAsInt(to) >= 2 && !barred.contains(List.of(from, to))) {
+                    if (move.test(from, to)) {
+                        return true;
+                    }
+                    barred.add(List.of(from, to));
+                }
+            }
+        }
+        return false;
+    }
+
+    private boolean moveOfAnyTopic(Integer from, Integer to) {
+        for (String topic : partitions.keySet()) {
+            if (counts.of(topic, from) > counts.of(topic, to) && move(topic, from, to)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Moves a replica of the topic if the racks allow it: best one that moves anyway, or comes home, or does not lead. */
+    private boolean move(String topic, Integer from, Integer to) {
+        Optional<TopicPartition> chosen = partitions.get(topic).stream()
+                .filter(partition -> {
+                    List<Integer> places = spread.get(partition);
+                    return places.contains(from) && !places.contains(to) && racks.gain(places, from, to) >= 0;
+                })
                 .min(Comparator.<TopicPartition, Boolean>comparing(
                                 partition -> current.get(partition).contains(from))
                         .thenComparing(partition -> !current.get(partition).contains(to))
                         .thenComparing(partition -> spread.get(partition).get(0).equals(from))
-                        .thenComparingInt(TopicPartition::partition))
-                .orElseThrow();
-        List<Integer> places = spread.get(chosen);
+                        .thenComparingInt(TopicPartition::partition));
+        chosen.ifPresent(partition -> replace(partition, from, to));
+        return chosen.isPresent();
+    }
+
+    private void replace(TopicPartition partition, Integer from, Integer to) {
+        List<Integer> places = spread.get(partition);
         places.set(places.indexOf(from), to);
-        count(chosen, from, -1);
-        count(chosen, to, 1);
+        counts.add(partition.topic(), from, -1);
+        counts.add(partition.topic(), to, 1);
     }
 
     private Comparator<Integer> byLoad(String topic) {
-        return Comparator.comparingInt((Integer broker) -> load(topic, broker))
-                .thenComparingInt(broker -> load(broker))
+        return Comparator.comparingInt((Integer broker) -> counts.of(topic, broker))
+                .thenComparingInt(counts::total)
                 .thenComparing(Comparator.naturalOrder());
-    }
-
-    private int load(Integer broker) {
-        return replicas.getOrDefault(broker, 0);
-    }
-
-    private int load(String topic, Integer broker) {
-        return replicasOfTopic.getOrDefault(topic, Map.of()).getOrDefault(broker, 0);
-    }
-
-    private void count(TopicPartition partition, Integer broker, int more) {
-        replicas.merge(broker, more, Integer::sum);
-        replicasOfTopic
-                .computeIfAbsent(partition.topic(), topic -> new HashMap<>())
-                .merge(broker, more, Integer::sum);
     }
 }

@@ -1,6 +1,6 @@
-package io.lograft.metadata.control;
+package io.lograft.metadata.placement;
 
-import io.lograft.metadata.command.ReplicaAssignment;
+import java.util.Collections;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -17,7 +17,7 @@ import java.util.Map;
  * replicas are spread evenly (no two brokers differ by more than one leader); the round starts at the broker that is
  * the preferred leader of the fewest partitions, so that many small topics are spread evenly, too; the distance from
  * leader to followers grows with each round, so that the followers of one broker are not always the same. A follower is
- * passed over where another one is in a {@linkplain Racks rack} with fewer replicas of the partition.
+ * skipped if another one is in a {@linkplain Racks rack} with fewer replicas of the partition.
  */
 public final class TopicPlacement {
     private TopicPlacement() {}
@@ -33,48 +33,45 @@ public final class TopicPlacement {
      * @param replicationFactor at most the number of candidates
      * @param seed turns the start of the round among equals, and the first distance to followers
      */
-    static List<List<ReplicaAssignment>> place(
+    public static List<List<BrokerId>> place(
             ClusterImage image, int partitionCount, int replicationFactor, long seed) {
-        List<BrokerImage> brokers = Racks.alternating(image, withRoom(candidates(image), replicationFactor));
+        Racks<BrokerId> racks = new Racks<>(image::rack);
+        List<BrokerId> some = withRoom(image);
+        // Brokers without room for a log get replicas only if there are too few others.
+        List<BrokerId> brokers = racks.alternating(some.size() >= replicationFactor ? some : candidates(image).stream().map(BrokerImage::id).toList());
         int count = brokers.size();
         int start = start(image, brokers, seed);
         long distance = Math.floorMod(Long.rotateRight(seed, 32), Math.max(1, count - 1));
-        List<List<ReplicaAssignment>> partitions = new ArrayList<>(partitionCount);
+        List<List<BrokerId>> partitions = new ArrayList<>(partitionCount);
         for (int partition = 0; partition < partitionCount; partition++) {
             int first = (start + partition) % count;
             long shift = distance + partition / count;
             List<BrokerId> followers = new ArrayList<>(count - 1);
             for (int follower = 0; follower < count - 1; follower++) {
                 int step = 1 + (int) ((shift + follower) % (count - 1));
-                followers.add(brokers.get((first + step) % count).id());
+                followers.add(brokers.get((first + step) % count));
             }
-            List<ReplicaAssignment> replicas = new ArrayList<>(replicationFactor);
-            for (BrokerId chosen : Racks.fill(image, List.of(brokers.get(first).id()), followers, replicationFactor)) {
-                replicas.add(replica(image.brokers().get(chosen)));
-            }
+            List<BrokerId> replicas = racks.fill(List.of(brokers.get(first)), followers, replicationFactor);
             // A broker without room for a log leads only if no other can.
-            replicas.sort(Comparator.comparing(replica -> !hasRoom(image, replica.broker())));
+            replicas.sort(Comparator.comparing(broker -> !some.contains(broker)));
             partitions.add(replicas);
         }
         return partitions;
     }
 
-    /** Only those that take records, where they are enough. */
-    private static List<BrokerImage> withRoom(List<BrokerImage> candidates, int replicationFactor) {
-        List<BrokerImage> some =
-                candidates.stream().filter(BrokerImage::isAvailableForMore).toList();
-        return some.size() >= replicationFactor ? some : candidates;
+    /** The replicas of a partition that has too few, followed by as many of the missing ones as brokers can take. */
+    public static List<BrokerId> complete(ClusterImage image, PartitionImage partition, int replicationFactor) {
+        List<BrokerId> free = new ArrayList<>(withRoom(image));
+        free.removeIf(partition::isReplica);
+        Collections.rotate(free, partition.partition());
+        return new Racks<>(image::rack).fill(partition.replicaIds(), free, replicationFactor);
     }
 
-    private static boolean hasRoom(ClusterImage image, BrokerId broker) {
-        return image.broker(broker).filter(BrokerImage::isAvailableForMore).isPresent();
+    private static List<BrokerId> withRoom(ClusterImage image) {
+        return image.replicaBrokers().stream().filter(BrokerImage::isAvailableForMore).map(BrokerImage::id).toList();
     }
 
-    private static ReplicaAssignment replica(BrokerImage broker) {
-        return new ReplicaAssignment(broker.id(), BrokerChange.directoryFor(broker));
-    }
-
-    private static int start(ClusterImage image, List<BrokerImage> brokers, long seed) {
+    private static int start(ClusterImage image, List<BrokerId> brokers, long seed) {
         Map<BrokerId, Integer> preferred = new HashMap<>();
         for (TopicImage topic : image.topics()) {
             for (PartitionImage partition : topic.partitions()) {
@@ -85,8 +82,8 @@ public final class TopicPlacement {
         int best = turn;
         for (int offset = 1; offset < brokers.size(); offset++) {
             int candidate = (turn + offset) % brokers.size();
-            if (preferred.getOrDefault(brokers.get(candidate).id(), 0)
-                    < preferred.getOrDefault(brokers.get(best).id(), 0)) {
+            if (preferred.getOrDefault(brokers.get(candidate), 0)
+                    < preferred.getOrDefault(brokers.get(best), 0)) {
                 best = candidate;
             }
         }

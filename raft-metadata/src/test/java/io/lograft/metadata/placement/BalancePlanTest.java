@@ -1,8 +1,7 @@
-package io.lograft.cli.reassign;
+package io.lograft.metadata.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.client.Operations;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,7 +25,7 @@ class BalancePlanTest {
         parts.add(new BalancePlan.Part(
                 new TopicPartition("t", parts.size()),
                 List.of(replicas),
-                new Operations.Load(megabytes * 1_000_000, 0, megabytesPerSecond * 1e6, 0)));
+                megabytes * 1_000_000, megabytesPerSecond * 1e6, 0));
     }
 
     /** Carries the plan out for brokers 1, 2, … with a letter for the rack of each; returns how many partitions changed. */
@@ -35,7 +34,7 @@ class BalancePlanTest {
         letters.chars().forEach(letter -> racks.put(racks.size() + 1, Character.toString(letter)));
         Map<TopicPartition, List<Integer>> plan = BalancePlan.of(parts, racks, full);
         parts.replaceAll(part ->
-                new BalancePlan.Part(part.name(), plan.getOrDefault(part.name(), part.replicas()), part.load()));
+                new BalancePlan.Part(part.name(), plan.getOrDefault(part.name(), part.replicas()), part.sizeBytes(), part.producedRate(), 0));
         return plan.size();
     }
 

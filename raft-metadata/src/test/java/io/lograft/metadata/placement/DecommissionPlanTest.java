@@ -1,9 +1,8 @@
-package io.lograft.cli.reassign;
+package io.lograft.metadata.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.client.TopicDescription;
-import io.lograft.model.TopicId;
+import java.util.stream.Stream;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -11,7 +10,6 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -22,34 +20,34 @@ class DecommissionPlanTest {
 
     @Test
     void theBrokerWithTheFewestReplicasTakesThePlace() {
-        TopicDescription topic =
-                topic("t", partition(0, 9, 1), partition(1, 1, 9), partition(2, 1, 2), partition(3, 3, 2));
-        DecommissionPlan plan = plan(List.of(topic), 1, 2, 3);
+        List<DecommissionPlan.Part> parts =
+                List.of(partition(0, 9, 1), partition(1, 1, 9), partition(2, 1, 2), partition(3, 3, 2));
+        DecommissionPlan plan = plan(parts, 1, 2, 3);
         assertThat(plan.unplaced()).isEmpty();
         assertThat(plan.targets()).isEqualTo(Map.of(name(0), List.of(3, 1), name(1), List.of(1, 2)));
     }
 
     @Test
     void partitionsThatNobodyElseIsFreeForAreTold() {
-        TopicDescription topic = topic("t", partition(0, 1, 9), partition(1, 9, 1, 2), partition(2, 1, 2));
-        DecommissionPlan plan = plan(List.of(topic), 1, 2, LEAVING);
+        List<DecommissionPlan.Part> parts = List.of(partition(0, 1, 9), partition(1, 9, 1, 2), partition(2, 1, 2));
+        DecommissionPlan plan = plan(parts, 1, 2, LEAVING);
         assertThat(plan.unplaced()).containsExactly(name(1));
         assertThat(plan.targets()).isEqualTo(Map.of(name(0), List.of(1, 2)));
     }
 
     @Test
     void whatIsOnItsWayAlreadyStaysSo() {
-        TopicDescription topic =
-                topic("t", moving(0, List.of(9, 1), List.of(2, 1)), moving(1, List.of(1, 2), List.of(1, 9)));
-        DecommissionPlan plan = plan(List.of(topic), 1, 2, 3);
+        List<DecommissionPlan.Part> parts =
+                List.of(moving(0, List.of(9, 1), List.of(2, 1)), moving(1, List.of(1, 2), List.of(1, 9)));
+        DecommissionPlan plan = plan(parts, 1, 2, 3);
         assertThat(plan.targets()).isEqualTo(Map.of(name(1), List.of(1, 3)));
     }
 
     @Test
     void aJoiningReplicaWhoseBrokerFailedIsReplaced() {
-        TopicDescription topic =
-                topic("t", moving(0, List.of(9, 1), List.of(4, 1)), moving(1, List.of(1, 2), List.of(4, 2)));
-        DecommissionPlan plan = plan(List.of(topic), 1, 2, 3);
+        List<DecommissionPlan.Part> parts =
+                List.of(moving(0, List.of(9, 1), List.of(4, 1)), moving(1, List.of(1, 2), List.of(4, 2)));
+        DecommissionPlan plan = plan(parts, 1, 2, 3);
         assertThat(plan.targets())
                 .as("the second partition has nothing to do with the broker")
                 .isEqualTo(Map.of(name(0), List.of(3, 1)));
@@ -61,7 +59,7 @@ class DecommissionPlanTest {
         for (int seed = 0; seed < 1_000; seed++) {
             Random random = new Random(seed);
             List<Integer> others = new ArrayList<>(List.of(1, 2, 3, 4, 5).subList(0, 2 + random.nextInt(4)));
-            List<TopicDescription.Partition> partitions = new ArrayList<>();
+            List<DecommissionPlan.Part> partitions = new ArrayList<>();
             for (int i = 0; i < 12; i++) {
                 List<Integer> all = new ArrayList<>(others);
                 all.add(LEAVING);
@@ -70,11 +68,11 @@ class DecommissionPlanTest {
                         i, all.subList(0, 1 + random.nextInt(others.size())).toArray(Integer[]::new)));
             }
             DecommissionPlan plan = plan(
-                    List.of(topic("t", partitions.toArray(TopicDescription.Partition[]::new))),
+                    partitions,
                     others.toArray(Integer[]::new));
             assertThat(plan.unplaced()).isEmpty();
-            for (TopicDescription.Partition partition : partitions) {
-                List<Integer> target = plan.targets().get(name(partition.number()));
+            for (DecommissionPlan.Part partition : partitions) {
+                List<Integer> target = plan.targets().get(partition.name());
                 if (!partition.replicas().contains(LEAVING)) {
                     assertThat(target).isNull();
                     continue;
@@ -90,50 +88,29 @@ class DecommissionPlanTest {
 
     @Test
     void aFreeRackComesBeforeAnEmptyBroker() {
-        List<TopicDescription> topics = List.of(topic("t", partition(0, LEAVING, 11), partition(1, 13)));
+        List<DecommissionPlan.Part> parts = List.of(partition(0, LEAVING, 11), partition(1, 13));
 
         DecommissionPlan plan = DecommissionPlan.of(
-                topics, LEAVING, new TreeSet<>(List.of(11, 12, 13)), Map.of(11, "a", 12, "a", 13, "b"));
+                parts, LEAVING, new TreeSet<>(List.of(11, 12, 13)), Map.of(11, "a", 12, "a", 13, "b"));
 
         assertThat(plan.targets()).isEqualTo(Map.of(name(0), List.of(13, 11)));
     }
 
-    private static DecommissionPlan plan(List<TopicDescription> topics, Integer... takers) {
+    private static DecommissionPlan plan(List<DecommissionPlan.Part> parts, Integer... takers) {
         SortedSet<Integer> set = new TreeSet<>(Arrays.asList(takers));
-        return DecommissionPlan.of(topics, LEAVING, set, Map.of());
+        return DecommissionPlan.of(parts, LEAVING, set, Map.of());
     }
 
     private static TopicPartition name(int number) {
         return new TopicPartition("t", number);
     }
 
-    private static TopicDescription topic(String name, TopicDescription.Partition... partitions) {
-        return new TopicDescription(name, new TopicId(1, 2), List.of(partitions), Map.of(), false);
+    private static DecommissionPlan.Part partition(int number, Integer... replicas) {
+        return moving(number, List.of(replicas), List.of(replicas));
     }
 
-    private static TopicDescription.Partition partition(int number, Integer... replicas) {
-        return partition(number, List.of(replicas), Optional.empty());
-    }
-
-    private static TopicDescription.Partition moving(int number, List<Integer> from, List<Integer> to) {
-        List<Integer> both = new ArrayList<>(from);
-        to.stream().filter(broker -> !from.contains(broker)).forEach(both::add);
-        return partition(number, both, Optional.of(new TopicDescription.Reassignment(from, to, 0)));
-    }
-
-    private static TopicDescription.Partition partition(
-            int number, List<Integer> replicas, Optional<TopicDescription.Reassignment> reassignment) {
-        return new TopicDescription.Partition(
-                number,
-                replicas.get(0),
-                1,
-                1,
-                replicas,
-                replicas,
-                List.of(),
-                -1,
-                Optional.empty(),
-                reassignment,
-                List.of());
+    private static DecommissionPlan.Part moving(int number, List<Integer> from, List<Integer> to) {
+        List<Integer> joining = to.stream().filter(broker -> !from.contains(broker)).toList();
+        return new DecommissionPlan.Part(name(number), Stream.concat(from.stream(), joining.stream()).toList(), to, joining);
     }
 }

@@ -1,10 +1,10 @@
-package io.lograft.metadata.control;
+package io.lograft.metadata.placement;
 
 import static io.lograft.metadata.control.MetadataWorld.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.metadata.control.MetadataWorld;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
 import java.util.HashSet;
@@ -25,14 +25,14 @@ final class TopicPlacementTest {
             MetadataWorld world = MetadataWorld.withBrokers(brokers);
             int partitions = 1 + random.nextInt(40);
             int replicas = 1 + random.nextInt(brokers);
-            List<List<ReplicaAssignment>> placed =
+            List<List<BrokerId>> placed =
                     TopicPlacement.place(world.image(), partitions, replicas, random.nextLong());
             assertThat(placed).hasSize(partitions);
             Map<BrokerId, Integer> leaders = new TreeMap<>();
-            for (List<ReplicaAssignment> partition : placed) {
+            for (List<BrokerId> partition : placed) {
                 assertThat(partition).hasSize(replicas);
-                assertThat(partition.stream().map(ReplicaAssignment::broker)).doesNotHaveDuplicates();
-                leaders.merge(partition.get(0).broker(), 1, Integer::sum);
+                assertThat(partition).doesNotHaveDuplicates();
+                leaders.merge(partition.get(0), 1, Integer::sum);
             }
             int most = leaders.values().stream().mapToInt(count -> count).max().orElseThrow();
             int least = leaders.size() < brokers
@@ -46,9 +46,9 @@ final class TopicPlacementTest {
     void theFollowersOfABrokerVary() {
         MetadataWorld world = MetadataWorld.withBrokers(5);
         Set<BrokerId> followers = new HashSet<>();
-        for (List<ReplicaAssignment> partition : TopicPlacement.place(world.image(), 20, 2, 0)) {
-            if (partition.get(0).broker().equals(new BrokerId(1))) {
-                followers.add(partition.get(1).broker());
+        for (List<BrokerId> partition : TopicPlacement.place(world.image(), 20, 2, 0)) {
+            if (partition.get(0).equals(new BrokerId(1))) {
+                followers.add(partition.get(1));
             }
         }
         assertThat(followers).hasSize(4);
