@@ -4,11 +4,8 @@ import io.lograft.broker.report.Json;
 import io.lograft.client.BrokerDrain;
 import io.lograft.client.Lograft;
 import io.lograft.model.Amount;
-import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Map;
-import me.tongfei.progressbar.ProgressBar;
-import me.tongfei.progressbar.ProgressBarBuilder;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -43,16 +40,19 @@ final class BrokerDrainCommand extends ClusterVerb {
         Patience patience = new Patience(Duration.ofSeconds(seconds));
         BrokerDrain drain = cluster.admin().drainBroker(brokerId);
         int changed = drain.partitionsChanged();
-        try (Progress progress = new Progress(drain, context.err())) {
+        int total = changed + left(drain);
+        try (Progress progress = drain.isComplete() ? null : Progress.ofPartitions("drain broker " + brokerId, total, context.err())) {
             while (!drain.isComplete() && !patience.isOver()) {
                 pause();
                 int leftBefore = drain.leadershipsLeft() + drain.inSyncLeft();
+                int shown = left(drain);
                 drain = Patience.throughOutage(() -> cluster.admin().drainBroker(brokerId));
                 if (timeoutSeconds == null && drain.leadershipsLeft() + drain.inSyncLeft() < leftBefore) {
                     patience.renew();
                 }
                 changed += drain.partitionsChanged();
-                progress.show(drain);
+                String line = "draining: " + left(drain) + " of " + Amount.present(total, "partition") + " left";
+                progress.show(Math.max(0, total - left(drain)), total, "", left(drain) == shown ? null : line);
             }
         }
         if (!drain.isComplete()) {
@@ -97,43 +97,7 @@ final class BrokerDrainCommand extends ClusterVerb {
                 "inSyncLeft", drain.inSyncLeft());
     }
 
-    /** Shows the remaining work: a bar on a terminal, else a line whenever it changes. */
-    private static final class Progress implements AutoCloseable {
-        private final PrintStream err;
-        private final int total;
-        private final ProgressBar bar;
-        private int shown;
-
-        Progress(BrokerDrain begun, PrintStream err) {
-            this.err = err;
-            this.total = begun.partitionsChanged() + left(begun);
-            this.shown = left(begun);
-            this.bar = Terminal.isWatched() && !begun.isComplete()
-                    ? new ProgressBarBuilder()
-                            .setTaskName("drain broker " + begun.brokerId())
-                            .setInitialMax(total)
-                            .build()
-                    : null;
-        }
-
-        private static int left(BrokerDrain drain) {
-            return Math.max(drain.leadershipsLeft(), drain.inSyncLeft());
-        }
-
-        void show(BrokerDrain drain) {
-            if (bar != null) {
-                bar.stepTo(Math.max(0, total - left(drain)));
-            } else if (left(drain) != shown) {
-                shown = left(drain);
-                err.println("draining: " + shown + " of " + Amount.present(total, "partition") + " left");
-            }
-        }
-
-        @Override
-        public void close() {
-            if (bar != null) {
-                bar.close();
-            }
-        }
+    private static int left(BrokerDrain drain) {
+        return Math.max(drain.leadershipsLeft(), drain.inSyncLeft());
     }
 }

@@ -1,5 +1,7 @@
 package io.lograft.cli;
 
+import java.util.Optional;
+import io.lograft.model.TextEncoding;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
@@ -10,27 +12,17 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.List;
 
 /**
- * Text as programs save it: drops the byte order mark of UTF-8, and turns UTF-16 and UTF-32 that begin with their mark
+ * A stream in one of the marked {@linkplain TextEncoding encodings}: drops the byte order mark of UTF-8, and turns UTF-16 and UTF-32 that begin with their mark
  * into UTF-8. Everything else passes as it is, whatever its bytes mean. For one thread.
  */
 public final class SavedText extends InputStream {
-    /** The charsets with a byte order mark; a longer mark comes before the one that it begins with. */
-    private static final List<Charset> MARKED = List.of(
-            StandardCharsets.UTF_8,
-            Charset.forName("UTF-32LE"),
-            Charset.forName("UTF-32BE"),
-            StandardCharsets.UTF_16LE,
-            StandardCharsets.UTF_16BE);
-
     private static final int CHARS = 8 << 10;
 
     private final InputStream in;
-    private final byte[] head = new byte[4];
+    private byte[] head = {};
     private int headStart;
-    private int headEnd;
     private boolean isMarkRead;
     private Charset charset;
     private Reader converted;
@@ -60,40 +52,27 @@ public final class SavedText extends InputStream {
 
     /** Reads no further than a mark may reach, since at a terminal the next byte comes when the user types it. */
     private void readMark() throws IOException {
-        while (MARKED.stream().anyMatch(each -> mark(each).length > headEnd && mayBe(each))) {
+        while (TextEncoding.isPartOfMark(head)) {
             int next = in.read();
             if (next < 0) {
                 break;
             }
-            head[headEnd++] = (byte) next;
+            head = Arrays.copyOf(head, head.length + 1);
+            head[head.length - 1] = (byte) next;
         }
-        for (Charset each : MARKED) {
-            if (headEnd >= mark(each).length && mayBe(each)) {
-                headStart = mark(each).length;
-                charset = each;
-                if (!each.equals(StandardCharsets.UTF_8)) {
-                    converted = Channels.newReader(Channels.newChannel(new Plain()), each.newDecoder(), -1);
-                }
-                return;
-            }
+        Optional<Charset> marked = TextEncoding.marked(head);
+        headStart = marked.map(TextEncoding::markBytes).orElse(0);
+        charset = marked.orElse(StandardCharsets.UTF_8);
+        if (!charset.equals(StandardCharsets.UTF_8)) {
+            converted = Channels.newReader(Channels.newChannel(new Plain()), charset.newDecoder(), -1);
         }
-    }
-
-    private static byte[] mark(Charset charset) {
-        return "\ufeff".getBytes(charset);
-    }
-
-    /** Whether the head, as far as it was read, is that of a text in this charset. */
-    private boolean mayBe(Charset each) {
-        int length = Math.min(headEnd, mark(each).length);
-        return Arrays.equals(head, 0, length, mark(each), 0, length);
     }
 
     private int readPlain(byte[] bytes, int offset, int length) throws IOException {
-        if (headStart == headEnd) {
+        if (headStart == head.length) {
             return in.read(bytes, offset, length);
         }
-        int count = Math.min(length, headEnd - headStart);
+        int count = Math.min(length, head.length - headStart);
         System.arraycopy(head, headStart, bytes, offset, count);
         headStart += count;
         return count;
@@ -130,7 +109,7 @@ public final class SavedText extends InputStream {
     private final class Plain extends InputStream {
         @Override
         public int read() throws IOException {
-            return headStart < headEnd ? head[headStart++] & 0xff : in.read();
+            return headStart < head.length ? head[headStart++] & 0xff : in.read();
         }
 
         @Override

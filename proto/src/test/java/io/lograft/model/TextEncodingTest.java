@@ -21,6 +21,7 @@ class TextEncodingTest {
                 assertThat(TextEncoding.decode(("\uFEFF" + text).getBytes(encoding)))
                         .isEqualTo(text);
             }
+            assertThat(TextEncoding.decode(("\uFEFF" + text).getBytes(Charset.forName("UTF-32LE")))).isEqualTo(text);
         }
     }
 

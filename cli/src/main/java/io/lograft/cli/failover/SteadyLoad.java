@@ -1,10 +1,10 @@
 package io.lograft.cli.failover;
 
+import io.lograft.cli.load.Pacer;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Sends records at a fixed rate to all partitions in turn, on a thread of its own, until it is closed. The times at
@@ -17,7 +17,7 @@ final class SteadyLoad implements AutoCloseable {
     private final Producer producer;
     private final String topic;
     private final int partitionCount;
-    private final double intervalNs;
+    private final int rate;
     private final byte[] value;
     private final Thread thread = new Thread(this::run, "load");
     private volatile Window window;
@@ -35,21 +35,14 @@ final class SteadyLoad implements AutoCloseable {
         this.producer = producer;
         this.topic = topic;
         this.partitionCount = partitionCount;
-        this.intervalNs = 1e9 / rate;
+        this.rate = rate;
         this.value = new byte[sizeBytes];
         new Random(1).nextBytes(value);
         this.window = new Window(partitionCount, System.nanoTime());
     }
 
     private void run() {
-        long startNs = System.nanoTime();
-        for (long number = 0; !isClosed; number++) {
-            long dueNs = startNs + (long) (number * intervalNs);
-            for (long nowNs = System.nanoTime(); nowNs < dueNs; nowNs = System.nanoTime()) {
-                LockSupport.parkNanos(dueNs - nowNs);
-            }
-            send((int) (number % partitionCount), dueNs);
-        }
+        new Pacer(System.nanoTime(), rate).run(Long.MAX_VALUE, () -> isClosed ? null : value, (number, next, dueNs, nowNs) -> send((int) (number % partitionCount), dueNs));
     }
 
     private void send(int partition, long dueNs) {
@@ -57,7 +50,7 @@ final class SteadyLoad implements AutoCloseable {
         own.sent();
         producer.send(ProducerRecord.of(topic, value).withPartition(partition), (written, failure) -> {
             if (failure != null) {
-                own.failed(failure.getMessage());
+                own.failed(failure);
                 return;
             }
             long nowNs = System.nanoTime();

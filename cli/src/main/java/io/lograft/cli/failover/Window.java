@@ -1,18 +1,17 @@
 package io.lograft.cli.failover;
 
+import io.lograft.client.LograftException;
+import io.lograft.cli.load.AckTally;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.HdrHistogram.Histogram;
 
 /**
  * A span of the load: the outcomes of the records that were due in it, and for how long each partition acknowledged
  * nothing. All times are arguments, of one monotonic clock. Safe for use by several threads.
  */
 final class Window {
-    private static final int SIGNIFICANT_DIGITS = 3;
-    private static final double MICROS_PER_MS = 1000;
     private static final double NANOS_PER_MS = 1e6;
     /** A partition that acknowledged nothing for this long counts as stalled. */
     private static final long STALL_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -20,15 +19,12 @@ final class Window {
     private static final int STALLS_MAX = 100;
 
     private final long startNs;
-    private final Histogram latenciesUs = new Histogram(SIGNIFICANT_DIGITS);
+    private final AckTally acks = new AckTally();
     private final long[] lastAcknowledgedNs;
     private final long[] longestGapNs;
     private final long[] newestDueNs;
     private final List<Stall> stalls = new ArrayList<>();
     private long sent;
-    private long acknowledged;
-    private long failed;
-    private String firstFailure;
     private boolean isClosed;
 
     /** A partition acknowledged nothing from {@code fromMs} after the start of the window on, for {@code ms}. */
@@ -55,14 +51,12 @@ final class Window {
 
     /** A record that was due in this window is acknowledged. */
     synchronized void acknowledged(long dueNs, long nowNs) {
-        acknowledged++;
-        latenciesUs.recordValue(Math.max(0, TimeUnit.NANOSECONDS.toMicros(nowNs - dueNs)));
+        acks.acknowledged(dueNs, nowNs);
     }
 
     /** A record that was due in this window will never be acknowledged. */
-    synchronized void failed(String reason) {
-        failed++;
-        firstFailure = firstFailure == null ? reason : firstFailure;
+    synchronized void failed(LograftException failure) {
+        acks.failed(failure);
     }
 
     /** The partition acknowledged something in this window, whenever that was sent. */
@@ -98,7 +92,7 @@ final class Window {
 
     /** True once every record of the window has an outcome. */
     synchronized boolean isDecided() {
-        return acknowledged + failed == sent;
+        return acks.acknowledgedCount() + acks.failedCount() == sent;
     }
 
     /** The figures so far; of a closed window in which all is decided they are final. */
@@ -106,18 +100,8 @@ final class Window {
         long longestNs = Arrays.stream(longestGapNs).max().orElse(0);
         return new Figures(
                 sent,
-                failed,
-                sent - acknowledged - failed,
-                firstFailure,
-                longestNs / NANOS_PER_MS,
-                List.copyOf(stalls),
-                percentile(50),
-                percentile(99),
-                latenciesUs.getMaxValue() / MICROS_PER_MS);
-    }
-
-    private double percentile(double percent) {
-        return latenciesUs.getValueAtPercentile(percent) / MICROS_PER_MS;
+acks.failedCount(), sent - acks.acknowledgedCount() - acks.failedCount(), acks.firstFailure() == null ? null : acks.firstFailure().getMessage(),
+                longestNs / NANOS_PER_MS, List.copyOf(stalls), acks.latencyMs(50), acks.latencyMs(99), acks.latencyMs(100));
     }
 
     /**

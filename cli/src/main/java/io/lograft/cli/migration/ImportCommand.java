@@ -1,9 +1,9 @@
 package io.lograft.cli.migration;
 
+import io.lograft.cli.Progress;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.migration.files.GroupOffsetsLog;
-import io.lograft.cli.perf.PerfProgress;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.TopicDescription;
@@ -252,11 +252,11 @@ final class ImportCommand implements Callable<Integer> {
                 running++;
             }
         }
-        try (PerfProgress progress = new PerfProgress("import", total, report.err())) {
+        try (Progress progress = Progress.ofRecords("import", total, report.err())) {
             while (running > 0) {
                 Future<PartitionImport.Result> next = done.poll(200, TimeUnit.MILLISECONDS);
                 if (progress.isDue(System.nanoTime())) {
-                    progress.show(records.sum(), System.nanoTime());
+                    progress.showRecords(records.sum(), System.nanoTime());
                 }
                 if (next != null) {
                     running--;

@@ -1,5 +1,6 @@
 package io.lograft.cli.perf;
 
+import io.lograft.cli.Progress;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.model.TopicPartition;
@@ -37,14 +38,14 @@ final class ConsumeRun {
         this.expected = recordsMax > 0 ? recordsMax : present;
         this.isWhole = expected >= present;
         this.offsets = new OffsetAudit(first);
-        this.payloads = isVerifying ? new PayloadAudit(partitions.size()) : null;
+        this.payloads = isVerifying ? new PayloadAudit() : null;
     }
 
     /**
      * Reads until all that is expected was read, or nothing came for the time given. Returns the seconds from the start
      * to the last record.
      */
-    double run(String topic, Duration idleMax, PerfProgress progress) {
+    double run(String topic, Duration idleMax, Progress progress) {
         long startNs = System.nanoTime();
         long lastNs = startNs;
         consumer.assign(consumer.partitionsOf(topic));
@@ -62,10 +63,10 @@ final class ConsumeRun {
                 break;
             }
             if (progress.isDue(nowNs)) {
-                progress.show(records, nowNs);
+                progress.showRecords(records, nowNs);
             }
         }
-        progress.show(records, System.nanoTime());
+        progress.showRecords(records, System.nanoTime());
         return (lastNs - startNs) / 1e9;
     }
 

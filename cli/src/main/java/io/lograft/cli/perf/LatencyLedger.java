@@ -1,5 +1,7 @@
 package io.lograft.cli.perf;
 
+import io.lograft.cli.load.Pacer;
+import io.lograft.cli.load.AckTally;
 import io.lograft.client.LograftException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
@@ -50,23 +52,19 @@ final class LatencyLedger {
 
     /** Counts of some of the records. */
     private static final class Tally {
-        private final Histogram acknowledgementUs = new Histogram(SIGNIFICANT_DIGITS);
+        private final AckTally acks = new AckTally();
         private final Histogram endToEndUs = new Histogram(SIGNIFICANT_DIGITS);
         private long sent;
-        private long failed;
         private long missing;
         private long late;
         private long duplicates;
-        private long lastAcknowledgedNs;
-        private LograftException firstFailure;
 
         private Outcome outcome() {
             return new Outcome(
                     sent,
-                    failed,
-                    firstFailure,
+acks.failedCount(), acks.firstFailure(),
                     new Arrivals(endToEndUs.getTotalCount(), missing, late, duplicates),
-                    acknowledgementUs.copy(),
+                    acks.latenciesUs().copy(),
                     endToEndUs.copy());
         }
     }
@@ -134,17 +132,13 @@ final class LatencyLedger {
     synchronized void acknowledged(long sequence, long nowNs) {
         states[slot(sequence)] |= ACKNOWLEDGED;
         acknowledgedNs[slot(sequence)] = nowNs;
-        Tally tally = of(sequence);
-        tally.acknowledgementUs.recordValue(latencyUs(sequence, nowNs));
-        tally.lastAcknowledgedNs = nowNs;
+        of(sequence).acks.acknowledged(dueNs(sequence), nowNs);
     }
 
     /** The record will not be acknowledged; it may arrive nevertheless. Said once at most, instead of the above. */
     synchronized void failed(long sequence, LograftException failure) {
         states[slot(sequence)] |= FAILED;
-        Tally tally = of(sequence);
-        tally.failed++;
-        tally.firstFailure = tally.firstFailure == null ? failure : tally.firstFailure;
+        of(sequence).acks.failed(failure);
     }
 
     /** The reader got this value, null for a tombstone. A value of another run is only counted. */
@@ -221,7 +215,7 @@ final class LatencyLedger {
 
     /** Records acknowledged so far, those of the warm-up among them. */
     synchronized long acknowledgedCount() {
-        return warmUp.acknowledgementUs.getTotalCount() + counted.acknowledgementUs.getTotalCount();
+        return warmUp.acks.acknowledgedCount() + counted.acks.acknowledgedCount();
     }
 
     /** The outcomes of the records after the warm-up so far; final once all are settled. */
@@ -239,9 +233,9 @@ final class LatencyLedger {
      * there was none.
      */
     synchronized double seconds() {
-        return counted.acknowledgementUs.getTotalCount() == 0
+        return counted.acks.acknowledgedCount() == 0
                 ? 0
-                : (counted.lastAcknowledgedNs - dueNs(schedule.warmUpRecords())) / 1e9;
+                : (counted.acks.lastAcknowledgedNs() - dueNs(schedule.warmUpRecords())) / 1e9;
     }
 
     /** Values read that are not of this run. */

@@ -1,5 +1,7 @@
 package io.lograft.cli.perf;
 
+import io.lograft.cli.Progress;
+import io.lograft.cli.load.Pacer;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.client.Producer;
@@ -61,12 +63,12 @@ final class LatencyRun {
      * Sends all records, and waits until each one failed, or was acknowledged and arrived or is missing. Rethrows a
      * failure that stopped the reader.
      */
-    void run(PerfProgress progress) throws InterruptedException {
+    void run(Progress progress) throws InterruptedException {
         int runId = ThreadLocalRandom.current().nextInt();
+        long startNs = System.nanoTime();
         ledger = new LatencyLedger(
                 new LatencyLedger.Schedule(
-                        runId,
-                        System.nanoTime(),
+                        runId, startNs,
                         load.recordsPerSecond(),
                         load.warmUpRecords(),
                         load.arrivalMax().toNanos()),
@@ -74,12 +76,13 @@ final class LatencyRun {
         reader.setDaemon(true);
         reader.start();
         try {
-            sendAll(runId, progress);
+            RecordSource.FixedSize values = new RecordSource.FixedSize(runId, load.sizeBytes());
+            new Pacer(startNs, load.recordsPerSecond()).run(load.total(), values::next, (number, value, dueNs, nowNs) -> send(value, progress));
             producer.flush();
             while (!ledger.isSettled(System.nanoTime())) {
                 pauseAndCheck(progress);
             }
-            progress.show(ledger.acknowledgedCount(), System.nanoTime());
+            progress.showRecords(ledger.acknowledgedCount(), System.nanoTime());
         } finally {
             isOver = true;
             consumer.wakeup();
@@ -87,21 +90,10 @@ final class LatencyRun {
         }
     }
 
-    private void sendAll(int runId, PerfProgress progress) {
-        PerfPayload payload = new PerfPayload();
-        byte[] value = new byte[load.sizeBytes()];
-        for (long number = 0; number < load.total(); number++) {
-            payload.write(runId, number, value);
-            ProduceRun.awaitNs(ledger.dueNs(number), System.nanoTime());
-            while (!ledger.hasRoom(System.nanoTime())) {
-                pauseAndCheck(progress);
-            }
-            send(value);
-            checkProgress(progress);
+    private void send(byte[] value, Progress progress) {
+        while (!ledger.hasRoom(System.nanoTime())) {
+            pauseAndCheck(progress);
         }
-    }
-
-    private void send(byte[] value) {
         long sequence = ledger.send();
         int partition = (int) (sequence % partitions.size());
         producer.send(ProducerRecord.of(load.topic(), value).withPartition(partition), (written, failure) -> {
@@ -111,20 +103,21 @@ final class LatencyRun {
                 ledger.failed(sequence, failure);
             }
         });
+        checkProgress(progress);
     }
 
-    private void pauseAndCheck(PerfProgress progress) {
+    private void pauseAndCheck(Progress progress) {
         LockSupport.parkNanos(LOOK_AGAIN_NS);
         checkProgress(progress);
     }
 
-    private void checkProgress(PerfProgress progress) {
+    private void checkProgress(Progress progress) {
         if (readFailure != null) {
             throw readFailure;
         }
         long nowNs = System.nanoTime();
         if (progress.isDue(nowNs)) {
-            progress.show(ledger.acknowledgedCount(), nowNs);
+            progress.showRecords(ledger.acknowledgedCount(), nowNs);
         }
     }
 

@@ -1,37 +1,20 @@
 package io.lograft.cli.perf;
 
+import io.lograft.cli.load.SequenceAudit;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
-import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
  * Checks the values that {@code perf produce} wrote: each is intact, comes once, and in the order of sending in its
- * partition; none is missing up to the last one seen of its run. Pure; not thread-safe. One bit of memory a record.
+ * partition; none is missing up to the last one seen of its run. Pure; not thread-safe.
  */
 final class PayloadAudit {
     private final PerfPayload payload = new PerfPayload();
-    private final int partitionCount;
-    private final Map<Integer, Run> runs = new LinkedHashMap<>();
+    private final Map<Integer, SequenceAudit> runs = new LinkedHashMap<>();
     private long corrupt;
     private long duplicates;
     private long outOfOrder;
-
-    /** One run of {@code perf produce}. */
-    private static final class Run {
-        private final BitSet seen = new BitSet();
-        private final long[] last;
-
-        private Run(int partitionCount) {
-            last = new long[partitionCount];
-            Arrays.fill(last, -1);
-        }
-    }
-
-    PayloadAudit(int partitionCount) {
-        this.partitionCount = partitionCount;
-    }
 
     /** Takes the value of the next record of a partition; null for a tombstone, which is no value of ours. */
     void read(int partition, ByteBuffer value) {
@@ -39,16 +22,10 @@ final class PayloadAudit {
             corrupt++;
             return;
         }
-        Run run = runs.computeIfAbsent(PerfPayload.runId(value), id -> new Run(partitionCount));
-        long sequence = PerfPayload.sequence(value);
-        if (run.seen.get((int) sequence)) {
-            duplicates++;
-        }
-        run.seen.set((int) sequence);
-        if (sequence < run.last[partition]) {
-            outOfOrder++;
-        }
-        run.last[partition] = Math.max(sequence, run.last[partition]);
+        SequenceAudit run = runs.computeIfAbsent(PerfPayload.runId(value), id -> new SequenceAudit());
+        int sequence = (int) PerfPayload.sequence(value);
+        duplicates += run.add(sequence) ? 0 : 1;
+        outOfOrder += run.follow(partition, sequence) == sequence ? 0 : 1;
     }
 
     private static boolean isCountable(long sequence) {
@@ -73,7 +50,7 @@ final class PayloadAudit {
     /** Sequence numbers that were not seen although a later one of the run was; of use once everything was read. */
     long missing() {
         return runs.values().stream()
-                .mapToLong(run -> run.seen.length() - (long) run.seen.cardinality())
+                .mapToLong(SequenceAudit::gapCount)
                 .sum();
     }
 

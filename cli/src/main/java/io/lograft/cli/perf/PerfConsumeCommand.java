@@ -1,5 +1,6 @@
 package io.lograft.cli.perf;
 
+import io.lograft.cli.Progress;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
@@ -84,7 +85,7 @@ final class PerfConsumeCommand implements Callable<Integer> {
         OptionalDouble brokersBefore = brokerCpu.seconds();
         double clientBefore = BrokerCpu.ofThisProcess();
         double seconds;
-        try (PerfProgress progress = new PerfProgress("perf consume", run.expected(), context.err())) {
+        try (Progress progress = Progress.ofRecords("perf consume", run.expected(), context.err())) {
             seconds = run.run(topic, Duration.ofSeconds(idleSeconds), progress);
         }
         double clientCpu = BrokerCpu.ofThisProcess() - clientBefore;

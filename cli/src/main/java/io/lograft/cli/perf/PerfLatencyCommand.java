@@ -1,5 +1,6 @@
 package io.lograft.cli.perf;
 
+import io.lograft.cli.Progress;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
@@ -100,7 +101,7 @@ final class PerfLatencyCommand implements Callable<Integer> {
                     Consumer consumer = reading.consumer()) {
                 LatencyRun.Load load = load();
                 LatencyRun run = new LatencyRun(producer, consumer, load);
-                try (PerfProgress progress = new PerfProgress("perf latency", load.total(), context.err())) {
+                try (Progress progress = Progress.ofRecords("perf latency", load.total(), context.err())) {
                     run.run(progress);
                 }
                 print(context, settings, run.ledger());

@@ -1,5 +1,7 @@
 package io.lograft.cli.perf;
 
+import io.lograft.cli.Progress;
+import io.lograft.cli.load.AckTally;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Result;
@@ -92,14 +94,14 @@ final class PerfProduceCommand implements Callable<Integer> {
             ProducerOptions options = writeOptions.producer(spec);
             try (RecordSink sink = isNamed ? RecordSink.named(cluster, options) : RecordSink.plain(cluster, options);
                     RecordSource source = source()) {
-                ProduceTally warmUp = warmUp(sink, source, context);
+                AckTally warmUp = warmUp(sink, source, context);
                 if (warmUp.failedCount() > 0) {
                     return fail(warmUp);
                 }
                 ProduceRun run = new ProduceRun(sink, topic, source, isKeyed);
                 Figures figures = measure(run, brokerCpu, context);
                 print(context, settings, run.tally(), figures);
-                return run.tally().failedCount() == 0 ? 0 : fail(run.tally());
+                return run.tally().acks().failedCount() == 0 ? 0 : fail(run.tally().acks());
             }
         }
     }
@@ -132,14 +134,14 @@ final class PerfProduceCommand implements Callable<Integer> {
                 : new RecordSource.FileLines(file, records != null);
     }
 
-    private ProduceTally warmUp(RecordSink sink, RecordSource source, CliContext context) throws IOException {
+    private AckTally warmUp(RecordSink sink, RecordSource source, CliContext context) throws IOException {
         ProduceRun run = new ProduceRun(sink, topic, source, isKeyed);
         if (warmUpRecords > 0) {
-            try (PerfProgress progress = new PerfProgress("warm-up", warmUpRecords, context.err())) {
+            try (Progress progress = Progress.ofRecords("warm-up", warmUpRecords, context.err())) {
                 run.run(warmUpRecords, rate, progress);
             }
         }
-        return run.tally();
+        return run.tally().acks();
     }
 
     private Figures measure(ProduceRun run, BrokerCpu brokerCpu, CliContext context) throws IOException {
@@ -147,13 +149,13 @@ final class PerfProduceCommand implements Callable<Integer> {
         OptionalDouble brokersBefore = brokerCpu.seconds();
         double clientBefore = BrokerCpu.ofThisProcess();
         double seconds;
-        try (PerfProgress progress =
-                new PerfProgress("perf produce", recordsMax == Long.MAX_VALUE ? -1 : recordsMax, context.err())) {
+        try (Progress progress =
+                Progress.ofRecords("perf produce", recordsMax == Long.MAX_VALUE ? -1 : recordsMax, context.err())) {
             seconds = run.run(recordsMax, rate, progress);
         }
         double clientCpu = BrokerCpu.ofThisProcess() - clientBefore;
         return new Figures(
-                run.tally().acknowledgedCount(),
+                run.tally().acks().acknowledgedCount(),
                 run.bytes(),
                 seconds,
                 clientCpu,
@@ -179,7 +181,7 @@ final class PerfProduceCommand implements Callable<Integer> {
         }));
     }
 
-    private static int fail(ProduceTally tally) {
+    private static int fail(AckTally tally) {
         String reason = tally.firstFailure().reason();
         throw new CliFailure(
                 tally.firstFailure().code().name(),

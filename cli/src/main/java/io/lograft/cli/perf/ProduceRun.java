@@ -1,17 +1,18 @@
 package io.lograft.cli.perf;
 
+import io.lograft.cli.Progress;
+import io.lograft.cli.load.Pacer;
+import io.lograft.cli.load.AckTally;
 import io.lograft.client.LograftException;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.RecordMetadata;
 import io.lograft.client.SendCallback;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.locks.LockSupport;
 
 /** Sends the records of one run on the caller's thread, each when it is due. Used once. */
 final class ProduceRun {
     private static final int KEY_COUNT = 1 << 16;
-    private static final long SPIN_NS = 100_000;
 
     private final RecordSink sink;
     private final String topic;
@@ -40,27 +41,18 @@ final class ProduceRun {
      * Sends up to {@code recordsMax} records, or as many as there are, and waits until all are acknowledged or failed.
      * Returns the seconds from the first one due to the last acknowledgement.
      */
-    double run(long recordsMax, double recordsPerSecond, PerfProgress progress) throws IOException {
+    double run(long recordsMax, double recordsPerSecond, Progress progress) throws IOException {
         long startNs = System.nanoTime();
-        Pacer pacer = new Pacer(startNs, recordsPerSecond);
-        for (long number = 0; number < recordsMax; number++) {
-            byte[] value = source.next();
-            if (value == null) {
-                break;
-            }
-            long nowNs = System.nanoTime();
-            long dueNs = pacer.dueNs(number, nowNs);
-            if (dueNs > nowNs) {
-                nowNs = awaitNs(dueNs, nowNs);
-            }
+        AckTally acks = tally.acks();
+        new Pacer(startNs, recordsPerSecond).run(recordsMax, source, (number, value, dueNs, nowNs) -> {
             send(number, value, dueNs);
             if (progress.isDue(nowNs)) {
-                progress.show(tally.acknowledgedCount(), nowNs);
+                progress.showRecords(acks.acknowledgedCount(), nowNs);
             }
-        }
+        });
         sink.flush();
-        long endNs = tally.acknowledgedCount() == 0 ? System.nanoTime() : tally.lastAcknowledgedNs();
-        progress.show(tally.acknowledgedCount(), System.nanoTime());
+        long endNs = acks.acknowledgedCount() == 0 ? System.nanoTime() : acks.lastAcknowledgedNs();
+        progress.showRecords(acks.acknowledgedCount(), System.nanoTime());
         return (endNs - startNs) / 1e9;
     }
 
@@ -77,23 +69,9 @@ final class ProduceRun {
             if (failure == null) {
                 tally.acknowledged(written, dueNs);
             } else {
-                tally.failed(failure);
+                tally.acks().failed(failure);
             }
         }
-    }
-
-    /** Waits until a time, the last bit of it busily, since a parked thread wakes up late; returns the time then. */
-    static long awaitNs(long untilNs, long fromNs) {
-        long nowNs = fromNs;
-        while (nowNs < untilNs) {
-            if (untilNs - nowNs > SPIN_NS) {
-                LockSupport.parkNanos(untilNs - nowNs - SPIN_NS / 2);
-            } else {
-                Thread.onSpinWait();
-            }
-            nowNs = System.nanoTime();
-        }
-        return nowNs;
     }
 
     ProduceTally tally() {

@@ -1,5 +1,6 @@
 package io.lograft.cli.perf;
 
+import io.lograft.cli.load.Pacer;
 import io.lograft.cli.LineReader;
 import io.lograft.cli.SavedText;
 import java.io.IOException;
@@ -8,10 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Where the values of a run come from. For one thread. */
-sealed interface RecordSource extends AutoCloseable {
-
-    /** The next value, or null after the last. The array is valid until the next call. */
-    byte[] next() throws IOException;
+sealed interface RecordSource extends Pacer.Values<IOException>, AutoCloseable {
 
     @Override
     default void close() throws IOException {

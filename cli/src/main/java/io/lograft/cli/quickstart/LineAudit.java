@@ -1,5 +1,6 @@
 package io.lograft.cli.quickstart;
 
+import io.lograft.cli.load.SequenceAudit;
 import io.lograft.model.Amount;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -17,17 +18,16 @@ final class LineAudit {
     private static final int EXAMPLES_MAX = 5;
 
     private final List<String> lines;
-    private final int[] timesRead;
-    private final Map<String, Integer> lastOfKey = new HashMap<>();
+    private final SequenceAudit numbers = new SequenceAudit();
+    private final Map<Integer, Integer> repeats = new HashMap<>();
+    private final Map<String, Integer> laneOfKey = new HashMap<>();
     private final List<String> faults = new ArrayList<>();
     private final BitSet wasReadByTheOther = new BitSet();
     private int faultCount;
-    private int readCount;
     private int againCount;
 
     LineAudit(List<String> lines) {
         this.lines = List.copyOf(lines);
-        this.timesRead = new int[lines.size()];
     }
 
     /**
@@ -46,22 +46,21 @@ final class LineAudit {
         if (!lines.get(number).equals(line)) {
             fault("line " + (number + 1) + " came back changed");
         }
-        timesRead[number]++;
-        if (timesRead[number] == 2 && wasReadByTheOther.get(number) && !isOfTheOther) {
-            againCount++;
+        if (!numbers.add(number)) {
+            int times = 1 + repeats.merge(number, 1, Integer::sum);
+            if (times == 2 && wasReadByTheOther.get(number) && !isOfTheOther) {
+                againCount++;
+            } else {
+                fault("line " + (number + 1) + " came back " + times + " times");
+            }
             return;
         }
-        if (timesRead[number] > 1) {
-            fault("line " + (number + 1) + " came back " + timesRead[number] + " times");
-            return;
-        }
-        readCount++;
         if (isOfTheOther) {
             wasReadByTheOther.set(number);
         }
         if (key.isPresent()) {
-            Integer before = lastOfKey.put(key.get(), number);
-            if (before != null && before > number) {
+            int before = numbers.follow(laneOfKey.computeIfAbsent(key.get(), first -> laneOfKey.size()), number);
+            if (before > number) {
                 fault("key " + shown(key.get()) + ": line " + (number + 1) + " came after line " + (before + 1));
             }
         }
@@ -77,27 +76,19 @@ final class LineAudit {
     }
 
     int missingCount() {
-        return lines.size() - readCount;
+        return lines.size() - numbers.count();
     }
 
     /** Number of different keys that were read. */
     int keyCount() {
-        return lastOfKey.size();
+        return laneOfKey.size();
     }
 
     /** Examples of the faults; empty if there are none. To be asked once everything was read. */
     List<String> verdict() {
-        int missing = 0;
-        int first = -1;
-        for (int number = 0; number < timesRead.length; number++) {
-            if (timesRead[number] == 0) {
-                missing++;
-                first = first < 0 ? number : first;
-            }
-        }
         List<String> all = new ArrayList<>(faults);
-        if (missing > 0) {
-            all.add(Amount.of(missing, "line") + " did not come back, the first of them line " + (first + 1));
+        if (missingCount() > 0) {
+            all.add(Amount.of(missingCount(), "line") + " did not come back, the first of them line " + (numbers.firstMissing() + 1));
         }
         if (faultCount > faults.size()) {
             all.add(faultCount - faults.size() + " faults more");

@@ -1,5 +1,6 @@
 package io.lograft.cli.quickstart;
 
+import io.lograft.cli.Progress;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.client.Lograft;

@@ -1,5 +1,10 @@
 package io.lograft.cli.quickstart;
 
+import io.lograft.cli.Progress;
+import org.HdrHistogram.Histogram;
+import java.util.Iterator;
+import io.lograft.cli.load.Pacer;
+import io.lograft.cli.load.AckTally;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.Producer;
@@ -7,8 +12,6 @@ import io.lograft.client.ProducerRecord;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
-import org.HdrHistogram.ConcurrentHistogram;
 
 /** Writes lines as records with acks=all; each carries its number in a header. Used once, by one thread. */
 final class LineWriter {
@@ -18,10 +21,8 @@ final class LineWriter {
     /** Lines are bytes in whatever character set their file has; this one has a character for each byte. */
     static final Charset CHARSET = StandardCharsets.ISO_8859_1;
 
-    private static final int SIGNIFICANT_DIGITS = 3;
+    private final AckTally acks = new AckTally();
 
-    private final ConcurrentHistogram latencyUs = new ConcurrentHistogram(SIGNIFICANT_DIGITS);
-    private final AtomicReference<LograftException> firstFailure = new AtomicReference<>();
     private final LineKeys keys;
     private final Progress progress;
     private long tookMs;
@@ -37,34 +38,32 @@ final class LineWriter {
      * @param atHalf run by this thread when half of the lines have been sent
      */
     void write(Lograft cluster, String topic, List<String> lines, Runnable atHalf) {
-        long start = System.nanoTime();
+        long startNs = System.nanoTime();
+        Iterator<String> left = lines.iterator();
         try (Producer producer = cluster.producer()) {
-            for (int number = 0; number < lines.size(); number++) {
+            new Pacer(startNs, 0).run(lines.size(), () -> bytes(left.next()), (number, value, dueNs, nowNs) -> {
                 if (number == lines.size() / 2) {
                     atHalf.run();
                 }
-                send(producer, topic, number, lines.get(number));
-            }
+                byte[] mark = Long.toString(number).getBytes(StandardCharsets.US_ASCII);
+                byte[] key = keys.keyOf(lines.get((int) number)).map(LineWriter::bytes).orElse(null);
+                producer.send(ProducerRecord.of(topic, key, value).withHeader(LINE_HEADER, mark), (written, failure) -> answered(dueNs, failure));
+            });
             producer.flush();
         }
-        tookMs = (System.nanoTime() - start) / 1_000_000;
-        if (firstFailure.get() != null) {
-            throw firstFailure.get();
+        tookMs = (System.nanoTime() - startNs) / 1_000_000;
+        if (acks.failedCount() > 0) {
+            throw acks.firstFailure();
         }
     }
 
-    private void send(Producer producer, String topic, int number, String line) {
-        byte[] mark = Integer.toString(number).getBytes(StandardCharsets.US_ASCII);
-        byte[] key = keys.keyOf(line).map(LineWriter::bytes).orElse(null);
-        ProducerRecord record = ProducerRecord.of(topic, key, bytes(line)).withHeader(LINE_HEADER, mark);
-        long sentNs = System.nanoTime();
-        producer.send(record, (written, failure) -> {
-            if (failure != null) {
-                firstFailure.compareAndSet(null, failure);
-            }
-            latencyUs.recordValue((System.nanoTime() - sentNs) / 1000);
-            progress.step();
-        });
+    private synchronized void answered(long dueNs, LograftException failure) {
+        if (failure == null) {
+            acks.acknowledged(dueNs, System.nanoTime());
+        } else {
+            acks.failed(failure);
+        }
+        progress.step();
     }
 
     private static byte[] bytes(String text) {
@@ -76,6 +75,7 @@ final class LineWriter {
     }
 
     Outcome.Latency latency() {
+        Histogram latencyUs = acks.latenciesUs();
         return new Outcome.Latency(
                 latencyUs.getValueAtPercentile(50), latencyUs.getValueAtPercentile(99), latencyUs.getMaxValue());
     }

@@ -1,5 +1,6 @@
 package io.lograft.cli.quickstart;
 
+import io.lograft.cli.Progress;
 import io.lograft.cli.local.LocalCluster;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -47,7 +48,7 @@ final class Quickstart {
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);
         LineAudit audit = new LineAudit(lines);
         try (Lograft client = Lograft.connect(LograftOptions.of(cluster.bootstrap()), cluster.credentials());
-                Progress read = Progress.of("read", lines.size(), progress)) {
+                Progress read = Progress.ofSteps("read", lines.size(), progress)) {
             String topic = createTopic(client);
             int victim = describe(client, topic).partitions().get(0).leader();
             try (LineGroup group = new LineGroup(client, topic, audit, keys, read, threads)) {
@@ -82,7 +83,7 @@ final class Quickstart {
                 .mapToObj(cluster::address)
                 .collect(Collectors.joining(","));
         try (Lograft observer = Lograft.connect(LograftOptions.of(survivors), cluster.credentials());
-                Progress written = Progress.of("written", lines.size(), progress)) {
+                Progress written = Progress.ofSteps("written", lines.size(), progress)) {
             BrokerKill kill = new BrokerKill(cluster, victim, id -> leadsSomething(observer, topic, id));
             List<Future<Long>> killed = new ArrayList<>();
             LineWriter writer = new LineWriter(keys, written);

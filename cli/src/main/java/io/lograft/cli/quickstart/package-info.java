@@ -8,6 +8,6 @@
  * <p>Threading: the command's thread writes. Of the two members of the group that reads, one runs on a thread of its
  * own and the other one in a process, which is killed on the way.
  *
- * <p>May use {@code io.lograft.cli}, {@code io.lograft.cli.local} and the public SDK.
+ * <p>May use {@code io.lograft.cli}, {@code io.lograft.cli.load}, {@code io.lograft.cli.local} and the public SDK.
  */
 package io.lograft.cli.quickstart;

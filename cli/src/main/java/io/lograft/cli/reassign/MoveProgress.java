@@ -1,8 +1,8 @@
 package io.lograft.cli.reassign;
 
+import io.lograft.cli.Progress;
 import io.lograft.broker.report.Move;
 import io.lograft.cli.Patience;
-import io.lograft.cli.Terminal;
 import io.lograft.client.Admin;
 import io.lograft.client.ClusterDescription;
 import io.lograft.model.Amount;
@@ -12,10 +12,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import me.tongfei.progressbar.ProgressBar;
-import me.tongfei.progressbar.ProgressBarBuilder;
 
-/** How far moves are: a bar on a terminal, else a line now and then. For one thread. */
+/** Watches moves, and words their {@link Progress}. For one thread. */
 final class MoveProgress implements AutoCloseable {
     private static final long LINE_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long PAUSE_MS_MIN = 100;
@@ -23,7 +21,7 @@ final class MoveProgress implements AutoCloseable {
 
     private final String task;
     private final PrintStream err;
-    private ProgressBar bar;
+    private Progress progress;
     private long pauseMs = PAUSE_MS_MIN;
     private int partitions;
     private long bytes;
@@ -60,18 +58,17 @@ final class MoveProgress implements AutoCloseable {
     }
 
     private void show(String counts, long bytesLeft, String obstacle) {
-        if (Terminal.isWatched()) {
-            bar(bytesLeft, counts + obstacle);
-        } else {
-            line(String.format(
-                    Locale.ROOT,
-                    "%s: %s moved, %,d of %,d bytes are left%s",
-                    task,
-                    counts,
-                    bytesLeft,
-                    bytes,
-                    obstacle));
+        if (progress == null) {
+            progress = Progress.ofBytes(task, bytes, err);
         }
+        String line = String.format(Locale.ROOT, "%s: %s moved, %,d of %,d bytes are left%s", task, counts, bytesLeft, bytes, obstacle);
+        long nowNs = System.nanoTime();
+        boolean isDue = !line.equals(shown) && (shown.isEmpty() || nowNs - shownNs >= LINE_NS);
+        if (isDue) {
+            shown = line;
+            shownNs = nowNs;
+        }
+        progress.show(bytes - bytesLeft, bytes, counts + obstacle, isDue ? line : null);
     }
 
     private static String obstacle(List<Move> left, ClusterDescription cluster) {
@@ -81,30 +78,10 @@ final class MoveProgress implements AutoCloseable {
                 .orElse("");
     }
 
-    private void bar(long bytesLeft, String counts) {
-        if (bar == null) {
-            bar = new ProgressBarBuilder()
-                    .setTaskName(task)
-                    .setInitialMax(bytes)
-                    .setUnit(" MiB", 1 << 20)
-                    .build();
-        }
-        bar.maxHint(bytes).stepTo(bytes - bytesLeft).setExtraMessage(counts);
-    }
-
-    private void line(String text) {
-        long nowNs = System.nanoTime();
-        if (!text.equals(shown) && (shown.isEmpty() || nowNs - shownNs >= LINE_NS)) {
-            shown = text;
-            shownNs = nowNs;
-            err.println(text);
-        }
-    }
-
     @Override
     public void close() {
-        if (bar != null) {
-            bar.close();
+        if (progress != null) {
+            progress.close();
         }
     }
 }

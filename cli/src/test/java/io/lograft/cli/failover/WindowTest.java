@@ -2,6 +2,8 @@ package io.lograft.cli.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.model.ErrorCode;
+import io.lograft.client.LograftException;
 import org.junit.jupiter.api.Test;
 
 class WindowTest {
@@ -53,17 +55,17 @@ class WindowTest {
         window.sent();
         window.sent();
         window.acknowledged(START, START + 7 * MS);
-        window.failed("first");
+        window.failed(new LograftException(ErrorCode.UNAVAILABLE, "first"));
         assertThat(window.isDecided()).isFalse();
         assertThat(window.figures().undecided()).isOne();
-        window.failed("second");
+        window.failed(new LograftException(ErrorCode.UNAVAILABLE, "second"));
         assertThat(window.isDecided()).isTrue();
 
         Window.Figures figures = window.figures();
 
         assertThat(figures.records()).isEqualTo(3);
         assertThat(figures.failed()).isEqualTo(2);
-        assertThat(figures.firstFailure()).isEqualTo("first");
+        assertThat(figures.firstFailure()).isEqualTo("UNAVAILABLE: first");
         assertThat(figures.maxMs()).isBetween(7.0, 7.01);
     }
 

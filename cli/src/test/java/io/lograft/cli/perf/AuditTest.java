@@ -33,7 +33,7 @@ class AuditTest {
 
     @Test
     void allValuesOnceAndInOrderPerPartitionAreClean() {
-        PayloadAudit audit = new PayloadAudit(2);
+        PayloadAudit audit = new PayloadAudit();
         audit.read(0, value(1, 1));
         audit.read(1, value(1, 0));
         audit.read(0, value(1, 2));
@@ -46,7 +46,7 @@ class AuditTest {
 
     @Test
     void eachKindOfFaultIsCounted() {
-        PayloadAudit audit = new PayloadAudit(2);
+        PayloadAudit audit = new PayloadAudit();
         audit.read(0, value(1, 4));
         audit.read(1, value(1, 4));
         audit.read(0, value(1, 3));

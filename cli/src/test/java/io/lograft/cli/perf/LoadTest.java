@@ -2,6 +2,7 @@ package io.lograft.cli.perf;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.cli.load.Pacer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -3,6 +3,7 @@ package io.lograft.cli.perf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.cli.Progress;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.lograft.cli.Main;
@@ -137,7 +138,7 @@ class PerfLatencyCommandTest {
         PrintStream progressOut = new PrintStream(progressBytes, true, StandardCharsets.UTF_8);
         try (Lograft cluster = Lograft.connect(fake.bootstrap());
                 Producer producer = cluster.producer();
-                PerfProgress progress = new PerfProgress("perf latency", 1_000_000, progressOut)) {
+                Progress progress = Progress.ofRecords("perf latency", 1_000_000, progressOut)) {
             Consumer consumer = cluster.consumer();
             LatencyRun run = new LatencyRun(
                     producer, consumer, new LatencyRun.Load("orders", 16, 1_000, 0, 1_000_000, Duration.ofSeconds(30)));
