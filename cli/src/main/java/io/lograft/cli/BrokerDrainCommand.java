@@ -41,7 +41,8 @@ final class BrokerDrainCommand extends ClusterVerb {
         BrokerDrain drain = cluster.admin().drainBroker(brokerId);
         int changed = drain.partitionsChanged();
         int total = changed + left(drain);
-        try (Progress progress = drain.isComplete() ? null : Progress.ofPartitions("drain broker " + brokerId, total, context.err())) {
+        try (Progress progress =
+                drain.isComplete() ? null : Progress.ofPartitions("drain broker " + brokerId, total, context.err())) {
             while (!drain.isComplete() && !patience.isOver()) {
                 pause();
                 int leftBefore = drain.leadershipsLeft() + drain.inSyncLeft();

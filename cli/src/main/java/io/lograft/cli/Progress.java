@@ -25,17 +25,33 @@ public final class Progress implements AutoCloseable {
         this.task = task;
         this.total = total;
         this.err = err;
-        this.bar = Terminal.isWatched() ? look.setTaskName(task).setInitialMax(total).build() : null;
+        this.bar = Terminal.isWatched()
+                ? look.setTaskName(task).setInitialMax(total).build()
+                : null;
     }
 
     /** For {@link #showRecords}; a total below 0 is not known. */
     public static Progress ofRecords(String task, long total, PrintStream err) {
-        return new Progress(task, total, err, new ProgressBarBuilder().setUnit(" records", 1).setStyle(ProgressBarStyle.UNICODE_BLOCK).showSpeed());
+        return new Progress(
+                task,
+                total,
+                err,
+                new ProgressBarBuilder()
+                        .setUnit(" records", 1)
+                        .setStyle(ProgressBarStyle.UNICODE_BLOCK)
+                        .showSpeed());
     }
 
     /** For {@link #step}. */
     public static Progress ofSteps(String task, long total, PrintStream err) {
-        return new Progress(task, total, err, new ProgressBarBuilder().setStyle(ProgressBarStyle.ASCII).setUpdateIntervalMillis(100).showSpeed());
+        return new Progress(
+                task,
+                total,
+                err,
+                new ProgressBarBuilder()
+                        .setStyle(ProgressBarStyle.ASCII)
+                        .setUpdateIntervalMillis(100)
+                        .showSpeed());
     }
 
     /** For {@link #show}. */
@@ -58,8 +74,19 @@ public final class Progress implements AutoCloseable {
         double rate = (records - done) * 1e9 / Math.max(1, nowNs - shownNs);
         String part = total < 0
                 ? String.format(Locale.ROOT, "%,d records", records)
-                : String.format(Locale.ROOT, "%,d of %,d records (%d %%)", records, total, records * 100 / Math.max(1, total));
-        show(records, total, "", String.format(Locale.ROOT, "%s: %s after %.0f s, %,.0f records/s", task, part, (nowNs - startNs) / 1e9, rate));
+                : String.format(
+                        Locale.ROOT, "%,d of %,d records (%d %%)", records, total, records * 100 / Math.max(1, total));
+        show(
+                records,
+                total,
+                "",
+                String.format(
+                        Locale.ROOT,
+                        "%s: %s after %.0f s, %,.0f records/s",
+                        task,
+                        part,
+                        (nowNs - startNs) / 1e9,
+                        rate));
         shownNs = nowNs;
         done = records;
     }

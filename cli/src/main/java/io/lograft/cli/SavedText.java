@@ -1,6 +1,5 @@
 package io.lograft.cli;
 
-import java.util.Optional;
 import io.lograft.model.TextEncoding;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,6 +11,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * A stream in one of the marked {@linkplain TextEncoding encodings}: drops the byte order mark of UTF-8, and turns UTF-16 and UTF-32 that begin with their mark

@@ -56,6 +56,7 @@ final class CliArchitectureTest {
                     "io.lograft.client.group",
                     "io.lograft.client.reassign",
                     "io.lograft.client.storage",
+                    "io.lograft.metadata.placement",
                     "io.lograft.model",
                     "io.lograft.record",
                     "picocli",
@@ -63,6 +64,14 @@ final class CliArchitectureTest {
                     "me.tongfei.progressbar",
                     "com.google.gson.stream",
                     "java..");
+
+    @ArchTest
+    static final ArchRule THE_LOAD_KNOWS_NO_COMMAND = classes()
+            .that()
+            .resideInAPackage("io.lograft.cli.load")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage("io.lograft.cli.load", "io.lograft.client", "org.HdrHistogram", "java..");
 
     @ArchTest
     static final ArchRule TOOLS_OF_KAFKA_STAND_ON_THE_COMMANDS = classes()
@@ -116,7 +125,6 @@ final class CliArchitectureTest {
             .resideInAnyPackage(
                     "io.lograft.cli",
                     "io.lograft.cli.migration..",
-                    "io.lograft.cli.perf",
                     REPORT,
                     "io.lograft.client",
                     "io.lograft.client.group",

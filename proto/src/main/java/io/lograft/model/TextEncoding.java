@@ -1,12 +1,12 @@
 package io.lograft.model;
 
-import java.util.Optional;
-import java.util.List;
-import java.util.Arrays;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * How editors, shells and spreadsheets save a text: as UTF-8, with or without a byte order mark, as UTF-16, which
@@ -27,12 +27,17 @@ public final class TextEncoding {
     public static String decode(byte[] bytes) throws CharacterCodingException {
         Optional<Charset> marked = marked(bytes);
         int start = marked.map(TextEncoding::markBytes).orElse(0);
-        return marked.orElseGet(() -> unmarked(bytes)).newDecoder().decode(ByteBuffer.wrap(bytes, start, bytes.length - start)).toString();
+        return marked.orElseGet(() -> unmarked(bytes))
+                .newDecoder()
+                .decode(ByteBuffer.wrap(bytes, start, bytes.length - start))
+                .toString();
     }
 
     /** The charset whose byte order mark these bytes begin with. */
     public static Optional<Charset> marked(byte[] head) {
-        return MARKED.stream().filter(each -> head.length >= markBytes(each) && mayBe(head, each)).findFirst();
+        return MARKED.stream()
+                .filter(each -> head.length >= markBytes(each) && mayBe(head, each))
+                .findFirst();
     }
 
     /** True if further bytes could make a byte order mark of these. */

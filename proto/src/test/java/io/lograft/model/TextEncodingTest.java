@@ -21,7 +21,8 @@ class TextEncodingTest {
                 assertThat(TextEncoding.decode(("\uFEFF" + text).getBytes(encoding)))
                         .isEqualTo(text);
             }
-            assertThat(TextEncoding.decode(("\uFEFF" + text).getBytes(Charset.forName("UTF-32LE")))).isEqualTo(text);
+            assertThat(TextEncoding.decode(("\uFEFF" + text).getBytes(Charset.forName("UTF-32LE"))))
+                    .isEqualTo(text);
         }
     }
 

@@ -37,7 +37,8 @@ final class MetadataArchitectureTest {
     static final ArchRule PLACEMENT_USES_IMAGE = only(PLACEMENT, JAVA, COLLECTIONS, MODEL, COMMAND, IMAGE);
 
     @ArchTest
-    static final ArchRule CONTROL_USES_IMAGE = only(CONTROL, JAVA, COLLECTIONS, MODEL, SETTING, COMMAND, IMAGE, PLACEMENT);
+    static final ArchRule CONTROL_USES_IMAGE =
+            only(CONTROL, JAVA, COLLECTIONS, MODEL, SETTING, COMMAND, IMAGE, PLACEMENT);
 
     @ArchTest
     static final ArchRule CODEC_USES_COMMAND = only(

@@ -42,7 +42,11 @@ final class SteadyLoad implements AutoCloseable {
     }
 
     private void run() {
-        new Pacer(System.nanoTime(), rate).run(Long.MAX_VALUE, () -> isClosed ? null : value, (number, next, dueNs, nowNs) -> send((int) (number % partitionCount), dueNs));
+        new Pacer(System.nanoTime(), rate)
+                .run(
+                        Long.MAX_VALUE,
+                        () -> isClosed ? null : value,
+                        (number, next, dueNs, nowNs) -> send((int) (number % partitionCount), dueNs));
     }
 
     private void send(int partition, long dueNs) {

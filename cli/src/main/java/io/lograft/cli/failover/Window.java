@@ -1,7 +1,7 @@
 package io.lograft.cli.failover;
 
-import io.lograft.client.LograftException;
 import io.lograft.cli.load.AckTally;
+import io.lograft.client.LograftException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -100,8 +100,14 @@ final class Window {
         long longestNs = Arrays.stream(longestGapNs).max().orElse(0);
         return new Figures(
                 sent,
-acks.failedCount(), sent - acks.acknowledgedCount() - acks.failedCount(), acks.firstFailure() == null ? null : acks.firstFailure().getMessage(),
-                longestNs / NANOS_PER_MS, List.copyOf(stalls), acks.latencyMs(50), acks.latencyMs(99), acks.latencyMs(100));
+                acks.failedCount(),
+                sent - acks.acknowledgedCount() - acks.failedCount(),
+                acks.firstFailure() == null ? null : acks.firstFailure().getMessage(),
+                longestNs / NANOS_PER_MS,
+                List.copyOf(stalls),
+                acks.latencyMs(50),
+                acks.latencyMs(99),
+                acks.latencyMs(100));
     }
 
     /**

@@ -1,8 +1,8 @@
 package io.lograft.cli.migration;
 
-import io.lograft.cli.Progress;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.Progress;
 import io.lograft.cli.migration.files.GroupOffsetsLog;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;

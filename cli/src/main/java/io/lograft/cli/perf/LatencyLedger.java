@@ -1,7 +1,7 @@
 package io.lograft.cli.perf;
 
-import io.lograft.cli.load.Pacer;
 import io.lograft.cli.load.AckTally;
+import io.lograft.cli.load.Pacer;
 import io.lograft.client.LograftException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
@@ -62,7 +62,8 @@ final class LatencyLedger {
         private Outcome outcome() {
             return new Outcome(
                     sent,
-acks.failedCount(), acks.firstFailure(),
+                    acks.failedCount(),
+                    acks.firstFailure(),
                     new Arrivals(endToEndUs.getTotalCount(), missing, late, duplicates),
                     acks.latenciesUs().copy(),
                     endToEndUs.copy());

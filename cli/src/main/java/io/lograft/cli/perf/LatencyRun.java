@@ -68,7 +68,8 @@ final class LatencyRun {
         long startNs = System.nanoTime();
         ledger = new LatencyLedger(
                 new LatencyLedger.Schedule(
-                        runId, startNs,
+                        runId,
+                        startNs,
                         load.recordsPerSecond(),
                         load.warmUpRecords(),
                         load.arrivalMax().toNanos()),
@@ -77,7 +78,8 @@ final class LatencyRun {
         reader.start();
         try {
             RecordSource.FixedSize values = new RecordSource.FixedSize(runId, load.sizeBytes());
-            new Pacer(startNs, load.recordsPerSecond()).run(load.total(), values::next, (number, value, dueNs, nowNs) -> send(value, progress));
+            new Pacer(startNs, load.recordsPerSecond())
+                    .run(load.total(), values::next, (number, value, dueNs, nowNs) -> send(value, progress));
             producer.flush();
             while (!ledger.isSettled(System.nanoTime())) {
                 pauseAndCheck(progress);

@@ -49,9 +49,7 @@ final class PayloadAudit {
 
     /** Sequence numbers that were not seen although a later one of the run was; of use once everything was read. */
     long missing() {
-        return runs.values().stream()
-                .mapToLong(SequenceAudit::gapCount)
-                .sum();
+        return runs.values().stream().mapToLong(SequenceAudit::gapCount).sum();
     }
 
     /** How many runs of {@code perf produce} the values come from. */

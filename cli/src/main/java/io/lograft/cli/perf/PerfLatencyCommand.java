@@ -1,9 +1,9 @@
 package io.lograft.cli.perf;
 
-import io.lograft.cli.Progress;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.Progress;
 import io.lograft.cli.Result;
 import io.lograft.cli.Table;
 import io.lograft.client.Consumer;

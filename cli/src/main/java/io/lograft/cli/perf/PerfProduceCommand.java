@@ -1,11 +1,11 @@
 package io.lograft.cli.perf;
 
-import io.lograft.cli.Progress;
-import io.lograft.cli.load.AckTally;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.Progress;
 import io.lograft.cli.Result;
 import io.lograft.cli.Table;
+import io.lograft.cli.load.AckTally;
 import io.lograft.client.Acks;
 import io.lograft.client.Lograft;
 import io.lograft.client.ProducerOptions;
@@ -101,7 +101,9 @@ final class PerfProduceCommand implements Callable<Integer> {
                 ProduceRun run = new ProduceRun(sink, topic, source, isKeyed);
                 Figures figures = measure(run, brokerCpu, context);
                 print(context, settings, run.tally(), figures);
-                return run.tally().acks().failedCount() == 0 ? 0 : fail(run.tally().acks());
+                return run.tally().acks().failedCount() == 0
+                        ? 0
+                        : fail(run.tally().acks());
             }
         }
     }

@@ -1,8 +1,8 @@
 package io.lograft.cli.perf;
 
 import io.lograft.cli.Progress;
-import io.lograft.cli.load.Pacer;
 import io.lograft.cli.load.AckTally;
+import io.lograft.cli.load.Pacer;
 import io.lograft.client.LograftException;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.RecordMetadata;

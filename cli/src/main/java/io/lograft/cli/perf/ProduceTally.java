@@ -1,8 +1,8 @@
 package io.lograft.cli.perf;
 
-import io.lograft.cli.load.AckTally;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.Table;
+import io.lograft.cli.load.AckTally;
 import io.lograft.client.RecordMetadata;
 import java.util.Map;
 
@@ -26,7 +26,9 @@ final class ProduceTally {
 
     void addTo(Map<String, Object> document) {
         document.put("failed", acks.failedCount());
-        document.put("firstFailure", acks.firstFailure() == null ? null : acks.firstFailure().getMessage());
+        document.put(
+                "firstFailure",
+                acks.firstFailure() == null ? null : acks.firstFailure().getMessage());
         document.put(
                 "latencyMs",
                 Json.object(

@@ -1,8 +1,8 @@
 package io.lograft.cli.perf;
 
-import io.lograft.cli.load.Pacer;
 import io.lograft.cli.LineReader;
 import io.lograft.cli.SavedText;
+import io.lograft.cli.load.Pacer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

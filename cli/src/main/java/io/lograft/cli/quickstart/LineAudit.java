@@ -88,7 +88,8 @@ final class LineAudit {
     List<String> verdict() {
         List<String> all = new ArrayList<>(faults);
         if (missingCount() > 0) {
-            all.add(Amount.of(missingCount(), "line") + " did not come back, the first of them line " + (numbers.firstMissing() + 1));
+            all.add(Amount.of(missingCount(), "line") + " did not come back, the first of them line "
+                    + (numbers.firstMissing() + 1));
         }
         if (faultCount > faults.size()) {
             all.add(faultCount - faults.size() + " faults more");

@@ -1,17 +1,17 @@
 package io.lograft.cli.quickstart;
 
 import io.lograft.cli.Progress;
-import org.HdrHistogram.Histogram;
-import java.util.Iterator;
-import io.lograft.cli.load.Pacer;
 import io.lograft.cli.load.AckTally;
+import io.lograft.cli.load.Pacer;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
 import java.util.List;
+import org.HdrHistogram.Histogram;
 
 /** Writes lines as records with acks=all; each carries its number in a header. Used once, by one thread. */
 final class LineWriter {
@@ -46,8 +46,12 @@ final class LineWriter {
                     atHalf.run();
                 }
                 byte[] mark = Long.toString(number).getBytes(StandardCharsets.US_ASCII);
-                byte[] key = keys.keyOf(lines.get((int) number)).map(LineWriter::bytes).orElse(null);
-                producer.send(ProducerRecord.of(topic, key, value).withHeader(LINE_HEADER, mark), (written, failure) -> answered(dueNs, failure));
+                byte[] key = keys.keyOf(lines.get((int) number))
+                        .map(LineWriter::bytes)
+                        .orElse(null);
+                producer.send(
+                        ProducerRecord.of(topic, key, value).withHeader(LINE_HEADER, mark),
+                        (written, failure) -> answered(dueNs, failure));
             });
             producer.flush();
         }

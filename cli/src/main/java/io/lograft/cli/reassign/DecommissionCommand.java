@@ -1,6 +1,5 @@
 package io.lograft.cli.reassign;
 
-import io.lograft.metadata.placement.DecommissionPlan;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.Move;
 import io.lograft.cli.CliContext;
@@ -14,6 +13,7 @@ import io.lograft.client.LograftException;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.reassign.ReassignmentOptions;
 import io.lograft.client.reassign.ReassignmentOutcome;
+import io.lograft.metadata.placement.DecommissionPlan;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
@@ -121,11 +121,15 @@ public final class DecommissionCommand extends ReassignVerb {
         Map<Integer, String> racks = cluster.brokers().stream()
                 .collect(Collectors.toMap(ClusterDescription.Broker::id, ClusterDescription.Broker::rack));
         List<DecommissionPlan.Part> parts = topics.stream()
-                .flatMap(topic -> topic.partitions().stream().map(partition -> new DecommissionPlan.Part(
-                        new TopicPartition(topic.name(), partition.number()),
-                        partition.replicas(),
-                        partition.settledReplicas(),
-                        partition.reassignment().map(TopicDescription.Reassignment::joiningReplicas).orElse(List.of()))))
+                .flatMap(topic -> topic.partitions().stream()
+                        .map(partition -> new DecommissionPlan.Part(
+                                new TopicPartition(topic.name(), partition.number()),
+                                partition.replicas(),
+                                partition.settledReplicas(),
+                                partition
+                                        .reassignment()
+                                        .map(TopicDescription.Reassignment::joiningReplicas)
+                                        .orElse(List.of()))))
                 .toList();
         DecommissionPlan plan = DecommissionPlan.of(parts, brokerId, takers, racks);
         if (!plan.unplaced().isEmpty()) {

@@ -1,8 +1,8 @@
 package io.lograft.cli.reassign;
 
-import io.lograft.cli.Progress;
 import io.lograft.broker.report.Move;
 import io.lograft.cli.Patience;
+import io.lograft.cli.Progress;
 import io.lograft.client.Admin;
 import io.lograft.client.ClusterDescription;
 import io.lograft.model.Amount;
@@ -61,7 +61,8 @@ final class MoveProgress implements AutoCloseable {
         if (progress == null) {
             progress = Progress.ofBytes(task, bytes, err);
         }
-        String line = String.format(Locale.ROOT, "%s: %s moved, %,d of %,d bytes are left%s", task, counts, bytesLeft, bytes, obstacle);
+        String line = String.format(
+                Locale.ROOT, "%s: %s moved, %,d of %,d bytes are left%s", task, counts, bytesLeft, bytes, obstacle);
         long nowNs = System.nanoTime();
         boolean isDue = !line.equals(shown) && (shown.isEmpty() || nowNs - shownNs >= LINE_NS);
         if (isDue) {

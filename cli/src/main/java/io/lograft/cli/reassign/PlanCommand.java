@@ -113,7 +113,8 @@ final class PlanCommand extends ReassignVerb {
     }
 
     /** Refuses a broker that is not known, and warns of one that takes no replicas. */
-    private static SortedMap<Integer, String> racks(SortedSet<Integer> brokers, ClusterDescription cluster, CliContext context) {
+    private static SortedMap<Integer, String> racks(
+            SortedSet<Integer> brokers, ClusterDescription cluster, CliContext context) {
         Map<Integer, ClusterDescription.Broker> known = new HashMap<>();
         cluster.brokers().forEach(broker -> known.put(broker.id(), broker));
         SortedMap<Integer, String> racks = new TreeMap<>();

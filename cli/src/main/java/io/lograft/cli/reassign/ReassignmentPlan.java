@@ -1,7 +1,7 @@
 package io.lograft.cli.reassign;
 
-import io.lograft.metadata.placement.ReplicaSpread;
 import io.lograft.client.LograftException;
+import io.lograft.metadata.placement.ReplicaSpread;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;

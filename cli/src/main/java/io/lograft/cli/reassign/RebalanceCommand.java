@@ -1,6 +1,5 @@
 package io.lograft.cli.reassign;
 
-import io.lograft.metadata.placement.BalancePlan;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
@@ -13,6 +12,7 @@ import io.lograft.client.Lograft;
 import io.lograft.client.Operations;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.reassign.ReassignmentOptions;
+import io.lograft.metadata.placement.BalancePlan;
 import io.lograft.model.Amount;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
@@ -51,7 +51,8 @@ public final class RebalanceCommand extends ReassignVerb {
     /** A partition with the load that its leader reports. */
     private record Loaded(TopicPartition name, List<Integer> replicas, Operations.Load load) {
         BalancePlan.Part weighed() {
-            return new BalancePlan.Part(name, replicas, load.sizeBytes(), load.producedBytesRate(), load.fetchedBytesRate());
+            return new BalancePlan.Part(
+                    name, replicas, load.sizeBytes(), load.producedBytesRate(), load.fetchedBytesRate());
         }
     }
 
@@ -92,7 +93,8 @@ public final class RebalanceCommand extends ReassignVerb {
                 .map(ClusterDescription.Broker::id)
                 .collect(Collectors.toSet());
         List<Loaded> parts = parts(admin, racks.keySet());
-        Map<TopicPartition, List<Integer>> targets = BalancePlan.of(parts.stream().map(Loaded::weighed).toList(), racks, full);
+        Map<TopicPartition, List<Integer>> targets =
+                BalancePlan.of(parts.stream().map(Loaded::weighed).toList(), racks, full);
         Operations.Load copied = parts.stream()
                 .flatMap(part -> targets.getOrDefault(part.name(), List.of()).stream()
                         .filter(broker -> !part.replicas().contains(broker))
@@ -186,10 +188,7 @@ public final class RebalanceCommand extends ReassignVerb {
     }
 
     private static void print(
-            ResultStream out,
-            Set<Integer> brokers,
-            List<Loaded> parts,
-            Map<TopicPartition, List<Integer>> targets) {
+            ResultStream out, Set<Integer> brokers, List<Loaded> parts, Map<TopicPartition, List<Integer>> targets) {
         if (!targets.isEmpty()) {
             Table moves = new Table("TOPIC", "PARTITION", "FROM", "TO", "MB");
             parts.stream()

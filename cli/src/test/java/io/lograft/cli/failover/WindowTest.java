@@ -2,8 +2,8 @@ package io.lograft.cli.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.model.ErrorCode;
 import io.lograft.client.LograftException;
+import io.lograft.model.ErrorCode;
 import org.junit.jupiter.api.Test;
 
 class WindowTest {

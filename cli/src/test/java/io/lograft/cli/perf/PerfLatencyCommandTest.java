@@ -3,10 +3,10 @@ package io.lograft.cli.perf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.cli.Progress;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.lograft.cli.Main;
+import io.lograft.cli.Progress;
 import io.lograft.client.Consumer;
 import io.lograft.client.Lograft;
 import io.lograft.client.Producer;

@@ -1,6 +1,5 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.placement.TopicPlacement;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
@@ -10,6 +9,7 @@ import io.lograft.metadata.command.TopicGrowth;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.placement.TopicPlacement;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
@@ -93,7 +93,8 @@ public final class MissingReplicas {
     }
 
     private static Optional<PartitionTarget> target(ClusterImage image, TopicImage topic, PartitionImage partition) {
-        List<BrokerId> replicas = TopicPlacement.complete(image, partition, topic.growth().wantedReplicaCount());
+        List<BrokerId> replicas =
+                TopicPlacement.complete(image, partition, topic.growth().wantedReplicaCount());
         return replicas.size() > partition.replicas().size()
                 ? Optional.of(new PartitionTarget(new PartitionId(topic.id(), partition.partition()), replicas))
                 : Optional.empty();

@@ -1,6 +1,5 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.placement.TopicPlacement;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand.AddPartitions;
 import io.lograft.metadata.command.MetadataCommand.CreateTopic;
@@ -16,6 +15,7 @@ import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.command.TopicGrowth;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.placement.TopicPlacement;
 import io.lograft.model.Amount;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -101,7 +101,9 @@ final class TopicChange {
                 image,
                 command,
                 chosenReplicas.isPresent() ? TopicGrowth.NONE : MissingReplicas.of(image, command, replicationFactor)));
-        List<List<ReplicaAssignment>> placement = ChosenReplicas.place(image, chosenReplicas.orElseGet(
+        List<List<ReplicaAssignment>> placement = ChosenReplicas.place(
+                image,
+                chosenReplicas.orElseGet(
                         () -> TopicPlacement.place(image, partitionCount, replicationFactor, command.placementSeed())));
         for (int partition = 0; partition < partitionCount; partition++) {
             records.add(partitionRecord(new PartitionId(command.id(), partition), placement.get(partition)));
@@ -213,7 +215,9 @@ final class TopicChange {
             TopicGrowth growth = topic.growth().withAddition(present, command.timeMs());
             records.add(topic.withGrowth(growth).toRecord());
         }
-        List<List<ReplicaAssignment>> placement = ChosenReplicas.place(image, chosenReplicas.orElseGet(() -> added == 0
+        List<List<ReplicaAssignment>> placement = ChosenReplicas.place(
+                image,
+                chosenReplicas.orElseGet(() -> added == 0
                         ? List.of()
                         : TopicPlacement.place(image, added, replicationFactor, command.placementSeed())));
         for (int index = 0; index < added; index++) {

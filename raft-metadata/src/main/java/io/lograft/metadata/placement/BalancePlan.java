@@ -30,7 +30,8 @@ public final class BalancePlan {
     private static final double RATE_MIN = 100e3;
 
     /** A partition as it is; the first replica is its preferred leader. Rates are bytes a second. */
-    public record Part(TopicPartition name, List<Integer> replicas, long sizeBytes, double producedRate, double fetchedRate) {}
+    public record Part(
+            TopicPartition name, List<Integer> replicas, long sizeBytes, double producedRate, double fetchedRate) {}
 
     private record Share(double bytes, double traffic, double count) {
         static final Share NONE = new Share(0, 0, 0);

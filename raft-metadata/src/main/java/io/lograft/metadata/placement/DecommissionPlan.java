@@ -35,10 +35,12 @@ public record DecommissionPlan(SortedMap<TopicPartition, List<Integer>> targets,
      * @param takers live brokers that can take replicas; whether the leaving one is among them does not matter
      * @param racks of brokers
      */
-    public static DecommissionPlan of(List<Part> parts, int leaving, SortedSet<Integer> takers, Map<Integer, String> racks) {
+    public static DecommissionPlan of(
+            List<Part> parts, int leaving, SortedSet<Integer> takers, Map<Integer, String> racks) {
         DecommissionPlan plan = new DecommissionPlan(new TreeMap<>(), new ArrayList<>());
         ReplicaCounts counts = new ReplicaCounts();
-        parts.forEach(part -> part.settled().forEach(broker -> counts.add(part.name().topic(), broker, 1)));
+        parts.forEach(
+                part -> part.settled().forEach(broker -> counts.add(part.name().topic(), broker, 1)));
         for (Part part : parts) {
             List<Integer> leavers = leavers(part, leaving, takers);
             if (!leavers.isEmpty()) {
@@ -58,11 +60,14 @@ public record DecommissionPlan(SortedMap<TopicPartition, List<Integer>> targets,
                 .toList();
     }
 
-    private void replace(Part part, List<Integer> leavers, SortedSet<Integer> takers, Racks<Integer> racks, ReplicaCounts counts) {
+    private void replace(
+            Part part, List<Integer> leavers, SortedSet<Integer> takers, Racks<Integer> racks, ReplicaCounts counts) {
         String topic = part.name().topic();
         List<Integer> replicas = new ArrayList<>(part.settled());
         for (Integer leaver : leavers) {
-            List<Integer> staying = replicas.stream().filter(broker -> !leavers.contains(broker)).toList();
+            List<Integer> staying = replicas.stream()
+                    .filter(broker -> !leavers.contains(broker))
+                    .toList();
             Integer taker = takers.stream()
                     .filter(broker -> !leavers.contains(broker) && !replicas.contains(broker))
                     .min(racks.byNeighbours(staying)

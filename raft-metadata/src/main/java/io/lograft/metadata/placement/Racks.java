@@ -35,7 +35,8 @@ record Racks<B>(Function<B, String> rackOf) {
         List<B> replicas = new ArrayList<>(present);
         List<B> left = new ArrayList<>(candidates);
         while (replicas.size() < count && !left.isEmpty()) {
-            List<Integer> neighbours = left.stream().map(broker -> count(replicas, broker)).toList();
+            List<Integer> neighbours =
+                    left.stream().map(broker -> count(replicas, broker)).toList();
             replicas.add(left.remove(neighbours.indexOf(Collections.min(neighbours))));
         }
         return replicas;

@@ -1,20 +1,20 @@
 package io.lograft.metadata.placement;
 
-import java.util.function.ToIntFunction;
-import java.util.function.BiPredicate;
-import java.util.TreeSet;
-import java.util.Set;
-import java.util.Optional;
-import java.util.HashSet;
 import io.lograft.model.Amount;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.function.ToIntFunction;
 
 /**
  * Spreads replicas over brokers. {@linkplain Racks Racks} come first. Then, of each topic and of all together, no broker
@@ -65,7 +65,8 @@ public final class ReplicaSpread {
         while (hasMoved) {
             hasMoved = false;
             for (String topic : partitions.keySet()) {
-                hasMoved |= evenOut(byLoad(topic), broker -> counts.of(topic, broker), (from, to) -> move(topic, from, to));
+                hasMoved |=
+                        evenOut(byLoad(topic), broker -> counts.of(topic, broker), (from, to) -> move(topic, from, to));
             }
             hasMoved |= evenOut(Comparator.comparingInt(counts::total), counts::total, this::moveOfAnyTopic);
         }
@@ -82,7 +83,9 @@ public final class ReplicaSpread {
         }
         places.addAll(Collections.nCopies(Math.max(0, count - places.size()), NO_BROKER));
         spread.put(partition, places);
-        places.stream().filter(broker -> broker != NO_BROKER).forEach(broker -> counts.add(partition.topic(), broker, 1));
+        places.stream()
+                .filter(broker -> broker != NO_BROKER)
+                .forEach(broker -> counts.add(partition.topic(), broker, 1));
     }
 
     /** Takes replicas from where most are; the first, which leads, is not among them. */
@@ -101,7 +104,8 @@ public final class ReplicaSpread {
     private void fill(TopicPartition partition) {
         List<Integer> places = spread.get(partition);
         while (places.contains(NO_BROKER)) {
-            List<Integer> placed = places.stream().filter(brokers::contains).toList();
+            List<Integer> placed =
+                    places.stream().filter(broker -> broker != NO_BROKER).toList();
             Integer added = brokers.stream()
                     .filter(broker -> !places.contains(broker))
                     .min(racks.byNeighbours(placed).thenComparing(byLoad(partition.topic())))
@@ -119,7 +123,8 @@ public final class ReplicaSpread {
         while (places.size() < brokers.size()) {
             Integer from = Collections.max(
                     places,
-                    byRack.thenComparing(broker -> places.indexOf(broker) > 0).thenComparing(byLoad(partition.topic())));
+                    byRack.thenComparing(broker -> places.indexOf(broker) > 0)
+                            .thenComparing(byLoad(partition.topic())));
             Integer to = brokers.stream()
                     .filter(broker -> !places.contains(broker))
                     .min(byRack.thenComparing(byLoad(partition.topic())))
@@ -132,7 +137,8 @@ public final class ReplicaSpread {
     }
 
     /** Moves replicas from the fullest brokers to the emptiest until none can move; true if any did. */
-    private boolean evenOut(Comparator<Integer> order, ToIntFunction<Integer> load, BiPredicate<Integer, Integer> move) {
+    private boolean evenOut(
+            Comparator<Integer> order, ToIntFunction<Integer> load, BiPredicate<Integer, Integer> move) {
         // A broker that is alone in its rack stays the fullest, and each try searches all partitions.
         Set<List<Integer>> barred = new HashSet<>();
         boolean hasMoved = false;

@@ -1,12 +1,12 @@
 package io.lograft.metadata.placement;
 
-import java.util.Collections;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -33,12 +33,14 @@ public final class TopicPlacement {
      * @param replicationFactor at most the number of candidates
      * @param seed turns the start of the round among equals, and the first distance to followers
      */
-    public static List<List<BrokerId>> place(
-            ClusterImage image, int partitionCount, int replicationFactor, long seed) {
+    public static List<List<BrokerId>> place(ClusterImage image, int partitionCount, int replicationFactor, long seed) {
         Racks<BrokerId> racks = new Racks<>(image::rack);
         List<BrokerId> some = withRoom(image);
         // Brokers without room for a log get replicas only if there are too few others.
-        List<BrokerId> brokers = racks.alternating(some.size() >= replicationFactor ? some : candidates(image).stream().map(BrokerImage::id).toList());
+        List<BrokerId> brokers = racks.alternating(
+                some.size() >= replicationFactor
+                        ? some
+                        : candidates(image).stream().map(BrokerImage::id).toList());
         int count = brokers.size();
         int start = start(image, brokers, seed);
         long distance = Math.floorMod(Long.rotateRight(seed, 32), Math.max(1, count - 1));
@@ -68,7 +70,10 @@ public final class TopicPlacement {
     }
 
     private static List<BrokerId> withRoom(ClusterImage image) {
-        return image.replicaBrokers().stream().filter(BrokerImage::isAvailableForMore).map(BrokerImage::id).toList();
+        return image.replicaBrokers().stream()
+                .filter(BrokerImage::isAvailableForMore)
+                .map(BrokerImage::id)
+                .toList();
     }
 
     private static int start(ClusterImage image, List<BrokerId> brokers, long seed) {
@@ -82,8 +87,7 @@ public final class TopicPlacement {
         int best = turn;
         for (int offset = 1; offset < brokers.size(); offset++) {
             int candidate = (turn + offset) % brokers.size();
-            if (preferred.getOrDefault(brokers.get(candidate), 0)
-                    < preferred.getOrDefault(brokers.get(best), 0)) {
+            if (preferred.getOrDefault(brokers.get(candidate), 0) < preferred.getOrDefault(brokers.get(best), 0)) {
                 best = candidate;
             }
         }

@@ -25,7 +25,9 @@ class BalancePlanTest {
         parts.add(new BalancePlan.Part(
                 new TopicPartition("t", parts.size()),
                 List.of(replicas),
-                megabytes * 1_000_000, megabytesPerSecond * 1e6, 0));
+                megabytes * 1_000_000,
+                megabytesPerSecond * 1e6,
+                0));
     }
 
     /** Carries the plan out for brokers 1, 2, … with a letter for the rack of each; returns how many partitions changed. */
@@ -33,8 +35,12 @@ class BalancePlanTest {
         SortedMap<Integer, String> racks = new TreeMap<>();
         letters.chars().forEach(letter -> racks.put(racks.size() + 1, Character.toString(letter)));
         Map<TopicPartition, List<Integer>> plan = BalancePlan.of(parts, racks, full);
-        parts.replaceAll(part ->
-                new BalancePlan.Part(part.name(), plan.getOrDefault(part.name(), part.replicas()), part.sizeBytes(), part.producedRate(), 0));
+        parts.replaceAll(part -> new BalancePlan.Part(
+                part.name(),
+                plan.getOrDefault(part.name(), part.replicas()),
+                part.sizeBytes(),
+                part.producedRate(),
+                0));
         return plan.size();
     }
 

@@ -2,7 +2,6 @@ package io.lograft.metadata.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.Stream;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class DecommissionPlanTest {
@@ -67,9 +67,7 @@ class DecommissionPlanTest {
                 partitions.add(partition(
                         i, all.subList(0, 1 + random.nextInt(others.size())).toArray(Integer[]::new)));
             }
-            DecommissionPlan plan = plan(
-                    partitions,
-                    others.toArray(Integer[]::new));
+            DecommissionPlan plan = plan(partitions, others.toArray(Integer[]::new));
             assertThat(plan.unplaced()).isEmpty();
             for (DecommissionPlan.Part partition : partitions) {
                 List<Integer> target = plan.targets().get(partition.name());
@@ -110,7 +108,9 @@ class DecommissionPlanTest {
     }
 
     private static DecommissionPlan.Part moving(int number, List<Integer> from, List<Integer> to) {
-        List<Integer> joining = to.stream().filter(broker -> !from.contains(broker)).toList();
-        return new DecommissionPlan.Part(name(number), Stream.concat(from.stream(), joining.stream()).toList(), to, joining);
+        List<Integer> joining =
+                to.stream().filter(broker -> !from.contains(broker)).toList();
+        return new DecommissionPlan.Part(
+                name(number), Stream.concat(from.stream(), joining.stream()).toList(), to, joining);
     }
 }

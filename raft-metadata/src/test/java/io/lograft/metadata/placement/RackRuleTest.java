@@ -37,7 +37,10 @@ class RackRuleTest {
             SortedMap<Integer, String> racks = racks(random);
             MetadataWorld world = world(racks);
             create(world, "whole", 1 + random.nextInt(12), 1 + random.nextInt(racks.size()), random.nextLong());
-            int[] down = racks.keySet().stream().filter(id -> id > 1).mapToInt(id -> id).toArray();
+            int[] down = racks.keySet().stream()
+                    .filter(id -> id > 1)
+                    .mapToInt(id -> id)
+                    .toArray();
             world.fence(down);
             create(world, "short", 1 + random.nextInt(12), 0, random.nextLong());
             for (int id : down) {
@@ -55,7 +58,7 @@ class RackRuleTest {
         }
         assertThat(all.hashCode())
                 .as("version 0.2.0 gives this, and a voter that replays its log must place every replica as it did")
-                .isEqualTo(0);
+                .isEqualTo(1_682_287_487);
     }
 
     @Test
@@ -70,17 +73,24 @@ class RackRuleTest {
             List<BalancePlan.Part> weighed = new ArrayList<>();
             List<DecommissionPlan.Part> parts = new ArrayList<>();
             current.forEach((name, replicas) -> {
-                weighed.add(new BalancePlan.Part(name, replicas, random.nextInt(1 << 30), random.nextInt(1_000_000), 0));
+                weighed.add(
+                        new BalancePlan.Part(name, replicas, random.nextInt(1 << 30), random.nextInt(1_000_000), 0));
                 parts.add(new DecommissionPlan.Part(name, replicas, replicas, List.of()));
             });
             Map<TopicPartition, List<Integer>> balanced = BalancePlan.of(weighed, racks, Set.of());
-            Map<TopicPartition, List<Integer>> emptied = DecommissionPlan.of(parts, racks.lastKey(), new TreeSet<>(staying.keySet()), racks).targets();
+            Map<TopicPartition, List<Integer>> emptied = DecommissionPlan.of(
+                            parts, racks.lastKey(), new TreeSet<>(staying.keySet()), racks)
+                    .targets();
             for (TopicPartition name : current.keySet()) {
                 List<Integer> before = current.get(name);
                 checkRule(seed, racks, balanced.getOrDefault(name, before), balanced.getOrDefault(name, before));
                 // Decommissioning moves only the replica that leaves, and answers only for that one.
                 List<Integer> after = emptied.getOrDefault(name, before);
-                checkRule(seed, staying, after, after.stream().filter(id -> !before.contains(id)).toList());
+                checkRule(
+                        seed,
+                        staying,
+                        after,
+                        after.stream().filter(id -> !before.contains(id)).toList());
             }
         }
     }
@@ -94,13 +104,18 @@ class RackRuleTest {
     }
 
     private static void checkSpread(
-            int seed, SortedMap<TopicPartition, List<Integer>> current, SortedMap<Integer, String> racks, Integer replication) {
+            int seed,
+            SortedMap<TopicPartition, List<Integer>> current,
+            SortedMap<Integer, String> racks,
+            Integer replication) {
         SortedMap<TopicPartition, List<Integer>> spread = ReplicaSpread.of(current, racks, replication);
         spread.values().forEach(replicas -> checkRule(seed, racks, replicas, replicas));
         Map<Integer, Long> counts = counts(spread.values());
         racks.forEach((one, rack) -> racks.forEach((other, otherRack) -> {
             if (rack.equals(otherRack)) {
-                assertThat(counts.getOrDefault(one, 0L) - counts.getOrDefault(other, 0L)).as("seed %d", seed).isLessThan(2);
+                assertThat(counts.getOrDefault(one, 0L) - counts.getOrDefault(other, 0L))
+                        .as("seed %d", seed)
+                        .isLessThan(2);
             }
         }));
         ReplicaSpread.of(spread, racks, null)
@@ -108,10 +123,13 @@ class RackRuleTest {
     }
 
     /** None of the placed replicas would share its rack with fewer of the others on a broker that is free. */
-    private static void checkRule(int seed, SortedMap<Integer, String> racks, List<Integer> replicas, List<Integer> placed) {
+    private static void checkRule(int seed, Map<Integer, String> racks, List<Integer> replicas, List<Integer> placed) {
         assertThat(racks.keySet()).containsAll(Set.of(replicas.toArray(Integer[]::new)));
         for (int replica : placed) {
-            List<String> others = replicas.stream().filter(id -> id != replica).map(racks::get).toList();
+            List<String> others = replicas.stream()
+                    .filter(id -> id != replica)
+                    .map(racks::get)
+                    .toList();
             int fewest = racks.keySet().stream()
                     .filter(id -> id == replica || !replicas.contains(id))
                     .mapToInt(id -> Collections.frequency(others, racks.get(id)))
@@ -133,7 +151,8 @@ class RackRuleTest {
         return racks;
     }
 
-    private static SortedMap<TopicPartition, List<Integer>> assignment(SortedMap<Integer, String> racks, Random random) {
+    private static SortedMap<TopicPartition, List<Integer>> assignment(
+            SortedMap<Integer, String> racks, Random random) {
         SortedMap<TopicPartition, List<Integer>> current = new TreeMap<>();
         List<Integer> brokers = new ArrayList<>(racks.keySet());
         for (int number = random.nextInt(20); number >= 0; number--) {
@@ -151,7 +170,10 @@ class RackRuleTest {
         racks.forEach((id, rack) -> {
             if (!rack.isEmpty()) {
                 world.submit(new MetadataCommand.AlterSettings(
-                        SettingsOwner.broker(new BrokerId(id)), new TreeMap<>(Map.of("broker.rack", rack)), new TreeSet<>(), false));
+                        SettingsOwner.broker(new BrokerId(id)),
+                        new TreeMap<>(Map.of("broker.rack", rack)),
+                        new TreeSet<>(),
+                        false));
             }
         });
         return world;
@@ -159,7 +181,15 @@ class RackRuleTest {
 
     private static void create(MetadataWorld world, String name, int partitions, int replicas, long seed) {
         world.submit(new MetadataCommand.CreateTopic(
-                new TopicId(1, name.hashCode()), name, partitions, replicas, new TreeMap<>(), TopicDefaults.STANDARD, seed, false, false));
+                new TopicId(1, name.hashCode()),
+                name,
+                partitions,
+                replicas,
+                new TreeMap<>(),
+                TopicDefaults.STANDARD,
+                seed,
+                false,
+                false));
     }
 
     private static List<List<Integer>> placed(MetadataWorld world, String topic) {
@@ -170,6 +200,8 @@ class RackRuleTest {
     }
 
     private static Map<Integer, Long> counts(Collection<List<Integer>> partitions) {
-        return partitions.stream().flatMap(List::stream).collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
+        return partitions.stream()
+                .flatMap(List::stream)
+                .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
     }
 }

@@ -3,8 +3,8 @@ package io.lograft.metadata.placement;
 import static io.lograft.metadata.control.MetadataWorld.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.metadata.control.MetadataWorld;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.control.MetadataWorld;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
 import java.util.HashSet;
@@ -25,8 +25,7 @@ final class TopicPlacementTest {
             MetadataWorld world = MetadataWorld.withBrokers(brokers);
             int partitions = 1 + random.nextInt(40);
             int replicas = 1 + random.nextInt(brokers);
-            List<List<BrokerId>> placed =
-                    TopicPlacement.place(world.image(), partitions, replicas, random.nextLong());
+            List<List<BrokerId>> placed = TopicPlacement.place(world.image(), partitions, replicas, random.nextLong());
             assertThat(placed).hasSize(partitions);
             Map<BrokerId, Integer> leaders = new TreeMap<>();
             for (List<BrokerId> partition : placed) {
