@@ -2,7 +2,6 @@ package io.lograft.broker.replica.runtime;
 
 import com.google.protobuf.ByteString;
 import io.lograft.broker.log.AppendResult;
-import io.lograft.broker.log.CorruptLogException;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.DiskFullException;
@@ -17,6 +16,7 @@ import io.lograft.record.BatchReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +46,7 @@ final class LogEffects {
             case ReplicaEffect.Append append -> append(append);
             case ReplicaEffect.AppendReplicated append -> append(append);
             case ReplicaEffect.TruncateTo truncate -> onLog(() -> log.truncateTo(truncate.offset(), wallMs()));
-            case ReplicaEffect.StartOverAt start -> onLog(() -> startOver(start));
+            case ReplicaEffect.StartOverAt start -> startOver(start);
             case ReplicaEffect.AdvanceLogStart start -> onLog(() -> advanceLogStart(start.offset()));
             case ReplicaEffect.RecordFlushMode mode -> recordFlushMode(mode.mode());
         };
@@ -115,17 +115,21 @@ final class LogEffects {
         return true;
     }
 
-    private void startOver(ReplicaEffect.StartOverAt start) throws IOException {
-        List<ProducerStates.Entry> producers = List.of();
-        if (start.producers() instanceof ByteString bytes && !bytes.isEmpty()) {
-            // Without them this replica could, as leader, append a batch or a marker twice.
-            producers = ProducerSnapshot.decode(bytes.toByteArray())
-                    .orElseThrow(() -> new CorruptLogException(
-                            partition.name().toString(),
-                            0,
-                            start.offset(),
-                            "the leader's producer snapshot is invalid"));
+    private ReplicaEvent startOver(ReplicaEffect.StartOverAt start) {
+        Optional<List<ProducerStates.Entry>> producers =
+                start.producers() instanceof ByteString bytes && !bytes.isEmpty()
+                        ? ProducerSnapshot.decode(bytes.toByteArray())
+                        : Optional.of(List.of());
+        if (producers.isEmpty()) {
+            // Without them this replica could, as leader, append a batch or a marker twice. Its own files are sound,
+            // so it keeps them and asks again.
+            LOG.warn("{}: cannot start over, because the leader's producer snapshot is invalid", partition.name());
+            return new ReplicaEvent.AppendFailed(ErrorCode.CORRUPT_BATCH, "the leader's producer snapshot is invalid");
         }
+        return onLog(() -> startOver(start, producers.get()));
+    }
+
+    private void startOver(ReplicaEffect.StartOverAt start, List<ProducerStates.Entry> producers) throws IOException {
         log.startOver(start.offset(), start.tombstonesGoneBelow(), producers);
         LOG.info("{}: the log starts over at {}", partition.name(), start.offset());
         partition.turns().logStartMoved(partition.id());
