@@ -320,6 +320,40 @@ final class BrokerArchitectureTest {
             LOGGER);
 
     @ArchTest
+    static final ArchRule TRANSACTIONS_ARE_PURE = classes()
+            .that()
+            .resideInAPackage(ROOT + "transaction")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(
+                    ROOT + "transaction",
+                    "io.lograft.model",
+                    RECORD,
+                    "java.lang..",
+                    "java.nio.charset",
+                    "java.util",
+                    "java.util.function",
+                    "java.util.stream");
+
+    @ArchTest
+    static final ArchRule TRANSACTION_COORDINATORS = mayUseOnly(
+            "transaction.runtime",
+            ROOT + "concurrent",
+            ROOT + "coordinator",
+            ROOT + "group",
+            ROOT + "group.runtime",
+            ROOT + "replica",
+            ROOT + "replica.runtime",
+            ROOT + "transaction",
+            METADATA,
+            WIRE,
+            RECORD,
+            MESSAGES,
+            GRPC,
+            PROTOBUF,
+            LOGGER);
+
+    @ArchTest
     static final ArchRule DUMPS = mayUseOnly(
             "dump",
             ROOT + "dump.format",
@@ -359,6 +393,7 @@ final class BrokerArchitectureTest {
             ROOT + "controller",
             "io.lograft.access",
             ROOT + "group",
+            ROOT + "transaction",
             ROOT + "log.config",
             ROOT + "validation",
             RECORD,

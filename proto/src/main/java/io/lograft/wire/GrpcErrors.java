@@ -122,7 +122,8 @@ public final class GrpcErrors {
                     UNSUPPORTED_FORMAT,
                     INCONSISTENT_GROUP_PROTOCOL,
                     INVALID_SESSION_TIMEOUT,
-                    INVALID_GROUP_ID -> Code.INVALID_ARGUMENT;
+                    INVALID_TRANSACTION_TIMEOUT,
+INVALID_GROUP_ID -> Code.INVALID_ARGUMENT;
             case UNSUPPORTED_VERSION -> Code.UNIMPLEMENTED;
             case BUSY, DISK_FULL -> Code.RESOURCE_EXHAUSTED;
             case REQUEST_TIMED_OUT -> Code.DEADLINE_EXCEEDED;
@@ -137,7 +138,7 @@ public final class GrpcErrors {
                     BROKER_FENCED,
                     INELIGIBLE_REPLICA,
                     NO_ELIGIBLE_LEADER -> Code.UNAVAILABLE;
-            case UNKNOWN_TOPIC, UNKNOWN_PARTITION, UNKNOWN_BROKER, UNKNOWN_VOTER, UNKNOWN_GROUP -> Code.NOT_FOUND;
+            case UNKNOWN_TOPIC, UNKNOWN_PARTITION, UNKNOWN_BROKER, UNKNOWN_VOTER, UNKNOWN_GROUP, UNKNOWN_TRANSACTIONAL_ID -> Code.NOT_FOUND;
             case TOPIC_ALREADY_EXISTS, DUPLICATE_BROKER_ID, DUPLICATE_SEQUENCE, ALREADY_A_VOTER -> Code.ALREADY_EXISTS;
             case CORRUPT_BATCH, LOG_TRUNCATED -> Code.DATA_LOSS;
             case OFFSET_OUT_OF_RANGE -> Code.OUT_OF_RANGE;
@@ -165,7 +166,9 @@ public final class GrpcErrors {
                     UNKNOWN_MEMBER,
                     FENCED_INSTANCE_ID,
                     GROUP_NOT_EMPTY,
-                    TOPIC_DELETION_DISABLED -> Code.FAILED_PRECONDITION;
+                    INVALID_TRANSACTION_STATE,
+TRANSACTION_ABORTED,
+TOPIC_DELETION_DISABLED -> Code.FAILED_PRECONDITION;
         };
     }
 

@@ -10,6 +10,7 @@ public enum SettingSection {
     RECORDS("Records"),
     REPLICATION("Replication"),
     GROUPS("Consumer groups"),
+    TRANSACTIONS("Transactions"),
     OPERATIONS("Operations"),
     SECURITY("Security"),
     COMPATIBILITY("Topic settings for compatibility with Kafka");

@@ -18,6 +18,7 @@ import static io.lograft.metadata.setting.Setting.Change.AT_START_AND_ANNOUNCED;
 import static io.lograft.metadata.setting.Setting.Change.ONLY_AT_RUN_TIME;
 import static io.lograft.metadata.setting.SettingSection.COMPATIBILITY;
 import static io.lograft.metadata.setting.SettingSection.GROUPS;
+import static io.lograft.metadata.setting.SettingSection.TRANSACTIONS;
 import static io.lograft.metadata.setting.SettingSection.NETWORK;
 import static io.lograft.metadata.setting.SettingSection.OPERATIONS;
 import static io.lograft.metadata.setting.SettingSection.QUORUM;
@@ -588,6 +589,35 @@ public final class SettingTable {
             .byDefault("bidirectional")
             .described("In which directions a running group may change its protocol. An upgrade goes from the"
                     + " classic protocol to the consumer protocol, and a downgrade goes back.");
+
+    // ---- Transactions
+
+    public static final Setting<Integer> TRANSACTION_TIMEOUT_MAX = broker(
+                    TRANSACTIONS, "transaction.max.timeout.ms", intsFrom(1))
+            .byDefault(3_600_000)
+            .described("The longest timeout that a producer may ask for. Kafka's default is 15 minutes, which is too"
+                    + " short for Flink's default of one hour.");
+
+    public static final Setting<Duration> TRANSACTIONAL_ID_EXPIRATION = broker(
+                    TRANSACTIONS, "transactional.id.expiration.ms", millis(1, Long.MAX_VALUE).orNoLimit())
+            .byDefault(7 * DAY_MS)
+            .described("The coordinator forgets a transactional id that has not been used for this long.");
+
+    public static final Setting<Integer> TRANSACTION_STATE_PARTITIONS = broker(
+                    TRANSACTIONS, "transaction.state.log.num.partitions", ints(1, 10_000))
+            .byDefault(16)
+            .described("The number of partitions of __transaction_state, the topic that stores transactional ids."
+                    + " It is created for the first transactional producer.");
+
+    public static final Setting<Integer> TRANSACTION_STATE_REPLICATION = broker(
+                    TRANSACTIONS, "transaction.state.log.replication.factor", ints(1, 15))
+            .byDefault(3)
+            .described("The number of replicas of __transaction_state. It gets fewer if the cluster has fewer brokers.");
+
+    public static final Setting<Integer> TRANSACTION_STATE_SEGMENT_BYTES = broker(
+                    TRANSACTIONS, "transaction.state.log.segment.bytes", intsFrom(1).adjustedTo(4096, Integer.MAX_VALUE))
+            .byDefault(100 << 20)
+            .described("The size of the segments of __transaction_state.");
 
     // ---- Operations
 

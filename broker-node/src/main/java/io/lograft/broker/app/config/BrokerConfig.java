@@ -15,6 +15,7 @@ import io.lograft.model.BrokerId;
  * @param storage the logs on disk
  * @param liveness timeouts between brokers
  * @param groups consumer groups
+ * @param transactions limits of transactions, and their internal topic
  * @param operations rack, logging and console
  * @param security authentication and authorization
  */
@@ -26,6 +27,7 @@ public record BrokerConfig(
         StorageConfig storage,
         LivenessConfig liveness,
         GroupConfig groups,
+        TransactionConfig transactions,
         OperationsConfig operations,
         SecurityConfig security) {
 

@@ -1,5 +1,7 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.broker.transaction.TransactionSettings;
+
 import io.lograft.broker.budget.ConnectionConfig;
 import io.lograft.broker.controller.LeaderReturnSettings;
 import io.lograft.broker.group.GroupSettings;
@@ -52,6 +54,7 @@ final class ConfigAssembly {
                 storage(),
                 liveness(),
                 groups(),
+transactions(),
                 operations(),
                 SecurityKeys.read(values, isPlaintextMeant));
     }
@@ -284,6 +287,16 @@ final class ConfigAssembly {
                 values.value(SettingTable.OFFSETS_PARTITIONS),
                 values.value(SettingTable.OFFSETS_REPLICATION),
                 values.value(SettingTable.OFFSETS_SEGMENT_BYTES));
+    }
+
+    private TransactionConfig transactions() throws ConfigException {
+        return new TransactionConfig(
+                new TransactionSettings(
+                        values.value(SettingTable.TRANSACTION_TIMEOUT_MAX),
+                        values.value(SettingTable.TRANSACTIONAL_ID_EXPIRATION).toMillis()),
+                values.value(SettingTable.TRANSACTION_STATE_PARTITIONS),
+                values.value(SettingTable.TRANSACTION_STATE_REPLICATION),
+                values.value(SettingTable.TRANSACTION_STATE_SEGMENT_BYTES));
     }
 
     /** A name under which others reach a listener: its own, or this machine's where it listens everywhere. */

@@ -67,6 +67,8 @@ public final class KafkaErrors {
             // By this code producers know that nothing was appended, and send again. An unknown producer is
             // accepted then; by its own code many of them give up.
             rule(PRODUCE, Errors.NOT_ENOUGH_REPLICAS, ErrorCode.BUSY, ErrorCode.UNKNOWN_PRODUCER),
+            // The leader could not ask the transaction's coordinator. Producers do not expect a code about that here.
+            rule(PRODUCE, Errors.NOT_ENOUGH_REPLICAS, ErrorCode.COORDINATOR_NOT_AVAILABLE),
             rule(PRODUCE, Errors.INVALID_RECORD, ErrorCode.INVALID_REQUEST),
             // Consumers throw every code at the application that they do not expect of a fetch.
             new Rule(
@@ -211,7 +213,7 @@ public final class KafkaErrors {
             case UNSUPPORTED_COMPRESSION -> Errors.UNSUPPORTED_COMPRESSION_TYPE;
             case UNSUPPORTED_FORMAT -> Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT;
             case UNKNOWN_PRODUCER -> Errors.UNKNOWN_PRODUCER_ID;
-            case PRODUCER_FENCED -> Errors.INVALID_PRODUCER_EPOCH;
+            case PRODUCER_FENCED, TRANSACTION_ABORTED -> Errors.INVALID_PRODUCER_EPOCH;
             case OUT_OF_ORDER_SEQUENCE -> Errors.OUT_OF_ORDER_SEQUENCE_NUMBER;
             case DUPLICATE_SEQUENCE -> Errors.DUPLICATE_SEQUENCE_NUMBER;
             case NOT_ENOUGH_REPLICAS -> Errors.NOT_ENOUGH_REPLICAS;
@@ -242,6 +244,9 @@ public final class KafkaErrors {
             case GROUP_NOT_EMPTY -> Errors.NON_EMPTY_GROUP;
             case UNKNOWN_GROUP -> Errors.GROUP_ID_NOT_FOUND;
             case INVALID_GROUP_ID -> Errors.INVALID_GROUP_ID;
+            case INVALID_TRANSACTION_STATE -> Errors.INVALID_TXN_STATE;
+            case UNKNOWN_TRANSACTIONAL_ID -> Errors.INVALID_PRODUCER_ID_MAPPING;
+            case INVALID_TRANSACTION_TIMEOUT -> Errors.INVALID_TRANSACTION_TIMEOUT;
         };
     }
 }

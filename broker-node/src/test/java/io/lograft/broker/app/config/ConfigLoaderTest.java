@@ -217,7 +217,7 @@ class ConfigLoaderTest {
                 .containsExactly("ignored, because Lograft does not need these Kafka settings: num.io.threads,"
                         + " num.network.threads, socket.receive.buffer.bytes, socket.request.max.bytes,"
                         + " socket.send.buffer.bytes, transaction.state.log.min.isr,"
-                        + " transaction.state.log.replication.factor, zookeeper.connection.timeout.ms");
+                        + " zookeeper.connection.timeout.ms");
 
         Path recent = file("""
             process.roles=broker,controller

@@ -1,0 +1,12 @@
+package io.lograft.broker.transaction;
+
+import java.util.Optional;
+
+/** A record of {@code __transaction_state}. It replaces the earlier ones of its id; without an image it removes the id. */
+public record TransactionRecord(String transactionalId, Optional<TransactionalIdImage> image) {
+    /**
+     * Changes nothing, as no transactional id is empty. Its commit proves that the coordinator was not deposed, and so
+     * that an answer behind it is not out of date.
+     */
+    public static final TransactionRecord BARRIER = new TransactionRecord("", Optional.empty());
+}
