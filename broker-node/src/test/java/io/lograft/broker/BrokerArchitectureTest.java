@@ -43,10 +43,12 @@ final class BrokerArchitectureTest {
                     ROOT + "replica",
                     ROOT + "invariant",
                     ROOT + "log.state",
+                    ROOT + "transaction",
                     "io.lograft.model",
                     "io.lograft.record",
                     "java.lang..",
-                    "java.util");
+                    "java.util",
+                    "java.util.function");
 
     @ArchTest
     static final ArchRule CHECKS_OF_BATCHES_ARE_PURE = classes()
@@ -57,6 +59,7 @@ final class BrokerArchitectureTest {
             .resideInAnyPackage(
                     ROOT + "validation",
                     "io.lograft.broker.log.config",
+ROOT + "transaction",
                     "io.lograft.model",
                     "io.lograft.metadata.setting",
                     RECORD,
@@ -122,6 +125,7 @@ final class BrokerArchitectureTest {
             ROOT + "validation",
             ROOT + "replica",
             ROOT + "statemachine",
+ROOT + "transaction",
             ROOT + "replica.transport",
             WIRE,
             RECORD,

@@ -191,10 +191,6 @@ public final class BatchValidator {
         if (header.isControl()) {
             return refused("a client may not write control batches");
         }
-        if (header.isTransactional()) {
-            // Without a coordinator the transaction would never end, and readers would see aborted records.
-            return Optional.of(new BatchFault(ErrorCode.UNSUPPORTED_VERSION, "transactions are not supported"));
-        }
         return header.isLogAppendTime() ? refused("only the broker may set the log append time") : Optional.empty();
     }
 

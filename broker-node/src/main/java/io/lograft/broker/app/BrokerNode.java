@@ -1,5 +1,7 @@
 package io.lograft.broker.app;
 
+import io.lograft.broker.transaction.runtime.TransactionCoordinators;
+
 import io.lograft.broker.api.operations.PeerCalls;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.CleanerConfig;
@@ -178,7 +180,7 @@ public final class BrokerNode implements AutoCloseable {
                 controller,
                 member.registry(),
                 member.followers(),
-                new NodeServices.Clients(new ImageFacts(session::image), member.peers(), coordinatorRuntime()),
+                new NodeServices.Clients(new ImageFacts(session::image), member.peers(), coordinating()),
                 new DirectoryAdmin(storages, member.hosts(), member.moves()));
         NodeServices.Threads threads = new NodeServices.Threads(
                 metadataLoop, fetchLoops, systemThreads.loops("codec", LOOPS, member.clocks()));
@@ -216,9 +218,15 @@ public final class BrokerNode implements AutoCloseable {
         return session.image();
     }
 
-    private GroupCoordinators coordinatorRuntime() {
+    /** The coordinators of groups and of transactions share their loops. */
+    private TransactionCoordinators.Local coordinating() {
+        EventLoopGroup loops = systemThreads.loops("group", LOOPS, member.clocks());
+        return new TransactionCoordinators.Local(member.registry(), member.coordinatorPort(), groupCoordinators(loops), loops, member.clocks()::isSound);
+    }
+
+    private GroupCoordinators groupCoordinators(EventLoopGroup loops) {
         GroupCoordinators made = new GroupCoordinators(
-                systemThreads.loops("group", LOOPS, member.clocks()),
+                loops,
                 member.clocks()::isSound,
                 session::image,
                 config.groups().settings(),

@@ -111,15 +111,19 @@ public final class GroupShard {
         markers.start(now.nowMs());
     }
 
+    /** Why this is no group id, if it is none. */
+    public static Optional<GroupReply.Refused> checkId(String groupId) {
+        return groupId.isEmpty() || groupId.length() > GROUP_ID_LENGTH_MAX
+                ? Optional.of(new GroupReply.Refused(ErrorCode.INVALID_GROUP_ID, "a group id has 1 to " + GROUP_ID_LENGTH_MAX + " characters, this one " + groupId.length()))
+                : Optional.empty();
+    }
+
     /** Decides about a request. */
     public void handle(long requestId, GroupRequest request, Clocks now, List<GroupEffect> effects) {
         Turn turn = new Turn(now, effects);
-        if (request.groupId().isEmpty() || request.groupId().length() > GROUP_ID_LENGTH_MAX) {
-            turn.refuse(
-                    requestId,
-                    ErrorCode.INVALID_GROUP_ID,
-                    "a group id has 1 to " + GROUP_ID_LENGTH_MAX + " characters, this one "
-                            + request.groupId().length());
+        Optional<GroupReply.Refused> badId = checkId(request.groupId());
+        if (badId.isPresent()) {
+            turn.reply(requestId, badId.get());
             return;
         }
         if (!held.hold(requestId, request, now.nowMs())) {

@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * The replica as leader, for one leader epoch: replicates its log to the followers and moves the high watermark.
- * {@link LeaderWrites} takes the clients' batches, and {@link IsrPolicy} decides on the in-sync set. Owned by:
+ * {@link LeaderWrites} takes the clients' batches, {@link LeaderTransactions} those of transactions, and {@link IsrPolicy} decides on the in-sync set. Owned by:
  * partition loop. See {@code docs/internals/replication.md}.
  */
 final class LeaderRole {
@@ -14,6 +14,7 @@ final class LeaderRole {
     private final HighWatermark highWatermark;
     private final Followers followers;
     private final LeaderWrites writes;
+    private final LeaderTransactions transactions;
     private final IsrPolicy isr;
     private final LeaderLogStart logStart;
     private final HandOver handOver;
@@ -41,6 +42,7 @@ final class LeaderRole {
         this.epochStartOffset = log.logEndOffset();
         adopt(configuration, nowMs);
         this.writes = new LeaderWrites(log, settings, highWatermark, handOver, followers);
+this.transactions = new LeaderTransactions(log, writes, settings, leaderEpoch, nowMs);
     }
 
     /** True once everything that earlier epochs left is committed, so that the high watermark is a safe answer. */
@@ -51,6 +53,10 @@ final class LeaderRole {
     LeaderWrites writes() {
         return writes;
     }
+
+    LeaderTransactions transactions() {
+return transactions;
+}
 
     // ---- metadata
 
@@ -70,6 +76,7 @@ final class LeaderRole {
     /** Leadership is over; all waiting requests are answered. */
     void depose(PartitionConfiguration newest, List<ReplicaEffect> effects) {
         writes.depose(newest, effects);
+transactions.depose(effects);
         logStart.depose(effects);
     }
 
@@ -200,6 +207,7 @@ final class LeaderRole {
     void turnEnded(long nowMs, List<ReplicaEffect> effects) {
         advanceHighWatermark(effects);
         writes.answerDue(nowMs, effects);
+transactions.turnEnded(nowMs, effects);
         isr.review(Math.max(highWatermark.offset(), epochStartOffset), nowMs, effects);
         for (FollowerProgress follower : followers.all()) {
             if (follower != null) {
@@ -265,7 +273,7 @@ final class LeaderRole {
                 deadline = Math.min(deadline, follower.highWatermarkDueMs(highWatermark.offset()));
             }
         }
-        return Math.min(deadline, isr.nextDeadlineMs());
+        return Math.min(deadline, Math.min(isr.nextDeadlineMs(), transactions.nextDeadlineMs()));
     }
 
     private static void refuseFollow(

@@ -128,6 +128,12 @@ final class LeaderWrites {
         }
     }
 
+    /** For a repeated marker, whose first copy is somewhere in the log. */
+    void answerWhenLogCommitted(ReplicaEvent.Produced event, List<ReplicaEffect> effects) {
+        long lastOffset = log.logEndOffset() - 1;
+        answerDuplicate(event, new SequenceCheck.Duplicate(lastOffset, lastOffset), effects);
+    }
+
     /** The append of the newest request failed and the log is as it was. */
     void appendFailed(ReplicaEvent.AppendFailed event, List<ReplicaEffect> effects) {
         if (event.code() == ErrorCode.DISK_FULL) {
@@ -182,7 +188,7 @@ final class LeaderWrites {
                         baseOffset, leaderEpoch, log.logStartOffset(), holding, flushed, duplicate)));
     }
 
-    private void refuse(long requestId, ErrorCode code, String message, List<ReplicaEffect> effects) {
+    void refuse(long requestId, ErrorCode code, String message, List<ReplicaEffect> effects) {
         effects.add(new ReplicaEffect.Complete(
                 requestId,
                 new ProduceOutcome.Refused(code, message, configuration.leader(), configuration.leaderEpoch())));

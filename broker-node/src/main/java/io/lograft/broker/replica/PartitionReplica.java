@@ -129,6 +129,8 @@ public final class PartitionReplica {
         switch (event) {
             case FollowerAcked acked -> leader.acked(acked, nowMs, effects);
             case Sent sent -> leader.sent(sent, nowMs, effects);
+            case ReplicaEvent.CoordinatorAnswered answered -> leader.transactions().answered(answered, nowMs, effects);
+            case ReplicaEvent.ParkedDue due -> leader.transactions().advance(due.producerId(), nowMs, effects);
             case RetentionDue due -> leader.retentionDue(due, effects);
             case FollowerStreamReady ready -> leader.streamReady(ready);
             case FollowerStreamClosed closed -> leader.streamClosed(closed, nowMs);
@@ -274,10 +276,12 @@ public final class PartitionReplica {
 
     private void produced(Produced event, long nowMs, List<ReplicaEffect> effects) {
         ErrorCode code = leadershipError(event.clientLeaderEpoch());
-        if (code == ErrorCode.NONE) {
+        if (code != ErrorCode.NONE) {
+            refuse(event, code, leadershipMessage(event.clientLeaderEpoch()), effects);
+        } else if (event.transaction() == null) {
             leader.writes().produced(event, nowMs, effects);
         } else {
-            refuse(event, code, leadershipMessage(event.clientLeaderEpoch()), effects);
+            leader.transactions().produced(event, nowMs, effects);
         }
     }
 

@@ -1,5 +1,8 @@
 package io.lograft.broker.replica;
 
+import io.lograft.broker.transaction.ProducerEpoch;
+import io.lograft.broker.transaction.TransactionalWrite;
+
 import io.lograft.model.BrokerId;
 import io.lograft.model.EpochStart;
 import io.lograft.model.ErrorCode;
@@ -23,6 +26,9 @@ public sealed interface ReplicaEffect {
 
     /** Asks for a change of the metadata, or reports a failure. */
     sealed interface ToController extends ReplicaEffect {}
+
+    /** Concerns a transaction at the leader. */
+    sealed interface OfTransaction extends ReplicaEffect {}
 
     // ---- on the log
 
@@ -147,6 +153,28 @@ public sealed interface ReplicaEffect {
 
     /** Tell the leader that the replica no longer follows on this stream. */
     record SendUnfollow(BrokerId leader, long streamId, long number) implements ToPeer {}
+
+    // ---- about transactions
+
+    /**
+     * Ask the producer's coordinator, then deliver {@link ReplicaEvent.CoordinatorAnswered}. The leader epoch and the id
+     * in a question only make it differ from all earlier ones.
+     */
+    sealed interface Ask extends OfTransaction {
+        ProducerEpoch producer();
+    }
+
+    /** May this partition take the producer's batches? */
+    record AskAdmission(int leaderEpoch, long id, ProducerEpoch producer, TransactionalWrite.Records records, int lastMarkerNumber) implements Ask {}
+
+    /** Will a marker come for the transaction that begins at {@code openOffset}? */
+    record AskOutcome(int leaderEpoch, long id, ProducerEpoch producer, int lastMarkerNumber, long openOffset) implements Ask {}
+
+    /** Deliver {@link ReplicaEvent.ParkedDue} after the effects of this event. */
+    record ResumeParked(long producerId) implements OfTransaction {}
+
+    /** Make this marker's batch, and deliver it as {@link ReplicaEvent.Produced}. */
+    record EndOrphan(TransactionalWrite.OrphanEnd end) implements OfTransaction {}
 
     // ---- to the controller
 

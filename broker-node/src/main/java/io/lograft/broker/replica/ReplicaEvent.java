@@ -1,5 +1,8 @@
 package io.lograft.broker.replica;
 
+import io.lograft.broker.transaction.TransactionReply;
+import io.lograft.broker.transaction.TransactionalWrite;
+
 import io.lograft.model.BrokerId;
 import io.lograft.model.EpochStart;
 import io.lograft.model.ErrorCode;
@@ -67,6 +70,7 @@ public sealed interface ReplicaEvent {
      * @param clientLeaderEpoch the leader epoch that the client knows, -1 for no check
      * @param sequences what the client said of its sequences beside the batch
      * @param atOffset the only offset that the batch may get, {@link #AT_LOG_END} for wherever the log ends
+     * @param transaction null for a batch that belongs to no transaction
      */
     record Produced(
             long requestId,
@@ -75,10 +79,16 @@ public sealed interface ReplicaEvent {
             long deadlineMs,
             int clientLeaderEpoch,
             SentSequences sequences,
-            long atOffset)
+            long atOffset,
+TransactionalWrite transaction)
             implements ReplicaEvent {
         /** Instead of an offset: the batch is a new one. */
         public static final long AT_LOG_END = -1;
+
+        /** A batch that belongs to no transaction. */
+        public Produced(long requestId, BatchHeader header, RequiredAcks acks, long deadlineMs, int clientLeaderEpoch, SentSequences sequences, long atOffset) {
+            this(requestId, header, acks, deadlineMs, clientLeaderEpoch, sequences, atOffset, null);
+        }
 
         /** A new batch. */
         public Produced(
@@ -116,6 +126,14 @@ public sealed interface ReplicaEvent {
     record LogStartRecorded() implements ReplicaEvent {
         public static final LogStartRecorded INSTANCE = new LogStartRecorded();
     }
+
+    // ---- on the leader's side, about transactions
+
+    /** The answer to a question; exactly one for each. */
+    record CoordinatorAnswered(ReplicaEffect.Ask question, TransactionReply reply) implements ToLeader {}
+
+    /** Follows {@link ReplicaEffect.ResumeParked}. */
+    record ParkedDue(long producerId) implements ToLeader {}
 
     // ---- on the leader's side, from followers
 

@@ -1,5 +1,10 @@
 package io.lograft.broker.service;
 
+import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.broker.validation.TransactionCheck;
+import io.lograft.broker.transaction.TransactionFlow;
+import io.lograft.broker.transaction.TransactionalWrite;
+
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
@@ -48,6 +53,7 @@ public final class ProduceIntake {
      * @param clientLeaderEpoch the leader epoch that the client knows, -1 for no check
      * @param sequences those that the client sent beside the batch
      * @param producerUser the user whose sequences a named producer counts under; empty for those of the name alone
+     * @param transaction the transactional id and the flow of the request, if it names an id
      */
     public record Batch(
             PartitionId partition,
@@ -56,10 +62,20 @@ public final class ProduceIntake {
             long timeoutMs,
             int clientLeaderEpoch,
             SentSequences sequences,
-            Optional<String> producerUser) {
-        Batch asOldestPending() {
-            return new Batch(
-                    partition, bytes, acks, timeoutMs, clientLeaderEpoch, SentSequences.OLDEST_PENDING, producerUser);
+            Optional<String> producerUser,
+            Optional<TransactionalWrite.Records> transaction) {
+        /** A batch of a request without a transactional id. */
+        public Batch(PartitionId partition, ByteBuffer bytes, RequiredAcks acks, long timeoutMs, int clientLeaderEpoch, SentSequences sequences, Optional<String> producerUser) {
+            this(partition, bytes, acks, timeoutMs, clientLeaderEpoch, sequences, producerUser, Optional.empty());
+        }
+
+        /** The same batch in a request that names a transactional id. */
+        public Batch inTransaction(String transactionalId, TransactionFlow flow) {
+            return new Batch(partition, bytes, acks, timeoutMs, clientLeaderEpoch, sequences, producerUser, Optional.of(new TransactionalWrite.Records(transactionalId, flow)));
+        }
+
+        private Batch with(SentSequences other) {
+            return new Batch(partition, bytes, acks, timeoutMs, clientLeaderEpoch, other, producerUser, transaction);
         }
     }
 
@@ -119,7 +135,12 @@ public final class ProduceIntake {
         }
         long arrivedNs = System.nanoTime();
         BatchHeader header = frame.batch().header();
-        Batch placed = rewinds.isRewind(batch.partition(), header) ? batch.asOldestPending() : batch;
+        Optional<BatchFault> mismatch = TransactionCheck.check(header, batch.transaction(), batch.acks() == RequiredAcks.ALL);
+        if (mismatch.isPresent()) {
+            refuse(reply, partition, mismatch.get(), List.of());
+            return;
+        }
+        Batch placed = placed(batch, header);
         if (!isForCodec(check.isCostly(header))) {
             finish(placed, partition, frame.batch(), arrivedNs, reply);
             return;
@@ -134,6 +155,14 @@ public final class ProduceIntake {
             partition.countRefusal(ErrorCode.BUSY);
             refuse(reply, ErrorCode.BUSY, "the loop that decompresses batches is overloaded");
         }
+    }
+
+    /** Adds what the partition must know to tell where the producer's sequences may begin. */
+    private Batch placed(Batch batch, BatchHeader header) {
+        if (header.isTransactional() && batch.transaction().orElseThrow().flow() == TransactionFlow.V2) {
+            return batch.with(SentSequences.EPOCH_PER_TRANSACTION);
+        }
+        return rewinds.isRewind(batch.partition(), header) ? batch.with(SentSequences.OLDEST_PENDING) : batch;
     }
 
     /** Refuses a batch for which its front has no room, in its place among the others. */
@@ -174,6 +203,8 @@ public final class ProduceIntake {
                 batch.timeoutMs(),
                 batch.clientLeaderEpoch(),
                 sequences,
+                ReplicaEvent.Produced.AT_LOG_END,
+                framed.header().isTransactional() ? batch.transaction().orElseThrow() : null,
                 reply,
                 answers);
         if (!partition.produce(work)) {

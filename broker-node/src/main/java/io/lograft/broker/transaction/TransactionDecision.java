@@ -1,5 +1,7 @@
 package io.lograft.broker.transaction;
 
+import io.lograft.record.TransactionMarker;
+
 import io.lograft.record.TransactionMarker.Outcome;
 
 /**
@@ -9,4 +11,9 @@ import io.lograft.record.TransactionMarker.Outcome;
  * @param markerEpoch the epoch that the marker has; a higher one fences the producer's
  * @param number of the transaction; the numbers of a producer id start at 1 and rise
  */
-public record TransactionDecision(ProducerEpoch producer, short markerEpoch, int number, Outcome outcome) {}
+public record TransactionDecision(ProducerEpoch producer, short markerEpoch, int number, Outcome outcome) {
+    /** The marker that a partition stores. */
+    public TransactionMarker marker() {
+        return new TransactionMarker(producer.producerId(), markerEpoch, outcome, number);
+    }
+}

@@ -19,6 +19,9 @@ public sealed interface TransactionReply {
     /** The participant will get no marker for the transaction, and must write this one itself. */
     record Orphaned(TransactionDecision decision) implements TransactionReply {}
 
+    /** The participant has committed the marker. */
+    record Written() implements TransactionReply {}
+
     /** Nothing was done. The request must be made again with a fresh producer id. Clients never see this. */
     record NeedsProducerId() implements TransactionReply {}
 

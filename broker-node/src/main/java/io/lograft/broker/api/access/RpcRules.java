@@ -1,5 +1,7 @@
 package io.lograft.broker.api.access;
 
+import io.lograft.proto.v1.TransactionPeerServiceGrpc;
+
 import static io.lograft.access.Operation.ALTER;
 import static io.lograft.access.Operation.ALTER_ACCESS;
 import static io.lograft.access.Operation.ALTER_CONFIGS;
@@ -207,6 +209,7 @@ final class RpcRules {
         brokers(ControllerServiceGrpc.getDescribeVoterMethod());
         brokers(QuorumServiceGrpc.getChangeVotersMethod());
         brokers(QuorumServiceGrpc.getPrepareVoterMethod());
+        brokers(TransactionPeerServiceGrpc.getConsultMethod());
         brokers(ReplicationServiceGrpc.getReplicateMethod()).checks((call, request) -> {
             if (request.hasHello()) {
                 demandBroker(call.caller(), request.getHello().getBrokerId());

@@ -1,5 +1,7 @@
 package io.lograft.broker.app.member;
 
+import io.lograft.broker.replica.runtime.CoordinatorPort;
+
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.cluster.LivePeers;
 import io.lograft.broker.cluster.MetadataProposals;
@@ -97,6 +99,7 @@ public final class ClusterMember {
     private final BrokerReadiness readiness;
     private final BrokerSession session;
     private final PartitionRegistry registry = new PartitionRegistry();
+    private final CoordinatorPort coordinatorPort = new CoordinatorPort();
     private final PeerChannels peers;
     private final LeaderConnections leaders;
     private final ReplicationServer followers;
@@ -151,7 +154,8 @@ public final class ClusterMember {
                     flushThreads,
                     replicas.failuresOf(storage.directoryId()),
                     room,
-                    environment.metrics());
+                    environment.metrics(),
+coordinatorPort);
             ReplicaHost.Setup setup = new ReplicaHost.Setup(
                     loops, threads, ofHosts, interceptors.replicas().apply(storage.directoryId()));
             hosts.add(new DirectoryHosts.Host(
@@ -205,6 +209,11 @@ public final class ClusterMember {
     public PartitionRegistry registry() {
         return registry;
     }
+
+    /** By which the partitions here ask transaction coordinators. */
+    public CoordinatorPort coordinatorPort() {
+return coordinatorPort;
+}
 
     public PeerChannels peers() {
         return peers;

@@ -1,5 +1,7 @@
 package io.lograft.broker.app.services;
 
+import io.lograft.broker.transaction.runtime.TransactionCoordinators;
+
 import io.grpc.BindableService;
 import io.lograft.broker.api.admin.AdminServiceApi;
 import io.lograft.broker.api.deletion.RecordDeletions;
@@ -69,12 +71,12 @@ public final class NodeServices {
         }
 
         public GroupCoordinators coordinators() {
-            return clients.coordinators();
+            return clients.coordinating().groups();
         }
     }
 
     /** The parts that serve clients besides the partitions themselves. */
-    public record Clients(ImageFacts facts, PeerChannels peers, GroupCoordinators coordinators) {}
+    public record Clients(ImageFacts facts, PeerChannels peers, TransactionCoordinators.Local coordinating) {}
 
     /** The threads that serve. */
     public record Threads(EventLoop metadata, EventLoopGroup fetch, EventLoopGroup codec) {}
@@ -97,6 +99,7 @@ public final class NodeServices {
         List<BindableService> services = new ArrayList<>(parts.controller().services());
         services.addAll(List.of(
                 parts.followers(),
+shared.transactionCoordinators().peerService(),
                 new ProduceServiceApi(
                         new ProduceServiceApi.Environment(
                                 shared.intakes(),

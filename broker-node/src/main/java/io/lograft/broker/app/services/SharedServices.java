@@ -1,5 +1,9 @@
 package io.lograft.broker.app.services;
 
+import io.lograft.broker.app.config.TransactionConfig;
+import io.lograft.broker.service.TransactionCoordination;
+import io.lograft.broker.transaction.runtime.TransactionCoordinators;
+
 import io.lograft.broker.api.quorum.QuorumMessages;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.GroupConfig;
@@ -32,6 +36,8 @@ public record SharedServices(
         PartitionReader reader,
         LeaderOffsets offsets,
         GroupCoordination groups,
+TransactionCoordination transactions,
+TransactionCoordinators transactionCoordinators,
         PartitionChanges changes,
         QuorumReader quorum) {
     private static final long PRODUCE_IN_FLIGHT_BYTES = 64L << 20;
@@ -44,13 +50,19 @@ public record SharedServices(
         NodeState state = NodeState.of(parts.config(), session);
         LeaderOffsets offsets = new LeaderOffsets(
                 parts.registry(), parts.facts(), barrier, threads.fetch().loopFor(0));
+        ProducerIds producerIds = new BlockProducerIds(state.self(), session)::next;
+        CoordinatorTopic offsetsTopic = offsetsTopic(parts);
+        TransactionCoordinators transactions = TransactionCoordinators.attach(
+                new TransactionCoordinators.Cluster(state.self(), session::image, barrier::pass, parts.peers()::channelTo, transactionsTopic(parts), offsetsTopic),
+                parts.clients().coordinating(),
+                parts.config().transactions().settings());
         return new SharedServices(
                 state,
                 new LocalReplicas(parts.registry(), parts.facts()),
                 new LeaderDeletions(state, parts.registry(), parts.facts(), barrier),
                 new ProduceIntake.Environment(parts.registry(), parts.facts(), threads.codec()),
                 limits(parts.config()),
-                new BlockProducerIds(state.self(), session)::next,
+                producerIds,
                 new PartitionReader(
                         parts.registry(),
                         parts.facts(),
@@ -58,7 +70,9 @@ public record SharedServices(
                         offsets,
                         BatchSource.LOCAL),
                 offsets,
-                new GroupCoordination(parts.coordinators(), offsetsTopic(parts), barrier),
+                new GroupCoordination(parts.coordinators(), offsetsTopic, barrier),
+new TransactionCoordination(transactions, parts.coordinators(), parts.registry(), producerIds, session::image),
+transactions,
                 new PartitionChanges(state, session::submit),
                 new QuorumReader(new QuorumFacts(parts), QuorumMessages.over(parts.peers()::channelTo)));
     }
@@ -74,6 +88,12 @@ public record SharedServices(
                         config.replicationFactor(),
                         config.segmentBytes(),
                         parts.config().topics()));
+    }
+
+    private static CoordinatorTopic transactionsTopic(NodeServices.Parts parts) {
+        TransactionConfig config = parts.config().transactions();
+        return new CoordinatorTopic(InternalTopic.TRANSACTIONS, parts.session()::image, parts.session()::submit,
+                new CoordinatorTopic.Settings(config.partitionCount(), config.replicationFactor(), config.segmentBytes(), parts.config().topics()));
     }
 
     private static ProduceLimits limits(BrokerConfig config) {

@@ -21,6 +21,9 @@ public final class DiskRoom {
     private static final int RESUME_PART = 4;
 
     private final AtomicLong leftBytes = new AtomicLong(Long.MAX_VALUE);
+    /** What {@link #takeFromReserve} may still give. */
+    private final AtomicLong spareBytes = new AtomicLong(Long.MAX_VALUE);
+
     private volatile long withheldBytes;
     private volatile boolean isShort;
     /** As of the last measurement. Owned by: storage thread. */
@@ -56,6 +59,7 @@ public final class DiskRoom {
         long wanted = isShort ? reserve + reserve / RESUME_PART : reserve;
         isShort = usableBytes <= wanted;
         leftBytes.set(isShort ? 0 : usableBytes - reserve);
+        spareBytes.set(usableBytes - reserveBytes(totalBytes) / 2);
         boolean isNews = isShort != isToldShort;
         isToldShort = isShort;
         return isNews;
@@ -76,6 +80,11 @@ public final class DiskRoom {
         }
         isShort = true;
         return false;
+    }
+
+    /** Takes room from the first half of the reserve, for an append that {@link #take} has refused. */
+    boolean takeFromReserve(int bytes) {
+        return spareBytes.addAndGet(-bytes) >= 0;
     }
 
     /** So many bytes that are free are wanted for something else, besides the reserve. */

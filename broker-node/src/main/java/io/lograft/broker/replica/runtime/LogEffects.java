@@ -1,5 +1,7 @@
 package io.lograft.broker.replica.runtime;
 
+import io.lograft.model.InternalTopic;
+
 import com.google.protobuf.ByteString;
 import io.lograft.broker.log.AppendResult;
 import io.lograft.broker.log.PartitionLog;
@@ -54,7 +56,7 @@ final class LogEffects {
 
     private ReplicaEvent append(ReplicaEffect.Append append) {
         ProduceWork work = requests.work(append.requestId());
-        if (!ports.room().take(work.batch().remaining()) && !work.header().isControl()) {
+        if (!takeRoom(work.batch().remaining()) && !work.header().isControl()) {
             return noRoom();
         }
         return onLog(() -> {
@@ -77,7 +79,7 @@ final class LogEffects {
 
     private ReplicaEvent append(ReplicaEffect.AppendReplicated append) {
         ByteBuffer batches = (ByteBuffer) append.payload();
-        if (!ports.room().take(batches.remaining()) && !areMarkers(batches)) {
+        if (!takeRoom(batches.remaining()) && !areMarkers(batches)) {
             return noRoom();
         }
         try {
@@ -102,6 +104,12 @@ final class LogEffects {
         } catch (IOException failed) {
             return failed(failed);
         }
+    }
+
+    /** No marker is sent before its decision is stored, so the transaction coordinators may use some of the reserve. */
+    private boolean takeRoom(int sizeBytes) {
+        return ports.room().take(sizeBytes)
+                || (partition.name().topic().equals(InternalTopic.TRANSACTIONS.topicName()) && ports.room().takeFromReserve(sizeBytes));
     }
 
     /** Markers may use the disk's reserve: an open transaction stops readers, and the compaction that frees room. */

@@ -45,7 +45,8 @@ final class OpenRequests {
                 deadlineMs(work.timeoutMs()),
                 work.clientLeaderEpoch(),
                 work.sequences(),
-                work.atOffset()));
+                work.atOffset(),
+work.transaction()));
     }
 
     /** The replica refuses a batch that it does not append at once, so the next batch is never offered in its place. */

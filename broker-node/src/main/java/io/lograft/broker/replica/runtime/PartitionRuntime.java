@@ -1,5 +1,10 @@
 package io.lograft.broker.replica.runtime;
 
+import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.transaction.TransactionDecision;
+import io.lograft.broker.transaction.TransactionReply;
+import io.lograft.broker.transaction.TransactionalWrite;
+
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.LogRead;
@@ -46,6 +51,7 @@ public final class PartitionRuntime {
     private final OpenRequests requests;
     private final LogEffects logEffects;
     private final PeerEffects peerEffects;
+    private final TransactionEffects transactionEffects;
     private final FlushDriver flushes;
     private final SegmentDeleter deleter;
     private final RetentionCheck retention;
@@ -85,6 +91,7 @@ public final class PartitionRuntime {
         deleter = new SegmentDeleter(context);
         logEffects = new LogEffects(context, requests, flushes, traffic);
         peerEffects = new PeerEffects(context);
+transactionEffects = new TransactionEffects(context, requests, this::deliver);
         retention = new RetentionCheck(context, spec.log().cleanup(), turns.retention());
     }
 
@@ -207,6 +214,25 @@ public final class PartitionRuntime {
         return context.loop().tryExecute(() -> requests.produceTogether(works));
     }
 
+    /**
+     * Writes the marker of a decision. Completes with {@code Written} once it is committed, or with {@code Refused}. It is
+     * taken even by an overloaded loop, as it ends work that was accepted. Any thread.
+     */
+    public CompletableFuture<TransactionReply> writeMarker(TransactionalWrite write, TransactionDecision decision) {
+        CompletableFuture<TransactionReply> reply = new CompletableFuture<>();
+        ProduceWork work = ProduceWork.ofMarker(write, decision, context.loop().clock().wallMs(), outcome -> reply.complete(
+                outcome instanceof ProduceOutcome.Refused refused
+                        ? new TransactionReply.Refused(refused.code(), name + ": " + refused.message())
+                        : new TransactionReply.Written()));
+        context.loop().execute(() -> requests.produce(work));
+        return reply;
+    }
+
+    /** The producers that have an open transaction at the log end, the oldest first. Any thread. */
+    public CompletableFuture<List<ProducerStatus>> openTransactions() {
+        return CompletableFuture.supplyAsync(() -> isStopped ? List.of() : log.openTransactions(), context.loop());
+    }
+
     /** Asks what a fetch may get; the answer comes on the loop. Any thread; false as for {@link #produce}. */
     public boolean judgeFetch(long offset, int clientLeaderEpoch, int lastReadEpoch, Consumer<FetchVerdict> answer) {
         return context.loop()
@@ -279,6 +305,7 @@ public final class PartitionRuntime {
                 return logEffects.execute(onLog);
             }
             case ReplicaEffect.ToPeer toPeer -> peerEffects.execute(toPeer);
+            case ReplicaEffect.OfTransaction ofTransaction -> transactionEffects.execute(ofTransaction);
             case ReplicaEffect.ToClient toClient -> requests.execute(toClient);
             case ReplicaEffect.HighWatermarkChanged changed -> hasViewChanged = true;
             case ReplicaEffect.ToController toController -> tellController(toController);

@@ -25,7 +25,13 @@ public record Ports(
         Executor flushThreads,
         StorageFailures failures,
         DiskRoom room,
-        BrokerMetrics metrics) {
+        BrokerMetrics metrics,
+        CoordinatorPort coordinators) {
+
+    /** For replicas that take no transactions. */
+    public Ports(ReplicationServer followers, LeaderConnections leaders, ClusterProposals proposals, Executor flushThreads, StorageFailures failures, DiskRoom room, BrokerMetrics metrics) {
+        this(followers, leaders, proposals, flushThreads, failures, room, metrics, new CoordinatorPort());
+    }
 
     /** Takes reports of failed files. Any thread. */
     public interface StorageFailures {

@@ -1,5 +1,10 @@
 package io.lograft.broker.replica.runtime;
 
+import java.util.function.Consumer;
+import io.lograft.record.RecordBatch;
+import io.lograft.broker.transaction.TransactionDecision;
+import io.lograft.broker.transaction.TransactionalWrite;
+
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.RequiredAcks;
@@ -19,6 +24,7 @@ import java.nio.ByteBuffer;
  * @param sequences what the client said of its sequences beside the batch
  * @param atOffset the only offset that a batch of another log may get, with which it keeps its times; {@link
  *     ReplicaEvent.Produced#AT_LOG_END} for a new batch
+ * @param transaction null for a batch that belongs to no transaction
  * @param reply called exactly once, on the partition's loop; must only collect
  * @param stream flushed at the end of the loop's batch after a reply
  */
@@ -31,8 +37,16 @@ public record ProduceWork(
         int clientLeaderEpoch,
         SentSequences sequences,
         long atOffset,
+        TransactionalWrite transaction,
         Reply reply,
         Flushable stream) {
+    private static final long MARKER_TIMEOUT_MS = 5_000;
+    private static final Flushable NO_STREAM = () -> {};
+
+    /** A batch that belongs to no transaction. */
+    public ProduceWork(ByteBuffer batch, BatchHeader header, RequiredAcks acks, long arrivedNs, long timeoutMs, int clientLeaderEpoch, SentSequences sequences, long atOffset, Reply reply, Flushable stream) {
+        this(batch, header, acks, arrivedNs, timeoutMs, clientLeaderEpoch, sequences, atOffset, null, reply, stream);
+    }
 
     /** A new batch. */
     public ProduceWork(
@@ -69,6 +83,12 @@ public record ProduceWork(
             Reply reply,
             Flushable stream) {
         this(batch, header, acks, arrivedNs, timeoutMs, clientLeaderEpoch, SentSequences.NONE, reply, stream);
+    }
+
+    /** The marker of a decision; {@code write} says who wants it written. */
+    static ProduceWork ofMarker(TransactionalWrite write, TransactionDecision decision, long wallMs, Consumer<ProduceOutcome> reply) {
+        ByteBuffer batch = decision.marker().toBatch(wallMs);
+        return new ProduceWork(batch, RecordBatch.at(batch, 0).header(), RequiredAcks.ALL, System.nanoTime(), MARKER_TIMEOUT_MS, -1, SentSequences.NONE, ReplicaEvent.Produced.AT_LOG_END, write, (outcome, logAppendTimeMs) -> reply.accept(outcome), NO_STREAM);
     }
 
     /** True for a batch of another log, which keeps its offset and its times. */

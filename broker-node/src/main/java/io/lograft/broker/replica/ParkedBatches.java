@@ -1,0 +1,77 @@
+package io.lograft.broker.replica;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+import io.lograft.broker.replica.ReplicaEvent.Produced;
+
+/**
+ * The transactional batches that wait at a leader for their coordinator's answer, in one queue for each producer id.
+ * Owned by: partition loop.
+ */
+final class ParkedBatches {
+    /** More is refused as BUSY. One batch is always taken, however large it is. */
+    static final long BYTES_MAX = 16 << 20;
+
+    private final int countMax;
+    private final Map<Long, Deque<Produced>> queues = new LinkedHashMap<>();
+    private int count;
+    private long sizeBytes;
+
+    ParkedBatches(int countMax) {
+        this.countMax = countMax;
+    }
+
+    boolean has(long producerId) {
+        return queues.containsKey(producerId);
+    }
+
+    /** Returns false if there is no room. */
+    boolean add(Produced batch) {
+        if (count > 0 && (count >= countMax || sizeBytes + batch.header().sizeBytes() > BYTES_MAX)) {
+            return false;
+        }
+        queues.computeIfAbsent(batch.header().producerId(), absent -> new ArrayDeque<>())
+                .addLast(batch);
+        count++;
+        sizeBytes += batch.header().sizeBytes();
+        return true;
+    }
+
+    Produced first(long producerId) {
+        return queues.get(producerId).getFirst();
+    }
+
+    void removeFirst(long producerId) {
+        Deque<Produced> queue = queues.get(producerId);
+        left(queue.removeFirst());
+        if (queue.isEmpty()) {
+            queues.remove(producerId);
+        }
+    }
+
+    /** Removes those of a producer's batches that match, and returns them in their order. */
+    List<Produced> remove(long producerId, Predicate<Produced> matches) {
+        List<Produced> removed = new ArrayList<>();
+        queues.computeIfPresent(producerId, (id, queue) -> {
+            queue.removeIf(batch -> matches.test(batch) && removed.add(batch));
+            return queue.isEmpty() ? null : queue;
+        });
+        removed.forEach(this::left);
+        return removed;
+    }
+
+    private void left(Produced batch) {
+        count--;
+        sizeBytes -= batch.header().sizeBytes();
+    }
+
+    List<Long> producerIds() {
+        return List.copyOf(queues.keySet());
+    }
+}

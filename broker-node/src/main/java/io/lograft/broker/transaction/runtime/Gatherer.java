@@ -1,0 +1,38 @@
+package io.lograft.broker.transaction.runtime;
+
+import java.util.ArrayList;
+import java.util.function.Consumer;
+import java.util.concurrent.Executor;
+import java.util.List;
+
+/**
+ * Collects items from any thread, and hands all that arrive in one turn of a loop on together. So a busy broker batches
+ * without a timer, and an idle one does not wait.
+ */
+final class Gatherer<T> {
+    private final Executor loop;
+    private final Consumer<List<T>> sink;
+    /** Owned by: the loop. */
+    private List<T> gathered = new ArrayList<>();
+
+    /** {@code sink} is called on the loop. */
+    Gatherer(Executor loop, Consumer<List<T>> sink) {
+        this.loop = loop;
+        this.sink = sink;
+    }
+
+    void add(T item) {
+        loop.execute(() -> {
+            if (gathered.isEmpty()) {
+                loop.execute(this::handOn);
+            }
+            gathered.add(item);
+        });
+    }
+
+    private void handOn() {
+        List<T> items = gathered;
+        gathered = new ArrayList<>();
+        sink.accept(items);
+    }
+}

@@ -1,0 +1,133 @@
+package io.lograft.broker.transaction.runtime;
+
+import io.grpc.BindableService;
+import java.util.function.BooleanSupplier;
+import io.lograft.model.BrokerId;
+import io.grpc.Channel;
+import io.lograft.metadata.image.ClusterImage;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import io.lograft.broker.replica.runtime.CoordinatorPort;
+import io.lograft.broker.coordinator.CoordinatorRuntime;
+import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.EventLoopGroup;
+import java.util.function.Function;
+import io.lograft.broker.group.runtime.GroupCoordinators;
+import io.lograft.broker.group.GroupTransaction;
+import java.util.List;
+import java.util.Optional;
+import io.lograft.record.TransactionMarker.Outcome;
+import io.lograft.broker.transaction.Participant;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import java.util.function.Predicate;
+import io.lograft.broker.transaction.ProducerEpoch;
+import java.util.function.Supplier;
+import io.lograft.broker.transaction.TransactionDecision;
+import io.lograft.broker.transaction.TransactionOverview;
+import io.lograft.broker.transaction.TransactionReply;
+import io.lograft.broker.transaction.TransactionRequest;
+import io.lograft.broker.transaction.TransactionSettings;
+import io.lograft.broker.transaction.TransactionShard;
+import io.lograft.broker.transaction.TransactionalProducerIds;
+
+/**
+ * All transaction coordinators of this broker, and its link to those of the others. Safe for use by several threads.
+ */
+public final class TransactionCoordinators {
+    private final Cluster cluster;
+    private final CoordinatorRuntime<TransactionCore, TransactionRequest, TransactionReply> runtime;
+    private final TransactionPeers peers;
+    private final BindableService peerService;
+
+    /**
+     * The cluster, as this broker reaches it.
+     *
+     * @param barrier completes once {@code image} is not older than the call
+     * @param topic {@code __transaction_state}
+     * @param groupTopic {@code __consumer_offsets}
+     */
+    public record Cluster(
+            BrokerId self,
+            Supplier<ClusterImage> image,
+            Supplier<CompletableFuture<Void>> barrier,
+            Function<BrokerId, Optional<? extends Channel>> channels,
+            CoordinatorTopic topic,
+            CoordinatorTopic groupTopic) {}
+
+    /**
+     * The parts of this broker.
+     *
+     * @param port by which its partitions ask coordinators
+     * @param isClockSound false while nothing may be forgotten for its age
+     */
+    public record Local(
+            PartitionRegistry partitions,
+            CoordinatorPort port,
+            GroupCoordinators groups,
+            EventLoopGroup loops,
+            BooleanSupplier isClockSound) {}
+
+    /** Makes the coordinators and connects them to partitions and groups. Before the broker has its first replica. */
+    public static TransactionCoordinators attach(Cluster cluster, Local local, TransactionSettings settings) {
+        TransactionCoordinators made = new TransactionCoordinators(cluster, local, settings);
+        local.partitions().watch(made.runtime);
+        local.port().connect(made::ask);
+        local.groups().resolveWith(made::resolvePending);
+        return made;
+    }
+
+    private TransactionCoordinators(Cluster cluster, Local local, TransactionSettings settings) {
+        this.cluster = cluster;
+        EventLoop loop = local.loops().loopFor(0);
+        PeerAnswers answers = new PeerAnswers(this::handle, local.partitions(), local.groups());
+        peers = new TransactionPeers(cluster.self(), loop, cluster.channels(), answers);
+        peerService = new TransactionPeerApi(answers, loop);
+        MarkerDelivery markers = new MarkerDelivery(peers, loop, cluster);
+        runtime = new CoordinatorRuntime<>(
+                TransactionCore.KIND,
+                (partition, inbox) -> new TransactionCore(new TransactionShard(settings), inbox, markers),
+                local.loops(),
+                local.isClockSound(),
+                cluster.image());
+    }
+
+    /** The gRPC service that other brokers call. */
+    public BindableService peerService() {
+        return peerService;
+    }
+
+    public CoordinatorTopic topic() {
+        return cluster.topic();
+    }
+
+    /** Decides about a request whose id is coordinated here, or refuses it. */
+    public CompletableFuture<TransactionReply> handle(TransactionRequest request) {
+        return runtime.handleAsOfNow(request, new CompletableFuture<>());
+    }
+
+    /** Takes a participant's {@code Admit} or {@code Resolve} to its coordinator, on whichever broker that is. */
+    public CompletableFuture<TransactionReply> ask(TransactionRequest request) {
+        return peers.ask(PeerMessages.question(request), () -> switch (request) {
+            case TransactionRequest.ById byId -> cluster.topic().locate(byId.transactionalId());
+            case TransactionRequest.Resolve resolve ->
+                cluster.topic().leaderOf(TransactionalProducerIds.shardOf(resolve.producer().producerId()));
+        });
+    }
+
+    /** The group asks again later if this gives no outcome. */
+    private void resolvePending(String groupId, GroupTransaction pending, Consumer<Boolean> ended) {
+        ProducerEpoch producer = new ProducerEpoch(pending.producerId(), (short) pending.producerEpoch());
+        var unused = ask(new TransactionRequest.Resolve(producer, new Participant.Group(groupId), pending.number() - 1, false))
+                .thenAccept(reply -> {
+                    if (reply instanceof TransactionReply.Orphaned(TransactionDecision decision)) {
+                        ended.accept(decision.outcome() == Outcome.COMMIT);
+                    }
+                });
+    }
+
+    /** The ids that are coordinated here and pass the filter. Fails as {@link CoordinatorRuntime#collect} does. */
+    public CompletableFuture<List<TransactionOverview>> list(Predicate<TransactionOverview> filter) {
+        return runtime.collect(core -> core.list(filter));
+    }
+}
