@@ -75,10 +75,7 @@ final class BadProduceCases {
     private void headers() {
         add("unknown codec", BadBatches.withAttributes(5), ErrorCode.UNSUPPORTED_COMPRESSION);
         add("control batch", BadBatches.withAttributes(BatchHeader.CONTROL_ATTRIBUTE), ErrorCode.INVALID_REQUEST);
-        add(
-                "transaction",
-                BadBatches.withAttributes(BatchHeader.TRANSACTIONAL_ATTRIBUTE),
-                ErrorCode.UNSUPPORTED_VERSION);
+        add("transaction", BadBatches.withAttributes(BatchHeader.TRANSACTIONAL_ATTRIBUTE), ErrorCode.INVALID_REQUEST);
         add("unknown attribute", BadBatches.withAttributes(0x100), ErrorCode.INVALID_REQUEST);
         add(
                 "claimed time of appending",

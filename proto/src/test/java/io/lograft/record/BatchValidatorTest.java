@@ -104,7 +104,7 @@ class BatchValidatorTest {
         refuses(CLIENTS, withAttributes(0x8000), ErrorCode.INVALID_REQUEST, "bits in 8000");
         refuses(CLIENTS, withAttributes(0x40), ErrorCode.INVALID_REQUEST, "bits in 40");
         refuses(CLIENTS, withAttributes(0x20), ErrorCode.INVALID_REQUEST, "control");
-        refuses(CLIENTS, withAttributes(0x10), ErrorCode.UNSUPPORTED_VERSION, "transactions");
+        assertThat(CLIENTS.checkSingle(withAttributes(0x10)).fault()).isEmpty();
         refuses(CLIENTS, withAttributes(0x08), ErrorCode.INVALID_REQUEST, "log append time");
         refuses(CLIENTS, withAttributes(0x05), ErrorCode.UNSUPPORTED_COMPRESSION, "codec 5");
         refuses(LEADERS, appendedWithAttributes(0x80), ErrorCode.INVALID_REQUEST, "bits in 80");

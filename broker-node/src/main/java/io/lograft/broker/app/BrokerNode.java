@@ -1,7 +1,5 @@
 package io.lograft.broker.app;
 
-import io.lograft.broker.transaction.runtime.TransactionCoordinators;
-
 import io.lograft.broker.api.operations.PeerCalls;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.CleanerConfig;
@@ -44,6 +42,7 @@ import io.lograft.broker.host.LogStorages;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.replica.compaction.Compactor;
 import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.transaction.runtime.TransactionCoordinators;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.VoterSet;
@@ -221,7 +220,8 @@ public final class BrokerNode implements AutoCloseable {
     /** The coordinators of groups and of transactions share their loops. */
     private TransactionCoordinators.Local coordinating() {
         EventLoopGroup loops = systemThreads.loops("group", LOOPS, member.clocks());
-        return new TransactionCoordinators.Local(member.registry(), member.coordinatorPort(), groupCoordinators(loops), loops, member.clocks()::isSound);
+        return new TransactionCoordinators.Local(
+                member.registry(), member.coordinatorPort(), groupCoordinators(loops), loops, member.clocks()::isSound);
     }
 
     private GroupCoordinators groupCoordinators(EventLoopGroup loops) {

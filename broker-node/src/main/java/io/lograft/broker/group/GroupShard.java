@@ -114,7 +114,9 @@ public final class GroupShard {
     /** Why this is no group id, if it is none. */
     public static Optional<GroupReply.Refused> checkId(String groupId) {
         return groupId.isEmpty() || groupId.length() > GROUP_ID_LENGTH_MAX
-                ? Optional.of(new GroupReply.Refused(ErrorCode.INVALID_GROUP_ID, "a group id has 1 to " + GROUP_ID_LENGTH_MAX + " characters, this one " + groupId.length()))
+                ? Optional.of(new GroupReply.Refused(
+                        ErrorCode.INVALID_GROUP_ID,
+                        "a group id has 1 to " + GROUP_ID_LENGTH_MAX + " characters, this one " + groupId.length()))
                 : Optional.empty();
     }
 

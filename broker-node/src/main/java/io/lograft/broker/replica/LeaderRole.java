@@ -42,7 +42,7 @@ final class LeaderRole {
         this.epochStartOffset = log.logEndOffset();
         adopt(configuration, nowMs);
         this.writes = new LeaderWrites(log, settings, highWatermark, handOver, followers);
-this.transactions = new LeaderTransactions(log, writes, settings, leaderEpoch, nowMs);
+        this.transactions = new LeaderTransactions(log, writes, settings, leaderEpoch, nowMs);
     }
 
     /** True once everything that earlier epochs left is committed, so that the high watermark is a safe answer. */
@@ -55,8 +55,8 @@ this.transactions = new LeaderTransactions(log, writes, settings, leaderEpoch, n
     }
 
     LeaderTransactions transactions() {
-return transactions;
-}
+        return transactions;
+    }
 
     // ---- metadata
 
@@ -76,7 +76,7 @@ return transactions;
     /** Leadership is over; all waiting requests are answered. */
     void depose(PartitionConfiguration newest, List<ReplicaEffect> effects) {
         writes.depose(newest, effects);
-transactions.depose(effects);
+        transactions.depose(effects);
         logStart.depose(effects);
     }
 
@@ -207,7 +207,7 @@ transactions.depose(effects);
     void turnEnded(long nowMs, List<ReplicaEffect> effects) {
         advanceHighWatermark(effects);
         writes.answerDue(nowMs, effects);
-transactions.turnEnded(nowMs, effects);
+        transactions.turnEnded(nowMs, effects);
         isr.review(Math.max(highWatermark.offset(), epochStartOffset), nowMs, effects);
         for (FollowerProgress follower : followers.all()) {
             if (follower != null) {

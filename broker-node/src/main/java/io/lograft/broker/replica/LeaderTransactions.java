@@ -1,21 +1,20 @@
 package io.lograft.broker.replica;
 
-import io.lograft.record.BatchHeader;
+import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.log.state.SequenceCheck;
+import io.lograft.broker.replica.ReplicaEvent.Produced;
+import io.lograft.broker.transaction.ProducerEpoch;
+import io.lograft.broker.transaction.TransactionDecision;
+import io.lograft.broker.transaction.TransactionReply;
+import io.lograft.broker.transaction.TransactionalWrite;
 import io.lograft.model.ErrorCode;
+import io.lograft.record.BatchHeader;
+import io.lograft.record.TransactionMarker.Outcome;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.lograft.record.TransactionMarker.Outcome;
 import java.util.function.Predicate;
-import io.lograft.broker.transaction.ProducerEpoch;
-import io.lograft.broker.log.state.ProducerStatus;
-import io.lograft.broker.log.state.SequenceCheck;
-import io.lograft.broker.transaction.TransactionDecision;
-import io.lograft.broker.transaction.TransactionReply;
-import io.lograft.broker.transaction.TransactionalWrite;
-
-import io.lograft.broker.replica.ReplicaEvent.Produced;
 
 /**
  * The leader's side of transactions, for one leader epoch. Three rules keep them whole:
@@ -87,7 +86,10 @@ final class LeaderTransactions {
             write(event, nowMs, effects);
         } else if (!parked.add(event)) {
             writes.refuse(
-                    event.requestId(), ErrorCode.BUSY, "too many batches wait for their transactions' coordinators", effects);
+                    event.requestId(),
+                    ErrorCode.BUSY,
+                    "too many batches wait for their transactions' coordinators",
+                    effects);
         } else {
             retryMs = Math.min(retryMs, event.deadlineMs());
             advance(producerId, nowMs, effects);
@@ -128,7 +130,8 @@ final class LeaderTransactions {
                 && admission.epoch() == header.producerEpoch()
                 && admission.number() > status.markerNumber()
                 && admission.transactionalId().equals(records.transactionalId());
-        // An admission comes only after all earlier markers, so an older transaction that is still open has lost its own.
+        // An admission comes only after all earlier markers, so an older transaction that is still open has lost its
+        // own.
         boolean meetsOrphan = status.isOpen() && status.epoch() != header.producerEpoch();
         if ((isAdmitted && !meetsOrphan)
                 || !(log.checkSequence(header, event.sequences()) instanceof SequenceCheck.New)) {
@@ -172,7 +175,8 @@ final class LeaderTransactions {
         if (!isAwaited) {
             return;
         }
-        if (event.question() instanceof ReplicaEffect.AskAdmission question && settle(question, event.reply(), effects)) {
+        if (event.question() instanceof ReplicaEffect.AskAdmission question
+                && settle(question, event.reply(), effects)) {
             advance(producerId, nowMs, effects);
         } else {
             retryMs = Math.min(retryMs, nowMs + RETRY_MS);
@@ -320,7 +324,12 @@ final class LeaderTransactions {
     /** Leadership is over. Nothing of the parked batches was appended, so the next leader may get them. */
     void depose(List<ReplicaEffect> effects) {
         for (long producerId : parked.producerIds()) {
-            refuseParked(producerId, batch -> true, ErrorCode.NOT_LEADER, "leader epoch " + leaderEpoch + " has ended", effects);
+            refuseParked(
+                    producerId,
+                    batch -> true,
+                    ErrorCode.NOT_LEADER,
+                    "leader epoch " + leaderEpoch + " has ended",
+                    effects);
         }
     }
 }

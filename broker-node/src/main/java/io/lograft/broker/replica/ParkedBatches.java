@@ -1,5 +1,6 @@
 package io.lograft.broker.replica;
 
+import io.lograft.broker.replica.ReplicaEvent.Produced;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -7,8 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-
-import io.lograft.broker.replica.ReplicaEvent.Produced;
 
 /**
  * The transactional batches that wait at a leader for their coordinator's answer, in one queue for each producer id.

@@ -129,7 +129,8 @@ public final class PartitionReplica {
         switch (event) {
             case FollowerAcked acked -> leader.acked(acked, nowMs, effects);
             case Sent sent -> leader.sent(sent, nowMs, effects);
-            case ReplicaEvent.CoordinatorAnswered answered -> leader.transactions().answered(answered, nowMs, effects);
+            case ReplicaEvent.CoordinatorAnswered answered ->
+                leader.transactions().answered(answered, nowMs, effects);
             case ReplicaEvent.ParkedDue due -> leader.transactions().advance(due.producerId(), nowMs, effects);
             case RetentionDue due -> leader.retentionDue(due, effects);
             case FollowerStreamReady ready -> leader.streamReady(ready);

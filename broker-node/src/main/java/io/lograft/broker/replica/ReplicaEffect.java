@@ -2,7 +2,6 @@ package io.lograft.broker.replica;
 
 import io.lograft.broker.transaction.ProducerEpoch;
 import io.lograft.broker.transaction.TransactionalWrite;
-
 import io.lograft.model.BrokerId;
 import io.lograft.model.EpochStart;
 import io.lograft.model.ErrorCode;
@@ -165,10 +164,13 @@ public sealed interface ReplicaEffect {
     }
 
     /** May this partition take the producer's batches? */
-    record AskAdmission(int leaderEpoch, long id, ProducerEpoch producer, TransactionalWrite.Records records, int lastMarkerNumber) implements Ask {}
+    record AskAdmission(
+            int leaderEpoch, long id, ProducerEpoch producer, TransactionalWrite.Records records, int lastMarkerNumber)
+            implements Ask {}
 
     /** Will a marker come for the transaction that begins at {@code openOffset}? */
-    record AskOutcome(int leaderEpoch, long id, ProducerEpoch producer, int lastMarkerNumber, long openOffset) implements Ask {}
+    record AskOutcome(int leaderEpoch, long id, ProducerEpoch producer, int lastMarkerNumber, long openOffset)
+            implements Ask {}
 
     /** Deliver {@link ReplicaEvent.ParkedDue} after the effects of this event. */
     record ResumeParked(long producerId) implements OfTransaction {}

@@ -2,7 +2,6 @@ package io.lograft.broker.replica;
 
 import io.lograft.broker.transaction.TransactionReply;
 import io.lograft.broker.transaction.TransactionalWrite;
-
 import io.lograft.model.BrokerId;
 import io.lograft.model.EpochStart;
 import io.lograft.model.ErrorCode;
@@ -80,13 +79,20 @@ public sealed interface ReplicaEvent {
             int clientLeaderEpoch,
             SentSequences sequences,
             long atOffset,
-TransactionalWrite transaction)
+            TransactionalWrite transaction)
             implements ReplicaEvent {
         /** Instead of an offset: the batch is a new one. */
         public static final long AT_LOG_END = -1;
 
         /** A batch that belongs to no transaction. */
-        public Produced(long requestId, BatchHeader header, RequiredAcks acks, long deadlineMs, int clientLeaderEpoch, SentSequences sequences, long atOffset) {
+        public Produced(
+                long requestId,
+                BatchHeader header,
+                RequiredAcks acks,
+                long deadlineMs,
+                int clientLeaderEpoch,
+                SentSequences sequences,
+                long atOffset) {
             this(requestId, header, acks, deadlineMs, clientLeaderEpoch, sequences, atOffset, null);
         }
 

@@ -1,21 +1,20 @@
 package io.lograft.broker.service;
 
-import io.lograft.broker.replica.ReplicaEvent;
-import io.lograft.broker.validation.TransactionCheck;
-import io.lograft.broker.transaction.TransactionFlow;
-import io.lograft.broker.transaction.TransactionalWrite;
-
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ProduceWork;
 import io.lograft.broker.replica.transport.Flushable;
+import io.lograft.broker.transaction.TransactionFlow;
+import io.lograft.broker.transaction.TransactionalWrite;
 import io.lograft.broker.validation.ProduceCheck;
 import io.lograft.broker.validation.Rewinds;
+import io.lograft.broker.validation.TransactionCheck;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.record.BatchFault;
@@ -65,13 +64,28 @@ public final class ProduceIntake {
             Optional<String> producerUser,
             Optional<TransactionalWrite.Records> transaction) {
         /** A batch of a request without a transactional id. */
-        public Batch(PartitionId partition, ByteBuffer bytes, RequiredAcks acks, long timeoutMs, int clientLeaderEpoch, SentSequences sequences, Optional<String> producerUser) {
+        public Batch(
+                PartitionId partition,
+                ByteBuffer bytes,
+                RequiredAcks acks,
+                long timeoutMs,
+                int clientLeaderEpoch,
+                SentSequences sequences,
+                Optional<String> producerUser) {
             this(partition, bytes, acks, timeoutMs, clientLeaderEpoch, sequences, producerUser, Optional.empty());
         }
 
         /** The same batch in a request that names a transactional id. */
         public Batch inTransaction(String transactionalId, TransactionFlow flow) {
-            return new Batch(partition, bytes, acks, timeoutMs, clientLeaderEpoch, sequences, producerUser, Optional.of(new TransactionalWrite.Records(transactionalId, flow)));
+            return new Batch(
+                    partition,
+                    bytes,
+                    acks,
+                    timeoutMs,
+                    clientLeaderEpoch,
+                    sequences,
+                    producerUser,
+                    Optional.of(new TransactionalWrite.Records(transactionalId, flow)));
         }
 
         private Batch with(SentSequences other) {
@@ -135,7 +149,8 @@ public final class ProduceIntake {
         }
         long arrivedNs = System.nanoTime();
         BatchHeader header = frame.batch().header();
-        Optional<BatchFault> mismatch = TransactionCheck.check(header, batch.transaction(), batch.acks() == RequiredAcks.ALL);
+        Optional<BatchFault> mismatch =
+                TransactionCheck.check(header, batch.transaction(), batch.acks() == RequiredAcks.ALL);
         if (mismatch.isPresent()) {
             refuse(reply, partition, mismatch.get(), List.of());
             return;

@@ -1,42 +1,41 @@
 package io.lograft.broker.service;
 
-import io.lograft.metadata.image.ClusterImage;
-import java.util.Comparator;
-import java.util.concurrent.CompletableFuture;
 import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.coordinator.CoordinatorTopic;
-import io.lograft.model.ErrorCode;
-import java.util.function.Function;
-import io.lograft.broker.group.runtime.GroupCoordinators;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupShard;
 import io.lograft.broker.group.GroupTransaction;
-import io.lograft.model.InternalTopic;
-import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
-import io.lograft.record.TransactionMarker.Outcome;
-import io.lograft.broker.transaction.Participant;
-import io.lograft.model.PartitionId;
+import io.lograft.broker.group.runtime.GroupCoordinators;
+import io.lograft.broker.log.state.ProducerStatus;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
-import java.util.function.Predicate;
+import io.lograft.broker.transaction.Participant;
 import io.lograft.broker.transaction.ProducerEpoch;
-import io.lograft.broker.log.state.ProducerStatus;
-import java.util.function.Supplier;
-import io.lograft.metadata.image.TopicImage;
-import io.lograft.broker.transaction.runtime.TransactionCoordinators;
 import io.lograft.broker.transaction.TransactionDecision;
 import io.lograft.broker.transaction.TransactionFlow;
 import io.lograft.broker.transaction.TransactionOverview;
 import io.lograft.broker.transaction.TransactionReply;
+import io.lograft.broker.transaction.TransactionReply.Refused;
 import io.lograft.broker.transaction.TransactionRequest;
 import io.lograft.broker.transaction.TransactionShard;
 import io.lograft.broker.transaction.TransactionalProducerIds;
 import io.lograft.broker.transaction.TransactionalWrite;
-
-import io.lograft.broker.transaction.TransactionReply.Refused;
+import io.lograft.broker.transaction.runtime.TransactionCoordinators;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.InternalTopic;
+import io.lograft.model.PartitionId;
+import io.lograft.record.TransactionMarker.Outcome;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Transactions, for the clients of every protocol. Requests about a transactional id must reach its coordinator, which
@@ -80,7 +79,8 @@ public final class TransactionCoordination {
     }
 
     /** See {@link TransactionRequest.Init}. Answers with {@code Granted} or {@code Refused}. */
-    public CompletableFuture<TransactionReply> init(String transactionalId, int timeoutMs, Optional<ProducerEpoch> present) {
+    public CompletableFuture<TransactionReply> init(
+            String transactionalId, int timeoutMs, Optional<ProducerEpoch> present) {
         return handleRenewing(fresh -> new TransactionRequest.Init(transactionalId, timeoutMs, present, fresh));
     }
 
@@ -95,7 +95,8 @@ public final class TransactionCoordination {
                 .flatMap(participant -> check(participant).stream())
                 .findFirst()
                 .map(CompletableFuture::<TransactionReply>completedFuture)
-                .orElseGet(() -> handle(new TransactionRequest.Add(transactionalId, producer, participants, connection)));
+                .orElseGet(
+                        () -> handle(new TransactionRequest.Add(transactionalId, producer, participants, connection)));
     }
 
     /**
@@ -117,7 +118,8 @@ public final class TransactionCoordination {
         return check(transactionalId)
                 .or(() -> check(group))
                 .map(CompletableFuture::<TransactionReply>completedFuture)
-                .orElseGet(() -> coordinators.ask(new TransactionRequest.Admit(transactionalId, producer, flow, group, -1)))
+                .orElseGet(() ->
+                        coordinators.ask(new TransactionRequest.Admit(transactionalId, producer, flow, group, -1)))
                 .thenCompose(reply -> reply instanceof TransactionReply.Admitted(int number)
                         ? groups.handle(
                                 new GroupRequest.CommitInTransaction(
@@ -128,7 +130,8 @@ public final class TransactionCoordination {
 
     /** Trouble with the transaction's coordinator must not send the client looking for another one of the group. */
     private static GroupReply forGroupClient(Refused refused) {
-        return new GroupReply.Refused(refused.code().isRetriable() ? ErrorCode.BUSY : refused.code(), refused.message());
+        return new GroupReply.Refused(
+                refused.code().isRetriable() ? ErrorCode.BUSY : refused.code(), refused.message());
     }
 
     /** Answers with {@code Described} or {@code Refused}. */
@@ -156,18 +159,24 @@ public final class TransactionCoordination {
      * or with {@code Refused}.
      */
     public CompletableFuture<TransactionReply> abortAt(PartitionId partition, ProducerEpoch producer) {
-        Optional<PartitionRuntime> leader = partitions.find(partition).filter(found -> found.view().isLeader());
+        Optional<PartitionRuntime> leader =
+                partitions.find(partition).filter(found -> found.view().isLeader());
         if (!isAvailable() || leader.isEmpty()) {
             return CompletableFuture.completedFuture(
-                    isAvailable() ? new Refused(ErrorCode.NOT_LEADER, "this broker does not lead the partition") : beforeUpgrade());
+                    isAvailable()
+                            ? new Refused(ErrorCode.NOT_LEADER, "this broker does not lead the partition")
+                            : beforeUpgrade());
         }
-        return leader.get().openTransactions().thenCompose(open -> open.stream()
-                .filter(status -> status.producerId() == producer.producerId())
-                .findFirst()
-                .map(status -> abortOpen(leader.get(), producer, status))
-                .orElseGet(() -> CompletableFuture.completedFuture(new Refused(
-                        ErrorCode.INVALID_TRANSACTION_STATE,
-                        "producer " + producer.producerId() + " has no open transaction in " + leader.get().name()))));
+        return leader.get()
+                .openTransactions()
+                .thenCompose(open -> open.stream()
+                        .filter(status -> status.producerId() == producer.producerId())
+                        .findFirst()
+                        .map(status -> abortOpen(leader.get(), producer, status))
+                        .orElseGet(() -> CompletableFuture.completedFuture(new Refused(
+                                ErrorCode.INVALID_TRANSACTION_STATE,
+                                "producer " + producer.producerId() + " has no open transaction in "
+                                        + leader.get().name()))));
     }
 
     private CompletableFuture<TransactionReply> abortOpen(
@@ -175,12 +184,14 @@ public final class TransactionCoordination {
         if (open.epoch() != producer.epoch()) {
             return CompletableFuture.completedFuture(new Refused(
                     ErrorCode.PRODUCER_FENCED,
-                    "the open transaction in " + partition.name() + " has epoch " + open.epoch() + ", not " + producer.epoch()));
+                    "the open transaction in " + partition.name() + " has epoch " + open.epoch() + ", not "
+                            + producer.epoch()));
         }
         return resolve(partition.id(), open, true).thenCompose(reply -> switch (reply) {
             case TransactionReply.Orphaned(TransactionDecision decision) ->
                 partition.writeMarker(new TransactionalWrite.OrphanEnd(decision, open.openOffset()), decision);
-            case TransactionReply.Held held -> CompletableFuture.<TransactionReply>completedFuture(new TransactionReply.Written());
+            case TransactionReply.Held held ->
+                CompletableFuture.<TransactionReply>completedFuture(new TransactionReply.Written());
             default -> CompletableFuture.completedFuture(reply);
         });
     }
@@ -192,10 +203,12 @@ public final class TransactionCoordination {
                 .map(PartitionRuntime::openTransactions)
                 .orElseGet(() -> CompletableFuture.completedFuture(List.of()))
                 .thenCompose(open -> {
-                    List<CompletableFuture<OpenInPartition>> named =
-                            open.stream().map(status -> withId(partition, status)).toList();
+                    List<CompletableFuture<OpenInPartition>> named = open.stream()
+                            .map(status -> withId(partition, status))
+                            .toList();
                     return CompletableFuture.allOf(named.toArray(CompletableFuture[]::new))
-                            .thenApply(all -> named.stream().map(CompletableFuture::join).toList());
+                            .thenApply(all ->
+                                    named.stream().map(CompletableFuture::join).toList());
                 });
     }
 
@@ -205,7 +218,8 @@ public final class TransactionCoordination {
                         open, reply instanceof TransactionReply.Held(String id) ? Optional.of(id) : Optional.empty()));
     }
 
-    private CompletableFuture<TransactionReply> resolve(PartitionId partition, ProducerStatus open, boolean isAbortWanted) {
+    private CompletableFuture<TransactionReply> resolve(
+            PartitionId partition, ProducerStatus open, boolean isAbortWanted) {
         return coordinators.ask(new TransactionRequest.Resolve(
                 new ProducerEpoch(open.producerId(), open.epoch()),
                 new Participant.Partition(partition),
@@ -220,19 +234,25 @@ public final class TransactionCoordination {
     }
 
     /** Fetches a producer id only if the coordinator needs one, so that ending a transaction needs no controller. */
-    private CompletableFuture<TransactionReply> handleRenewing(Function<OptionalLong, TransactionRequest.ById> requests) {
+    private CompletableFuture<TransactionReply> handleRenewing(
+            Function<OptionalLong, TransactionRequest.ById> requests) {
         TransactionRequest.ById request = requests.apply(OptionalLong.empty());
         return handle(request).thenCompose(reply -> {
             if (!(reply instanceof TransactionReply.NeedsProducerId)) {
                 return CompletableFuture.completedFuture(reply);
             }
-            int shardCount = image.get().topic(InternalTopic.TRANSACTIONS.topicName()).orElseThrow().partitions().size();
+            int shardCount = image.get()
+                    .topic(InternalTopic.TRANSACTIONS.topicName())
+                    .orElseThrow()
+                    .partitions()
+                    .size();
             int shard = CoordinatorTopic.partitionOf(request.transactionalId(), shardCount);
             return producerIds
                     .next()
                     .thenCompose(id -> handle(requests.apply(OptionalLong.of(TransactionalProducerIds.of(shard, id)))))
                     .exceptionally(failure -> new Refused(
-                            ErrorCode.CONTROLLER_UNAVAILABLE, "no producer id can be had now: " + failure.getMessage()));
+                            ErrorCode.CONTROLLER_UNAVAILABLE,
+                            "no producer id can be had now: " + failure.getMessage()));
         });
     }
 
@@ -254,7 +274,8 @@ public final class TransactionCoordination {
                         .topic(id.topic())
                         .flatMap(TopicImage::internalTopic)
                         .map(internal -> new Refused(
-                                ErrorCode.INVALID_REQUEST, internal.refusalToWrite(internal.topicName() + "-" + id.partition())));
+                                ErrorCode.INVALID_REQUEST,
+                                internal.refusalToWrite(internal.topicName() + "-" + id.partition())));
         };
     }
 }

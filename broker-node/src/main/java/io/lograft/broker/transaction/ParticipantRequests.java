@@ -1,13 +1,11 @@
 package io.lograft.broker.transaction;
 
-import io.lograft.record.TransactionMarker.Outcome;
-
-import io.lograft.model.ErrorCode;
-import java.util.List;
-import java.util.Optional;
-
 import io.lograft.broker.transaction.TransactionReply.Refused;
 import io.lograft.broker.transaction.TransactionalIdImage.Ended;
+import io.lograft.model.ErrorCode;
+import io.lograft.record.TransactionMarker.Outcome;
+import java.util.List;
+import java.util.Optional;
 
 /** Decides which participants belong to a transaction: adds them, admits their writes, and answers their questions. */
 final class ParticipantRequests {
@@ -63,8 +61,9 @@ final class ParticipantRequests {
     }
 
     private static boolean isTooMany(List<Participant> participants) {
-        long groups =
-                participants.stream().filter(Participant.Group.class::isInstance).count();
+        long groups = participants.stream()
+                .filter(Participant.Group.class::isInstance)
+                .count();
         return groups > GROUPS_MAX || participants.size() - groups > PARTITIONS_MAX;
     }
 
@@ -99,7 +98,9 @@ final class ParticipantRequests {
     }
 
     private static boolean isInOpen(TransactionalIdImage image, Participant participant) {
-        return image.open().filter(open -> open.participants().contains(participant)).isPresent();
+        return image.open()
+                .filter(open -> open.participants().contains(participant))
+                .isPresent();
     }
 
     static void resolve(

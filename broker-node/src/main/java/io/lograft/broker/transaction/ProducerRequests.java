@@ -1,14 +1,12 @@
 package io.lograft.broker.transaction;
 
-import io.lograft.record.TransactionMarker.Outcome;
-
-import io.lograft.model.ErrorCode;
-import java.util.Optional;
-import java.util.OptionalLong;
-
 import io.lograft.broker.transaction.TransactionReply.Granted;
 import io.lograft.broker.transaction.TransactionReply.Refused;
 import io.lograft.broker.transaction.TransactionalIdImage.Ended;
+import io.lograft.model.ErrorCode;
+import io.lograft.record.TransactionMarker.Outcome;
+import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Decides about the requests that start a producer and that end its transactions. Both may change its epoch. */
 final class ProducerRequests {
@@ -79,7 +77,9 @@ final class ProducerRequests {
             // Only in V2 does the answer tell the producer its next epoch.
             grant(
                     requestId,
-                    request.flow() == TransactionFlow.V2 ? usable(image, request.freshProducerId()) : Optional.of(image),
+                    request.flow() == TransactionFlow.V2
+                            ? usable(image, request.freshProducerId())
+                            : Optional.of(image),
                     id,
                     turn);
         } else if (isRepeat && request.outcome() == Outcome.COMMIT) {
@@ -93,11 +93,17 @@ final class ProducerRequests {
     }
 
     private static void endAsCurrent(
-            long requestId, TransactionRequest.End request, TransactionalId id, boolean isRepeat, TransactionTurn turn) {
+            long requestId,
+            TransactionRequest.End request,
+            TransactionalId id,
+            boolean isRepeat,
+            TransactionTurn turn) {
         TransactionalIdImage image = id.image();
         boolean isOpen = image.open().isPresent();
         boolean isV2 = request.flow() == TransactionFlow.V2;
-        if (isOpen && !isV2 && request.connection() != TransactionRequest.NO_CONNECTION
+        if (isOpen
+                && !isV2
+                && request.connection() != TransactionRequest.NO_CONNECTION
                 && request.connection() < id.connection) {
             turn.reply(requestId, new TransactionReply.Overtaken());
             return;
@@ -144,7 +150,8 @@ final class ProducerRequests {
                         : "; its last one was aborted")
                 .orElse("");
         return new Refused(
-                ErrorCode.INVALID_TRANSACTION_STATE, "'" + request.transactionalId() + "' has no open transaction" + last);
+                ErrorCode.INVALID_TRANSACTION_STATE,
+                "'" + request.transactionalId() + "' has no open transaction" + last);
     }
 
     /** Why a producer may not write, or commit, now. */

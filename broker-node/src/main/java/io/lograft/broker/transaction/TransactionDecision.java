@@ -1,7 +1,6 @@
 package io.lograft.broker.transaction;
 
 import io.lograft.record.TransactionMarker;
-
 import io.lograft.record.TransactionMarker.Outcome;
 
 /**

@@ -1,7 +1,6 @@
 package io.lograft.broker.transaction;
 
 import io.lograft.record.TransactionMarker.Outcome;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

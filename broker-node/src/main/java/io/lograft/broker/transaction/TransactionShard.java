@@ -1,13 +1,12 @@
 package io.lograft.broker.transaction;
 
-import java.util.function.Consumer;
+import io.lograft.broker.transaction.TransactionReply.Refused;
 import io.lograft.model.ErrorCode;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.nio.charset.StandardCharsets;
-
-import io.lograft.broker.transaction.TransactionReply.Refused;
 
 /**
  * All transactional ids of one partition of {@code __transaction_state}, at its leader. First every record of the

@@ -38,7 +38,10 @@ final class TransactionTurn {
         if (wasOpen && changed.open().isEmpty()) {
             TransactionalIdImage.Ended ended = changed.ended().getLast();
             id.connection = TransactionRequest.NO_CONNECTION;
-            id.refuseHeldAdmissions(ProducerRequests.notInTransaction(name, changed, ended.decision().producer()), effects);
+            id.refuseHeldAdmissions(
+                    ProducerRequests.notInTransaction(
+                            name, changed, ended.decision().producer()),
+                    effects);
             id.owe(ended, effects);
         }
         ids.reschedule(id);
@@ -78,7 +81,8 @@ final class TransactionTurn {
         reply(requestId, reply);
     }
 
-    void replyAfterMarkers(long requestId, TransactionReply reply, TransactionalId id, Collection<Participant> awaited) {
+    void replyAfterMarkers(
+            long requestId, TransactionReply reply, TransactionalId id, Collection<Participant> awaited) {
         id.replyAfterMarkers(requestId, reply, awaited, now.nowMs(), effects);
         ids.reschedule(id);
     }

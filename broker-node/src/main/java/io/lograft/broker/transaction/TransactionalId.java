@@ -1,15 +1,15 @@
 package io.lograft.broker.transaction;
 
+import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
-import io.lograft.model.ErrorCode;
-import java.util.function.Function;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * One transactional id at its coordinator: its stored image, the markers that are under way, and the answers that wait
@@ -80,7 +80,9 @@ final class TransactionalId {
     }
 
     long nextDueMs() {
-        return Math.min(Math.min(deadlineMs, settleMs), held.isEmpty() ? NEVER : held.getFirst().untilMs());
+        return Math.min(
+                Math.min(deadlineMs, settleMs),
+                held.isEmpty() ? NEVER : held.getFirst().untilMs());
     }
 
     Set<Participant> owedParticipants() {
@@ -142,7 +144,10 @@ final class TransactionalId {
     }
 
     void refuseOverdue(long nowMs, List<TransactionEffect> effects) {
-        release(one -> one.untilMs() <= nowMs, one -> stillOwed(one.awaited().iterator().next()), effects);
+        release(
+                one -> one.untilMs() <= nowMs,
+                one -> stillOwed(one.awaited().iterator().next()),
+                effects);
     }
 
     TransactionReply.Refused stillOwed(Participant participant) {

@@ -1,14 +1,13 @@
 package io.lograft.broker.transaction;
 
 import io.lograft.record.TransactionMarker.Outcome;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.function.BiPredicate;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -93,7 +92,9 @@ public record TransactionalIdImage(
 
     /** Every producer id that a participant may still ask about. */
     Stream<Long> producerIds() {
-        return Stream.concat(Stream.of(producer), ended.stream().map(one -> one.decision().producer()))
+        return Stream.concat(
+                        Stream.of(producer),
+                        ended.stream().map(one -> one.decision().producer()))
                 .map(ProducerEpoch::producerId);
     }
 

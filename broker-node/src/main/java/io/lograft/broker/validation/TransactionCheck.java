@@ -1,13 +1,13 @@
 package io.lograft.broker.validation;
 
-import io.lograft.record.BatchFault;
-import io.lograft.record.BatchHeader;
-import io.lograft.model.ErrorCode;
-import io.lograft.record.NamedProducerId;
-import java.util.Optional;
 import io.lograft.broker.transaction.TransactionShard;
 import io.lograft.broker.transaction.TransactionalProducerIds;
 import io.lograft.broker.transaction.TransactionalWrite;
+import io.lograft.model.ErrorCode;
+import io.lograft.record.BatchFault;
+import io.lograft.record.BatchHeader;
+import io.lograft.record.NamedProducerId;
+import java.util.Optional;
 
 /** Checks that a client's batch and its request agree on whether the batch belongs to a transaction. */
 public final class TransactionCheck {
@@ -23,7 +23,8 @@ public final class TransactionCheck {
         boolean hasTransactionalProducer = TransactionalProducerIds.isTransactional(header.producerId());
         if (!header.isTransactional()) {
             return hasTransactionalProducer
-                    ? refused("producer " + header.producerId() + " has a transactional id, and writes only in transactions")
+                    ? refused("producer " + header.producerId()
+                            + " has a transactional id, and writes only in transactions")
                     : Optional.empty();
         }
         if (transaction.isEmpty()) {

@@ -1,19 +1,19 @@
 package io.lograft.broker.transaction;
 
-import io.lograft.record.TransactionMarker.Outcome;
-
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.ArrayList;
-import java.util.function.BiConsumer;
+
 import io.lograft.model.ErrorCode;
-import java.util.function.Function;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.record.TransactionMarker.Outcome;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import io.lograft.model.PartitionId;
-import io.lograft.model.TopicId;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /** A coordinator for one transactional id, with a log that commits at once and markers that the test delivers. */
 final class ShardScene {

@@ -1,19 +1,5 @@
 package io.lograft.broker.transaction;
 
-import io.lograft.record.TransactionMarker.Outcome;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.params.provider.EnumSource;
-import io.lograft.model.ErrorCode;
-import java.util.stream.IntStream;
-import java.util.List;
-import io.lograft.record.NamedProducerId;
-import org.junit.jupiter.api.Nested;
-import java.util.Optional;
-import java.util.OptionalLong;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
-
 import static io.lograft.broker.transaction.ShardScene.A;
 import static io.lograft.broker.transaction.ShardScene.B;
 import static io.lograft.broker.transaction.ShardScene.GROUP;
@@ -21,16 +7,28 @@ import static io.lograft.broker.transaction.ShardScene.ID;
 import static io.lograft.broker.transaction.ShardScene.TIMEOUT_MS;
 import static io.lograft.broker.transaction.ShardScene.code;
 import static io.lograft.broker.transaction.ShardScene.granted;
-import static io.lograft.record.TransactionMarker.Outcome.ABORT;
-import static io.lograft.record.TransactionMarker.Outcome.COMMIT;
 import static io.lograft.broker.transaction.TransactionFlow.CLASSIC;
 import static io.lograft.broker.transaction.TransactionFlow.V2;
+import static io.lograft.record.TransactionMarker.Outcome.ABORT;
+import static io.lograft.record.TransactionMarker.Outcome.COMMIT;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.transaction.TransactionEffect.WriteMarker;
 import io.lograft.broker.transaction.TransactionOverview.State;
 import io.lograft.broker.transaction.TransactionReply.Admitted;
 import io.lograft.broker.transaction.TransactionReply.Held;
 import io.lograft.broker.transaction.TransactionReply.Orphaned;
+import io.lograft.model.ErrorCode;
+import io.lograft.record.NamedProducerId;
+import io.lograft.record.TransactionMarker.Outcome;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The coordinator under late, doubled and lost messages, and under changes of coordinator. */
 final class TransactionShardTest {
@@ -321,7 +319,8 @@ final class TransactionShardTest {
         void anEmptyIdAndATimeoutAboveTheLimitAreRefused() {
             assertThat(code(scene.ask(new TransactionRequest.Init("", 1, Optional.empty(), OptionalLong.of(1)))))
                     .isEqualTo(ErrorCode.INVALID_REQUEST);
-            assertThat(code(scene.ask(new TransactionRequest.Init(ID, 3_600_001, Optional.empty(), OptionalLong.of(1)))))
+            assertThat(code(scene.ask(
+                            new TransactionRequest.Init(ID, 3_600_001, Optional.empty(), OptionalLong.of(1)))))
                     .isEqualTo(ErrorCode.INVALID_TRANSACTION_TIMEOUT);
         }
     }
@@ -383,7 +382,8 @@ final class TransactionShardTest {
 
             assertThat(code(scene.admit(producer, V2, A))).isEqualTo(ErrorCode.TRANSACTION_ABORTED);
             assertThat(code(scene.end(producer, COMMIT, V2))).isEqualTo(ErrorCode.TRANSACTION_ABORTED);
-            assertThat(scene.admit(granted(scene.end(producer, ABORT, V2)), V2, A)).isEqualTo(new Admitted(2));
+            assertThat(scene.admit(granted(scene.end(producer, ABORT, V2)), V2, A))
+                    .isEqualTo(new Admitted(2));
         }
 
         @Test
@@ -436,7 +436,8 @@ final class TransactionShardTest {
         void manyIdsCostATickNothingUntilTheyExpireAndThenGoInSteps() {
             for (int i = 0; i < 20_000; i++) {
                 scene.log.add(new TransactionRecord(
-                        "flink-" + i, Optional.of(TransactionalIdImage.first(i, TIMEOUT_MS).updatedAt(scene.wallMs))));
+                        "flink-" + i,
+                        Optional.of(TransactionalIdImage.first(i, TIMEOUT_MS).updatedAt(scene.wallMs))));
             }
             scene.failOver();
             assertThat(scene.shard.nextDeadlineMs()).isGreaterThan(7 * DAY_MS);
@@ -495,7 +496,8 @@ final class TransactionShardTest {
         @Test
         void anOperatorAbortsByIdAndHearsWhatWasAborted() {
             ProducerEpoch producer = scene.init();
-            assertThat(code(scene.ask(new TransactionRequest.Abort(ID)))).isEqualTo(ErrorCode.INVALID_TRANSACTION_STATE);
+            assertThat(code(scene.ask(new TransactionRequest.Abort(ID))))
+                    .isEqualTo(ErrorCode.INVALID_TRANSACTION_STATE);
             scene.add(producer, A, GROUP);
             TransactionOverview open = scene.describe();
             long abort = scene.send(new TransactionRequest.Abort(ID));

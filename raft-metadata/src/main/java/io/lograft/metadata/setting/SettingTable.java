@@ -18,7 +18,6 @@ import static io.lograft.metadata.setting.Setting.Change.AT_START_AND_ANNOUNCED;
 import static io.lograft.metadata.setting.Setting.Change.ONLY_AT_RUN_TIME;
 import static io.lograft.metadata.setting.SettingSection.COMPATIBILITY;
 import static io.lograft.metadata.setting.SettingSection.GROUPS;
-import static io.lograft.metadata.setting.SettingSection.TRANSACTIONS;
 import static io.lograft.metadata.setting.SettingSection.NETWORK;
 import static io.lograft.metadata.setting.SettingSection.OPERATIONS;
 import static io.lograft.metadata.setting.SettingSection.QUORUM;
@@ -28,6 +27,7 @@ import static io.lograft.metadata.setting.SettingSection.RETENTION;
 import static io.lograft.metadata.setting.SettingSection.SECURITY;
 import static io.lograft.metadata.setting.SettingSection.STORAGE;
 import static io.lograft.metadata.setting.SettingSection.TOPICS;
+import static io.lograft.metadata.setting.SettingSection.TRANSACTIONS;
 import static io.lograft.metadata.setting.SettingType.BOOLEAN;
 import static io.lograft.metadata.setting.SettingType.LONG;
 
@@ -599,7 +599,9 @@ public final class SettingTable {
                     + " short for Flink's default of one hour.");
 
     public static final Setting<Duration> TRANSACTIONAL_ID_EXPIRATION = broker(
-                    TRANSACTIONS, "transactional.id.expiration.ms", millis(1, Long.MAX_VALUE).orNoLimit())
+                    TRANSACTIONS,
+                    "transactional.id.expiration.ms",
+                    millis(1, Long.MAX_VALUE).orNoLimit())
             .byDefault(7 * DAY_MS)
             .described("The coordinator forgets a transactional id that has not been used for this long.");
 
@@ -612,10 +614,13 @@ public final class SettingTable {
     public static final Setting<Integer> TRANSACTION_STATE_REPLICATION = broker(
                     TRANSACTIONS, "transaction.state.log.replication.factor", ints(1, 15))
             .byDefault(3)
-            .described("The number of replicas of __transaction_state. It gets fewer if the cluster has fewer brokers.");
+            .described(
+                    "The number of replicas of __transaction_state. It gets fewer if the cluster has fewer brokers.");
 
     public static final Setting<Integer> TRANSACTION_STATE_SEGMENT_BYTES = broker(
-                    TRANSACTIONS, "transaction.state.log.segment.bytes", intsFrom(1).adjustedTo(4096, Integer.MAX_VALUE))
+                    TRANSACTIONS,
+                    "transaction.state.log.segment.bytes",
+                    intsFrom(1).adjustedTo(4096, Integer.MAX_VALUE))
             .byDefault(100 << 20)
             .described("The size of the segments of __transaction_state.");
 

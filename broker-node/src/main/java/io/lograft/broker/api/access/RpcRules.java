@@ -1,7 +1,5 @@
 package io.lograft.broker.api.access;
 
-import io.lograft.proto.v1.TransactionPeerServiceGrpc;
-
 import static io.lograft.access.Operation.ALTER;
 import static io.lograft.access.Operation.ALTER_ACCESS;
 import static io.lograft.access.Operation.ALTER_CONFIGS;
@@ -41,6 +39,7 @@ import io.lograft.proto.v1.QuorumServiceGrpc;
 import io.lograft.proto.v1.ReplicationServiceGrpc;
 import io.lograft.proto.v1.SecurityServiceGrpc;
 import io.lograft.proto.v1.SyncGroupRequest;
+import io.lograft.proto.v1.TransactionPeerServiceGrpc;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;

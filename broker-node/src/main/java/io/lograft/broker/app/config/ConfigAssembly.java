@@ -1,7 +1,5 @@
 package io.lograft.broker.app.config;
 
-import io.lograft.broker.transaction.TransactionSettings;
-
 import io.lograft.broker.budget.ConnectionConfig;
 import io.lograft.broker.controller.LeaderReturnSettings;
 import io.lograft.broker.group.GroupSettings;
@@ -11,6 +9,7 @@ import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.config.TailConfig;
+import io.lograft.broker.transaction.TransactionSettings;
 import io.lograft.broker.validation.CompressionRules;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.broker.validation.TimestampRules;
@@ -54,7 +53,7 @@ final class ConfigAssembly {
                 storage(),
                 liveness(),
                 groups(),
-transactions(),
+                transactions(),
                 operations(),
                 SecurityKeys.read(values, isPlaintextMeant));
     }

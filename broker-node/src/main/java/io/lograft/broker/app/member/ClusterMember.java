@@ -1,7 +1,5 @@
 package io.lograft.broker.app.member;
 
-import io.lograft.broker.replica.runtime.CoordinatorPort;
-
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.cluster.LivePeers;
 import io.lograft.broker.cluster.MetadataProposals;
@@ -26,6 +24,7 @@ import io.lograft.broker.host.life.LifeEvent;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.ReplicaSettings;
 import io.lograft.broker.replica.runtime.ClusterProposals;
+import io.lograft.broker.replica.runtime.CoordinatorPort;
 import io.lograft.broker.replica.runtime.DiskRoom;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.Ports;
@@ -155,7 +154,7 @@ public final class ClusterMember {
                     replicas.failuresOf(storage.directoryId()),
                     room,
                     environment.metrics(),
-coordinatorPort);
+                    coordinatorPort);
             ReplicaHost.Setup setup = new ReplicaHost.Setup(
                     loops, threads, ofHosts, interceptors.replicas().apply(storage.directoryId()));
             hosts.add(new DirectoryHosts.Host(
@@ -212,8 +211,8 @@ coordinatorPort);
 
     /** By which the partitions here ask transaction coordinators. */
     public CoordinatorPort coordinatorPort() {
-return coordinatorPort;
-}
+        return coordinatorPort;
+    }
 
     public PeerChannels peers() {
         return peers;

@@ -1,7 +1,5 @@
 package io.lograft.broker.app.services;
 
-import io.lograft.broker.transaction.runtime.TransactionCoordinators;
-
 import io.grpc.BindableService;
 import io.lograft.broker.api.admin.AdminServiceApi;
 import io.lograft.broker.api.deletion.RecordDeletions;
@@ -37,6 +35,7 @@ import io.lograft.broker.service.DeletionGuard;
 import io.lograft.broker.service.DirectoryOperations;
 import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.service.read.ReadBuffers;
+import io.lograft.broker.transaction.runtime.TransactionCoordinators;
 import io.lograft.broker.transport.PeerChannels;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,7 +98,7 @@ public final class NodeServices {
         List<BindableService> services = new ArrayList<>(parts.controller().services());
         services.addAll(List.of(
                 parts.followers(),
-shared.transactionCoordinators().peerService(),
+                shared.transactionCoordinators().peerService(),
                 new ProduceServiceApi(
                         new ProduceServiceApi.Environment(
                                 shared.intakes(),

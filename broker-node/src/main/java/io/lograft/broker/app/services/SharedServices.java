@@ -1,12 +1,9 @@
 package io.lograft.broker.app.services;
 
-import io.lograft.broker.app.config.TransactionConfig;
-import io.lograft.broker.service.TransactionCoordination;
-import io.lograft.broker.transaction.runtime.TransactionCoordinators;
-
 import io.lograft.broker.api.quorum.QuorumMessages;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.GroupConfig;
+import io.lograft.broker.app.config.TransactionConfig;
 import io.lograft.broker.cluster.BlockProducerIds;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.coordinator.CoordinatorTopic;
@@ -18,11 +15,13 @@ import io.lograft.broker.service.PartitionChanges;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.ProduceLimits;
 import io.lograft.broker.service.ProducerIds;
+import io.lograft.broker.service.TransactionCoordination;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.quorum.QuorumReader;
 import io.lograft.broker.service.read.BatchSource;
 import io.lograft.broker.service.read.PartitionReader;
 import io.lograft.broker.service.read.ReadJudge;
+import io.lograft.broker.transaction.runtime.TransactionCoordinators;
 import io.lograft.model.InternalTopic;
 
 /** The services for the clients of every protocol; made once for a broker. */
@@ -36,8 +35,8 @@ public record SharedServices(
         PartitionReader reader,
         LeaderOffsets offsets,
         GroupCoordination groups,
-TransactionCoordination transactions,
-TransactionCoordinators transactionCoordinators,
+        TransactionCoordination transactions,
+        TransactionCoordinators transactionCoordinators,
         PartitionChanges changes,
         QuorumReader quorum) {
     private static final long PRODUCE_IN_FLIGHT_BYTES = 64L << 20;
@@ -53,7 +52,13 @@ TransactionCoordinators transactionCoordinators,
         ProducerIds producerIds = new BlockProducerIds(state.self(), session)::next;
         CoordinatorTopic offsetsTopic = offsetsTopic(parts);
         TransactionCoordinators transactions = TransactionCoordinators.attach(
-                new TransactionCoordinators.Cluster(state.self(), session::image, barrier::pass, parts.peers()::channelTo, transactionsTopic(parts), offsetsTopic),
+                new TransactionCoordinators.Cluster(
+                        state.self(),
+                        session::image,
+                        barrier::pass,
+                        parts.peers()::channelTo,
+                        transactionsTopic(parts),
+                        offsetsTopic),
                 parts.clients().coordinating(),
                 parts.config().transactions().settings());
         return new SharedServices(
@@ -71,8 +76,9 @@ TransactionCoordinators transactionCoordinators,
                         BatchSource.LOCAL),
                 offsets,
                 new GroupCoordination(parts.coordinators(), offsetsTopic, barrier),
-new TransactionCoordination(transactions, parts.coordinators(), parts.registry(), producerIds, session::image),
-transactions,
+                new TransactionCoordination(
+                        transactions, parts.coordinators(), parts.registry(), producerIds, session::image),
+                transactions,
                 new PartitionChanges(state, session::submit),
                 new QuorumReader(new QuorumFacts(parts), QuorumMessages.over(parts.peers()::channelTo)));
     }
@@ -92,8 +98,15 @@ transactions,
 
     private static CoordinatorTopic transactionsTopic(NodeServices.Parts parts) {
         TransactionConfig config = parts.config().transactions();
-        return new CoordinatorTopic(InternalTopic.TRANSACTIONS, parts.session()::image, parts.session()::submit,
-                new CoordinatorTopic.Settings(config.partitionCount(), config.replicationFactor(), config.segmentBytes(), parts.config().topics()));
+        return new CoordinatorTopic(
+                InternalTopic.TRANSACTIONS,
+                parts.session()::image,
+                parts.session()::submit,
+                new CoordinatorTopic.Settings(
+                        config.partitionCount(),
+                        config.replicationFactor(),
+                        config.segmentBytes(),
+                        parts.config().topics()));
     }
 
     private static ProduceLimits limits(BrokerConfig config) {

@@ -1,10 +1,10 @@
 package io.lograft.broker.replica.runtime;
 
-import java.util.concurrent.CompletableFuture;
-import io.lograft.model.ErrorCode;
-import java.util.function.Function;
 import io.lograft.broker.transaction.TransactionReply;
 import io.lograft.broker.transaction.TransactionRequest;
+import io.lograft.model.ErrorCode;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * The way from partitions to the transaction coordinators. Those keep their state in partitions, so they are made later

@@ -1,7 +1,5 @@
 package io.lograft.broker.replica.runtime;
 
-import io.lograft.model.InternalTopic;
-
 import com.google.protobuf.ByteString;
 import io.lograft.broker.log.AppendResult;
 import io.lograft.broker.log.PartitionLog;
@@ -14,6 +12,7 @@ import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
+import io.lograft.model.InternalTopic;
 import io.lograft.record.BatchReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -109,7 +108,8 @@ final class LogEffects {
     /** No marker is sent before its decision is stored, so the transaction coordinators may use some of the reserve. */
     private boolean takeRoom(int sizeBytes) {
         return ports.room().take(sizeBytes)
-                || (partition.name().topic().equals(InternalTopic.TRANSACTIONS.topicName()) && ports.room().takeFromReserve(sizeBytes));
+                || (partition.name().topic().equals(InternalTopic.TRANSACTIONS.topicName())
+                        && ports.room().takeFromReserve(sizeBytes));
     }
 
     /** Markers may use the disk's reserve: an open transaction stops readers, and the compaction that frees room. */

@@ -46,7 +46,7 @@ final class OpenRequests {
                 work.clientLeaderEpoch(),
                 work.sequences(),
                 work.atOffset(),
-work.transaction()));
+                work.transaction()));
     }
 
     /** The replica refuses a batch that it does not append at once, so the next batch is never offered in its place. */

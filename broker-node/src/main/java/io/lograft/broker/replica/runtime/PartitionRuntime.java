@@ -1,10 +1,5 @@
 package io.lograft.broker.replica.runtime;
 
-import io.lograft.broker.replica.ProduceOutcome;
-import io.lograft.broker.transaction.TransactionDecision;
-import io.lograft.broker.transaction.TransactionReply;
-import io.lograft.broker.transaction.TransactionalWrite;
-
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.LogRead;
@@ -16,10 +11,14 @@ import io.lograft.broker.metrics.Traffic;
 import io.lograft.broker.replica.FetchVerdict;
 import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.PartitionReplica;
+import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.statemachine.Driver;
 import io.lograft.broker.statemachine.Interceptor;
+import io.lograft.broker.transaction.TransactionDecision;
+import io.lograft.broker.transaction.TransactionReply;
+import io.lograft.broker.transaction.TransactionalWrite;
 import io.lograft.broker.validation.ProduceCheck;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
@@ -91,7 +90,7 @@ public final class PartitionRuntime {
         deleter = new SegmentDeleter(context);
         logEffects = new LogEffects(context, requests, flushes, traffic);
         peerEffects = new PeerEffects(context);
-transactionEffects = new TransactionEffects(context, requests, this::deliver);
+        transactionEffects = new TransactionEffects(context, requests, this::deliver);
         retention = new RetentionCheck(context, spec.log().cleanup(), turns.retention());
     }
 
@@ -220,10 +219,14 @@ transactionEffects = new TransactionEffects(context, requests, this::deliver);
      */
     public CompletableFuture<TransactionReply> writeMarker(TransactionalWrite write, TransactionDecision decision) {
         CompletableFuture<TransactionReply> reply = new CompletableFuture<>();
-        ProduceWork work = ProduceWork.ofMarker(write, decision, context.loop().clock().wallMs(), outcome -> reply.complete(
-                outcome instanceof ProduceOutcome.Refused refused
-                        ? new TransactionReply.Refused(refused.code(), name + ": " + refused.message())
-                        : new TransactionReply.Written()));
+        ProduceWork work = ProduceWork.ofMarker(
+                write,
+                decision,
+                context.loop().clock().wallMs(),
+                outcome -> reply.complete(
+                        outcome instanceof ProduceOutcome.Refused refused
+                                ? new TransactionReply.Refused(refused.code(), name + ": " + refused.message())
+                                : new TransactionReply.Written()));
         context.loop().execute(() -> requests.produce(work));
         return reply;
     }

@@ -29,7 +29,14 @@ public record Ports(
         CoordinatorPort coordinators) {
 
     /** For replicas that take no transactions. */
-    public Ports(ReplicationServer followers, LeaderConnections leaders, ClusterProposals proposals, Executor flushThreads, StorageFailures failures, DiskRoom room, BrokerMetrics metrics) {
+    public Ports(
+            ReplicationServer followers,
+            LeaderConnections leaders,
+            ClusterProposals proposals,
+            Executor flushThreads,
+            StorageFailures failures,
+            DiskRoom room,
+            BrokerMetrics metrics) {
         this(followers, leaders, proposals, flushThreads, failures, room, metrics, new CoordinatorPort());
     }
 

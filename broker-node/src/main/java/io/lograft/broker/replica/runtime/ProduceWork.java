@@ -1,17 +1,16 @@
 package io.lograft.broker.replica.runtime;
 
-import java.util.function.Consumer;
-import io.lograft.record.RecordBatch;
-import io.lograft.broker.transaction.TransactionDecision;
-import io.lograft.broker.transaction.TransactionalWrite;
-
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.transport.Flushable;
+import io.lograft.broker.transaction.TransactionDecision;
+import io.lograft.broker.transaction.TransactionalWrite;
 import io.lograft.record.BatchHeader;
+import io.lograft.record.RecordBatch;
 import io.lograft.record.SentSequences;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 
 /**
  * A batch on its way into a partition.
@@ -44,7 +43,17 @@ public record ProduceWork(
     private static final Flushable NO_STREAM = () -> {};
 
     /** A batch that belongs to no transaction. */
-    public ProduceWork(ByteBuffer batch, BatchHeader header, RequiredAcks acks, long arrivedNs, long timeoutMs, int clientLeaderEpoch, SentSequences sequences, long atOffset, Reply reply, Flushable stream) {
+    public ProduceWork(
+            ByteBuffer batch,
+            BatchHeader header,
+            RequiredAcks acks,
+            long arrivedNs,
+            long timeoutMs,
+            int clientLeaderEpoch,
+            SentSequences sequences,
+            long atOffset,
+            Reply reply,
+            Flushable stream) {
         this(batch, header, acks, arrivedNs, timeoutMs, clientLeaderEpoch, sequences, atOffset, null, reply, stream);
     }
 
@@ -86,9 +95,21 @@ public record ProduceWork(
     }
 
     /** The marker of a decision; {@code write} says who wants it written. */
-    static ProduceWork ofMarker(TransactionalWrite write, TransactionDecision decision, long wallMs, Consumer<ProduceOutcome> reply) {
+    static ProduceWork ofMarker(
+            TransactionalWrite write, TransactionDecision decision, long wallMs, Consumer<ProduceOutcome> reply) {
         ByteBuffer batch = decision.marker().toBatch(wallMs);
-        return new ProduceWork(batch, RecordBatch.at(batch, 0).header(), RequiredAcks.ALL, System.nanoTime(), MARKER_TIMEOUT_MS, -1, SentSequences.NONE, ReplicaEvent.Produced.AT_LOG_END, write, (outcome, logAppendTimeMs) -> reply.accept(outcome), NO_STREAM);
+        return new ProduceWork(
+                batch,
+                RecordBatch.at(batch, 0).header(),
+                RequiredAcks.ALL,
+                System.nanoTime(),
+                MARKER_TIMEOUT_MS,
+                -1,
+                SentSequences.NONE,
+                ReplicaEvent.Produced.AT_LOG_END,
+                write,
+                (outcome, logAppendTimeMs) -> reply.accept(outcome),
+                NO_STREAM);
     }
 
     /** True for a batch of another log, which keeps its offset and its times. */

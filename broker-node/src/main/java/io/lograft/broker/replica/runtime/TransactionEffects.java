@@ -1,14 +1,14 @@
 package io.lograft.broker.replica.runtime;
 
-import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.lograft.broker.transaction.Participant;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.broker.transaction.Participant;
 import io.lograft.broker.transaction.TransactionRequest;
 import io.lograft.broker.transaction.TransactionalWrite;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Executes a leader's effects that concern transactions. Owned by: partition loop. */
 final class TransactionEffects {
@@ -40,7 +40,10 @@ final class TransactionEffects {
                 ask(
                         ask,
                         new TransactionRequest.Resolve(
-                                ask.producer(), new Participant.Partition(partition.id()), ask.lastMarkerNumber(), false));
+                                ask.producer(),
+                                new Participant.Partition(partition.id()),
+                                ask.lastMarkerNumber(),
+                                false));
             case ReplicaEffect.ResumeParked resume -> mailbox.accept(new ReplicaEvent.ParkedDue(resume.producerId()));
             case ReplicaEffect.EndOrphan orphan -> partition.loop().execute(() -> end(orphan.end()));
         }
@@ -56,15 +59,16 @@ final class TransactionEffects {
 
     /** If the marker is refused and the transaction stays open, the leader's next review asks again. */
     private void end(TransactionalWrite.OrphanEnd end) {
-        requests.produce(ProduceWork.ofMarker(end, end.decision(), partition.loop().clock().wallMs(), outcome -> {
-            if (outcome instanceof ProduceOutcome.Acknowledged) {
-                LOG.warn(
-                        "{}: the transaction of {} at offset {} had lost its marker, and was ended with {}",
-                        partition.name(),
-                        end.decision().producer(),
-                        end.openOffset(),
-                        end.decision().outcome());
-            }
-        }));
+        requests.produce(ProduceWork.ofMarker(
+                end, end.decision(), partition.loop().clock().wallMs(), outcome -> {
+                    if (outcome instanceof ProduceOutcome.Acknowledged) {
+                        LOG.warn(
+                                "{}: the transaction of {} at offset {} had lost its marker, and was ended with {}",
+                                partition.name(),
+                                end.decision().producer(),
+                                end.openOffset(),
+                                end.decision().outcome());
+                    }
+                }));
     }
 }

@@ -1,9 +1,9 @@
 package io.lograft.broker.transaction.runtime;
 
 import java.util.ArrayList;
-import java.util.function.Consumer;
-import java.util.concurrent.Executor;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /**
  * Collects items from any thread, and hands all that arrive in one turn of a loop on together. So a busy broker batches

@@ -1,19 +1,19 @@
 package io.lograft.broker.transaction.runtime;
 
-import java.util.function.BooleanSupplier;
-import io.lograft.model.BrokerId;
-import java.util.concurrent.CompletableFuture;
-import io.lograft.broker.coordinator.CoordinatorLocation;
-import io.lograft.model.ErrorCode;
 import io.lograft.broker.concurrent.EventLoop;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.transaction.Participant;
-import io.lograft.model.PartitionId;
-import io.lograft.metadata.image.PartitionImage;
-import io.lograft.proto.v1.PeerQuestion;
 import io.lograft.broker.transaction.TransactionEffect;
 import io.lograft.broker.transaction.TransactionReply;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.PeerQuestion;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends each marker until its participant has committed it, or no longer exists. Safe for use by several threads.
@@ -80,7 +80,8 @@ final class MarkerDelivery implements TransactionCore.Markers {
             case Participant.Group(String groupId) ->
                 cluster.groupTopic()
                         .find(groupId)
-                        .thenCompose(found -> peers.ask(question, () -> cluster.groupTopic().locate(groupId)));
+                        .thenCompose(found ->
+                                peers.ask(question, () -> cluster.groupTopic().locate(groupId)));
         };
     }
 
@@ -88,10 +89,11 @@ final class MarkerDelivery implements TransactionCore.Markers {
     private CompletableFuture<TransactionReply> confirmDeleted(PartitionId id) {
         return cluster.barrier()
                 .get()
-                .handle((passed, failure) -> failure == null && cluster.image().get().partition(id).isEmpty()
-                        ? new TransactionReply.Written()
-                        : new TransactionReply.Refused(
-                                ErrorCode.UNKNOWN_TOPIC, "it is not certain yet that " + id + " was deleted"));
+                .handle((passed, failure) ->
+                        failure == null && cluster.image().get().partition(id).isEmpty()
+                                ? new TransactionReply.Written()
+                                : new TransactionReply.Refused(
+                                        ErrorCode.UNKNOWN_TOPIC, "it is not certain yet that " + id + " was deleted"));
     }
 
     private CoordinatorLocation leaderOf(PartitionId id) {
@@ -100,6 +102,7 @@ final class MarkerDelivery implements TransactionCore.Markers {
                 .partition(id)
                 .filter(PartitionImage::hasLeader)
                 .<CoordinatorLocation>map(partition -> new CoordinatorLocation.Found(new BrokerId(partition.leader())))
-                .orElseGet(() -> new CoordinatorLocation.Missing(ErrorCode.LEADER_NOT_AVAILABLE, id + " has no leader"));
+                .orElseGet(
+                        () -> new CoordinatorLocation.Missing(ErrorCode.LEADER_NOT_AVAILABLE, id + " has no leader"));
     }
 }

@@ -1,27 +1,27 @@
 package io.lograft.broker.transaction.runtime;
 
-import java.util.ArrayList;
-import java.util.function.BiConsumer;
-import java.util.concurrent.CompletableFuture;
-import io.lograft.model.ErrorCode;
-import java.util.function.Function;
-import io.lograft.broker.group.runtime.GroupCoordinators;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupTransaction;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import io.lograft.record.TransactionMarker.Outcome;
-import io.lograft.broker.transaction.Participant;
-import io.lograft.model.PartitionId;
+import io.lograft.broker.group.runtime.GroupCoordinators;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.proto.v1.PeerQuestion;
+import io.lograft.broker.transaction.Participant;
 import io.lograft.broker.transaction.ProducerEpoch;
 import io.lograft.broker.transaction.TransactionDecision;
 import io.lograft.broker.transaction.TransactionReply;
 import io.lograft.broker.transaction.TransactionRequest;
 import io.lograft.broker.transaction.TransactionalWrite;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.PeerQuestion;
+import io.lograft.record.TransactionMarker.Outcome;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /**
  * Hands the questions that reach this broker to its coordinators, partitions and groups. Safe for use by several
@@ -81,7 +81,8 @@ final class PeerAnswers {
                 writeMarker(
                         TransactionRecordCodec.participant(question.getParticipant()),
                         TransactionRecordCodec.decision(question.getWriteMarker()));
-            case KIND_NOT_SET -> refusal(ErrorCode.UNSUPPORTED_VERSION, "this broker does not know that kind of question");
+            case KIND_NOT_SET ->
+                refusal(ErrorCode.UNSUPPORTED_VERSION, "this broker does not know that kind of question");
         };
     }
 

@@ -1,15 +1,16 @@
 package io.lograft.broker.transaction.runtime;
 
-import io.lograft.proto.v1.AdmitQuestion;
-import io.lograft.model.ErrorCode;
-import io.lograft.wire.ErrorCodes;
-import io.lograft.proto.v1.PeerAnswer;
-import io.lograft.proto.v1.PeerQuestion;
-import io.lograft.proto.v1.ResolveQuestion;
 import io.lograft.broker.transaction.TransactionEffect;
 import io.lograft.broker.transaction.TransactionFlow;
 import io.lograft.broker.transaction.TransactionReply;
 import io.lograft.broker.transaction.TransactionRequest;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.AdmitQuestion;
+import io.lograft.proto.v1.Failure;
+import io.lograft.proto.v1.PeerAnswer;
+import io.lograft.proto.v1.PeerQuestion;
+import io.lograft.proto.v1.ResolveQuestion;
+import io.lograft.wire.ErrorCodes;
 
 /** The questions and answers between brokers, as messages; see {@code transaction_peer.proto}. */
 final class PeerMessages {
@@ -67,10 +68,11 @@ final class PeerMessages {
         switch (reply) {
             case TransactionReply.Admitted admitted -> answer.setAdmittedNumber(admitted.number());
             case TransactionReply.Held held -> answer.setHeldBy(held.transactionalId());
-            case TransactionReply.Orphaned orphaned -> answer.setOrphaned(TransactionRecordCodec.value(orphaned.decision()));
+            case TransactionReply.Orphaned orphaned ->
+                answer.setOrphaned(TransactionRecordCodec.value(orphaned.decision()));
             case TransactionReply.Written written -> answer.setIsWritten(true);
             case TransactionReply.Refused refused ->
-                answer.setFailure(io.lograft.proto.v1.Failure.newBuilder()
+                answer.setFailure(Failure.newBuilder()
                         .setCode(ErrorCodes.toProto(refused.code()))
                         .setMessage(refused.message()));
             default -> throw new IllegalArgumentException("no question of a peer is answered with " + reply);
@@ -86,7 +88,8 @@ final class PeerMessages {
             case IS_WRITTEN -> new TransactionReply.Written();
             case FAILURE ->
                 new TransactionReply.Refused(
-                        ErrorCodes.fromProto(answer.getFailure().getCode()), answer.getFailure().getMessage());
+                        ErrorCodes.fromProto(answer.getFailure().getCode()),
+                        answer.getFailure().getMessage());
             case KIND_NOT_SET ->
                 new TransactionReply.Refused(ErrorCode.UNAVAILABLE, "a newer broker gave an answer of an unknown kind");
         };

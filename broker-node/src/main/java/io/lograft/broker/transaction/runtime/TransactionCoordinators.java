@@ -1,28 +1,17 @@
 package io.lograft.broker.transaction.runtime;
 
 import io.grpc.BindableService;
-import java.util.function.BooleanSupplier;
-import io.lograft.model.BrokerId;
 import io.grpc.Channel;
-import io.lograft.metadata.image.ClusterImage;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import io.lograft.broker.replica.runtime.CoordinatorPort;
-import io.lograft.broker.coordinator.CoordinatorRuntime;
-import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
-import java.util.function.Function;
-import io.lograft.broker.group.runtime.GroupCoordinators;
+import io.lograft.broker.coordinator.CoordinatorRuntime;
+import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.group.GroupTransaction;
-import java.util.List;
-import java.util.Optional;
-import io.lograft.record.TransactionMarker.Outcome;
-import io.lograft.broker.transaction.Participant;
+import io.lograft.broker.group.runtime.GroupCoordinators;
+import io.lograft.broker.replica.runtime.CoordinatorPort;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
-import java.util.function.Predicate;
+import io.lograft.broker.transaction.Participant;
 import io.lograft.broker.transaction.ProducerEpoch;
-import java.util.function.Supplier;
 import io.lograft.broker.transaction.TransactionDecision;
 import io.lograft.broker.transaction.TransactionOverview;
 import io.lograft.broker.transaction.TransactionReply;
@@ -30,6 +19,17 @@ import io.lograft.broker.transaction.TransactionRequest;
 import io.lograft.broker.transaction.TransactionSettings;
 import io.lograft.broker.transaction.TransactionShard;
 import io.lograft.broker.transaction.TransactionalProducerIds;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import io.lograft.record.TransactionMarker.Outcome;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * All transaction coordinators of this broker, and its link to those of the others. Safe for use by several threads.
@@ -111,14 +111,17 @@ public final class TransactionCoordinators {
         return peers.ask(PeerMessages.question(request), () -> switch (request) {
             case TransactionRequest.ById byId -> cluster.topic().locate(byId.transactionalId());
             case TransactionRequest.Resolve resolve ->
-                cluster.topic().leaderOf(TransactionalProducerIds.shardOf(resolve.producer().producerId()));
+                cluster.topic()
+                        .leaderOf(TransactionalProducerIds.shardOf(
+                                resolve.producer().producerId()));
         });
     }
 
     /** The group asks again later if this gives no outcome. */
     private void resolvePending(String groupId, GroupTransaction pending, Consumer<Boolean> ended) {
         ProducerEpoch producer = new ProducerEpoch(pending.producerId(), (short) pending.producerEpoch());
-        var unused = ask(new TransactionRequest.Resolve(producer, new Participant.Group(groupId), pending.number() - 1, false))
+        var unused = ask(new TransactionRequest.Resolve(
+                        producer, new Participant.Group(groupId), pending.number() - 1, false))
                 .thenAccept(reply -> {
                     if (reply instanceof TransactionReply.Orphaned(TransactionDecision decision)) {
                         ended.accept(decision.outcome() == Outcome.COMMIT);

@@ -1,16 +1,7 @@
 package io.lograft.broker.transaction.runtime;
 
-import java.util.ArrayList;
-import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
-import java.util.Collection;
 import io.lograft.broker.coordinator.CoordinatorKind;
 import io.lograft.broker.coordinator.CoordinatorTopic;
-import io.lograft.model.ErrorCode;
-import java.io.IOException;
-import io.lograft.model.InternalTopic;
-import java.util.List;
-import java.util.function.Predicate;
 import io.lograft.broker.coordinator.ShardCore;
 import io.lograft.broker.coordinator.ShardInbox;
 import io.lograft.broker.coordinator.ShardRecord;
@@ -22,6 +13,15 @@ import io.lograft.broker.transaction.TransactionReply;
 import io.lograft.broker.transaction.TransactionRequest;
 import io.lograft.broker.transaction.TransactionShard;
 import io.lograft.broker.transaction.TransactionalProducerIds;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.InternalTopic;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** A {@link TransactionShard} with its codec, as the coordinator runtime drives it. Owned by: the shard's loop. */
 public final class TransactionCore implements ShardCore<TransactionRequest, TransactionReply> {
@@ -35,7 +35,8 @@ public final class TransactionCore implements ShardCore<TransactionRequest, Tran
         @Override
         public int partitionOf(TransactionRequest request, int partitionCount) {
             return switch (request) {
-                case TransactionRequest.ById byId -> CoordinatorTopic.partitionOf(byId.transactionalId(), partitionCount);
+                case TransactionRequest.ById byId ->
+                    CoordinatorTopic.partitionOf(byId.transactionalId(), partitionCount);
                 case TransactionRequest.Resolve resolve ->
                     TransactionalProducerIds.shardOf(resolve.producer().producerId());
             };
@@ -46,7 +47,7 @@ public final class TransactionCore implements ShardCore<TransactionRequest, Tran
             return new TransactionReply.Refused(code, message);
         }
 
-        /** Any request may append, but those that end transactions are always taken. */
+        // Any request may append, but those that end transactions are always taken.
         @Override
         public boolean isBulky(TransactionRequest request) {
             return !(request instanceof TransactionRequest.End);
@@ -98,7 +99,8 @@ public final class TransactionCore implements ShardCore<TransactionRequest, Tran
         return shard.list(filter);
     }
 
-    private void decide(ShardTurn<TransactionReply> turn, BiConsumer<TransactionShard.Clocks, List<TransactionEffect>> call) {
+    private void decide(
+            ShardTurn<TransactionReply> turn, BiConsumer<TransactionShard.Clocks, List<TransactionEffect>> call) {
         List<TransactionEffect> effects = new ArrayList<>();
         call.accept(new TransactionShard.Clocks(turn.nowMs(), turn.wallMs(), turn.isWallSound()), effects);
         for (TransactionEffect effect : effects) {

@@ -1,15 +1,14 @@
 package io.lograft.broker.transaction.runtime;
 
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.proto.v1.ConsultRequest;
 import io.lograft.proto.v1.ConsultResponse;
-import java.util.function.Consumer;
-import io.lograft.broker.concurrent.EventLoop;
-import java.util.List;
 import io.lograft.proto.v1.PeerAnswer;
-import io.grpc.stub.StreamObserver;
 import io.lograft.proto.v1.TransactionPeerServiceGrpc;
-
-import io.grpc.stub.ServerCallStreamObserver;
+import java.util.List;
+import java.util.function.Consumer;
 
 /** Serves other brokers' questions about transactions. Safe for use by several threads. */
 final class TransactionPeerApi extends TransactionPeerServiceGrpc.TransactionPeerServiceImplBase {

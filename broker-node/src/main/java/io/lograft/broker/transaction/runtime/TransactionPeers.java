@@ -1,30 +1,29 @@
 package io.lograft.broker.transaction.runtime;
 
-import java.util.ArrayList;
-import io.lograft.model.BrokerId;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
 import io.grpc.stub.ClientCalls;
-import java.util.concurrent.CompletableFuture;
+import io.grpc.stub.StreamObserver;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.coordinator.CoordinatorLocation;
+import io.lograft.broker.transaction.TransactionReply;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.ConsultRequest;
 import io.lograft.proto.v1.ConsultResponse;
-import io.lograft.broker.coordinator.CoordinatorLocation;
-import io.lograft.model.ErrorCode;
-import io.lograft.broker.concurrent.EventLoop;
-import java.util.function.Function;
+import io.lograft.proto.v1.PeerAnswer;
+import io.lograft.proto.v1.PeerQuestion;
+import io.lograft.proto.v1.TransactionPeerServiceGrpc;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.lograft.proto.v1.PeerAnswer;
-import io.lograft.proto.v1.PeerQuestion;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import io.grpc.stub.StreamObserver;
 import java.util.function.Supplier;
-import io.lograft.proto.v1.TransactionPeerServiceGrpc;
-import io.lograft.broker.transaction.TransactionReply;
-
-import io.grpc.ClientCall;
 
 /**
  * Takes questions to the broker that can answer them, in one call for each broker and turn of the loop. Those for this
@@ -51,7 +50,10 @@ final class TransactionPeers {
     private final Gatherer<Outgoing> outbox;
 
     TransactionPeers(
-            BrokerId self, EventLoop loop, Function<BrokerId, Optional<? extends Channel>> channels, PeerAnswers local) {
+            BrokerId self,
+            EventLoop loop,
+            Function<BrokerId, Optional<? extends Channel>> channels,
+            PeerAnswers local) {
         this.self = self;
         this.loop = loop;
         this.channels = channels;
@@ -71,14 +73,17 @@ final class TransactionPeers {
         for (Outgoing outgoing : gathered) {
             switch (outgoing.route().get()) {
                 case CoordinatorLocation.Found(BrokerId broker) ->
-                    byBroker.computeIfAbsent(broker, absent -> new ArrayList<>()).add(outgoing);
+                    byBroker.computeIfAbsent(broker, absent -> new ArrayList<>())
+                            .add(outgoing);
                 case CoordinatorLocation.Missing missing ->
                     outgoing.reply().complete(new TransactionReply.Refused(missing.code(), missing.message()));
             }
         }
         byBroker.forEach((broker, questions) -> {
             if (broker.equals(self)) {
-                local.answer(questionsOf(questions), (index, reply) -> questions.get(index).reply().complete(reply));
+                local.answer(
+                        questionsOf(questions),
+                        (index, reply) -> questions.get(index).reply().complete(reply));
             } else {
                 call(broker, questions);
             }
@@ -122,7 +127,11 @@ final class TransactionPeers {
             ClientCall<ConsultRequest, ConsultResponse> call =
                     channel.get().newCall(TransactionPeerServiceGrpc.getConsultMethod(), CallOptions.DEFAULT);
             ClientCalls.asyncServerStreamingCall(
-                    call, ConsultRequest.newBuilder().addAllQuestions(questionsOf(questions)).build(), this);
+                    call,
+                    ConsultRequest.newBuilder()
+                            .addAllQuestions(questionsOf(questions))
+                            .build(),
+                    this);
             loop.schedule(WATCH_MS, () -> watch(call));
         }
 

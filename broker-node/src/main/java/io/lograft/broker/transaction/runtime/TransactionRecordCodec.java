@@ -1,25 +1,24 @@
 package io.lograft.broker.transaction.runtime;
 
-import io.lograft.record.TransactionMarker.Outcome;
-
 import com.google.protobuf.ByteString;
-import io.lograft.proto.v1.DecisionValue;
-import io.lograft.proto.v1.EndedTransactionValue;
 import com.google.protobuf.InvalidProtocolBufferException;
-import java.util.List;
-import io.lograft.proto.v1.OpenTransactionValue;
-import java.util.Optional;
 import io.lograft.broker.transaction.Participant;
-import io.lograft.proto.v1.ParticipantValue;
-import io.lograft.model.PartitionId;
 import io.lograft.broker.transaction.ProducerEpoch;
-import io.lograft.proto.v1.ProducerEpochValue;
 import io.lograft.broker.transaction.TransactionDecision;
-import io.lograft.proto.v1.TransactionLogKey;
 import io.lograft.broker.transaction.TransactionRecord;
 import io.lograft.broker.transaction.TransactionalIdImage;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.DecisionValue;
+import io.lograft.proto.v1.EndedTransactionValue;
+import io.lograft.proto.v1.OpenTransactionValue;
+import io.lograft.proto.v1.ParticipantValue;
+import io.lograft.proto.v1.ProducerEpochValue;
+import io.lograft.proto.v1.TransactionLogKey;
 import io.lograft.proto.v1.TransactionalIdValue;
+import io.lograft.record.TransactionMarker.Outcome;
 import io.lograft.wire.WireBytes;
+import java.util.List;
+import java.util.Optional;
 
 /** The records of {@code __transaction_state} as keys and values; see {@code transaction_log.proto}. */
 public final class TransactionRecordCodec {

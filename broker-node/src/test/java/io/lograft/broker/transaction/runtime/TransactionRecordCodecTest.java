@@ -1,21 +1,21 @@
 package io.lograft.broker.transaction.runtime;
 
-import io.lograft.record.TransactionMarker.Outcome;
-
 import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.ByteString;
-import java.io.IOException;
-import java.util.List;
-import java.util.Optional;
 import io.lograft.broker.transaction.Participant;
-import io.lograft.model.PartitionId;
 import io.lograft.broker.transaction.ProducerEpoch;
-import org.junit.jupiter.api.Test;
-import io.lograft.model.TopicId;
 import io.lograft.broker.transaction.TransactionDecision;
 import io.lograft.broker.transaction.TransactionRecord;
 import io.lograft.broker.transaction.TransactionalIdImage;
 import io.lograft.broker.transaction.TransactionalProducerIds;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.record.TransactionMarker.Outcome;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
 
 final class TransactionRecordCodecTest {
     @Test
@@ -31,9 +31,17 @@ final class TransactionRecordCodecTest {
                 Optional.of(new TransactionalIdImage.Open(11, participants)),
                 List.of(
                         new TransactionalIdImage.Ended(
-                                new TransactionDecision(old, old.epoch(), 8, Outcome.COMMIT), 9, true, false, participants),
+                                new TransactionDecision(old, old.epoch(), 8, Outcome.COMMIT),
+                                9,
+                                true,
+                                false,
+                                participants),
                         new TransactionalIdImage.Ended(
-                                new TransactionDecision(old, Short.MAX_VALUE, 9, Outcome.ABORT), 10, false, true, List.of())),
+                                new TransactionDecision(old, Short.MAX_VALUE, 9, Outcome.ABORT),
+                                10,
+                                false,
+                                true,
+                                List.of())),
                 12);
         for (TransactionRecord record : List.of(
                 new TransactionRecord("zahlung-ä", Optional.of(image)),
@@ -41,12 +49,14 @@ final class TransactionRecordCodecTest {
                 TransactionRecord.BARRIER)) {
             ByteString key = TransactionRecordCodec.key(record);
             assertThat(key.isEmpty()).as("a compacted topic needs keys").isFalse();
-            assertThat(TransactionRecordCodec.decode(key, TransactionRecordCodec.value(record))).contains(record);
+            assertThat(TransactionRecordCodec.decode(key, TransactionRecordCodec.value(record)))
+                    .contains(record);
         }
     }
 
     @Test
     void aKindOfALaterVersionIsSkipped() throws IOException {
-        assertThat(TransactionRecordCodec.decode(ByteString.copyFrom(new byte[] {0x10, 1}), Optional.empty())).isEmpty();
+        assertThat(TransactionRecordCodec.decode(ByteString.copyFrom(new byte[] {0x10, 1}), Optional.empty()))
+                .isEmpty();
     }
 }

@@ -1,0 +1,289 @@
+package io.lograft.broker.service;
+
+import static io.lograft.broker.transaction.TransactionFlow.CLASSIC;
+import static io.lograft.broker.transaction.TransactionFlow.V2;
+import static io.lograft.broker.transaction.TransactionRequest.NO_CONNECTION;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.coordinator.CoordinatorLocation;
+import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.group.GroupRequest;
+import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.replica.RequiredAcks;
+import io.lograft.broker.replica.runtime.FullDisks;
+import io.lograft.broker.transaction.Participant;
+import io.lograft.broker.transaction.ProducerEpoch;
+import io.lograft.broker.transaction.TransactionFlow;
+import io.lograft.broker.transaction.TransactionOverview;
+import io.lograft.broker.transaction.TransactionReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.InternalTopic;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.record.BatchBuilder;
+import io.lograft.record.BatchHeader;
+import io.lograft.record.BatchOptions;
+import io.lograft.record.Compression;
+import io.lograft.record.NamedProducerId;
+import io.lograft.record.SentSequences;
+import io.lograft.record.TransactionMarker.Outcome;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Whole transactions through the service, the coordinators, the calls between brokers, the logs and the groups. */
+final class TransactionCoordinationTest {
+    private static final String ID = "payments";
+    private static final String GROUP = "billing";
+    private static final int TIMEOUT_MS = 20_000;
+
+    private final TransactionalCluster cluster = new TransactionalCluster();
+    private final List<PartitionId> partitions = new ArrayList<>();
+    private BrokerId coordinatorId;
+    private TransactionCoordination coordinator;
+    private ProducerEpoch producer;
+
+    private void start() {
+        cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.KAFKA_PARITY));
+        TopicId topic = cluster.createTopic("orders", 6);
+        IntStream.range(0, 6).forEach(number -> partitions.add(new PartitionId(topic, number)));
+        coordinatorId = ((CoordinatorLocation.Found) cluster.await(
+                        cluster.member(new BrokerId(1)).transactions().find(ID)))
+                .broker();
+        cluster.await(cluster.topic(InternalTopic.OFFSETS).find(GROUP));
+        cluster.openReplicas();
+        coordinator = cluster.member(coordinatorId).transactions();
+        producer = granted(coordinator.init(ID, TIMEOUT_MS, Optional.empty()));
+    }
+
+    @Test
+    void beforeTheUpgradeEverythingIsRefusedWithTheCommandThatHelps() {
+        TransactionCoordination any = cluster.member(new BrokerId(1)).transactions();
+        ProducerEpoch some = new ProducerEpoch(1, (short) 0);
+        assertThat(List.of(
+                        any.find(ID),
+                        any.init(ID, 1, Optional.empty()),
+                        any.add(ID, some, List.of(), NO_CONNECTION),
+                        any.commitOffsets(
+                                ID,
+                                some,
+                                V2,
+                                new GroupRequest.CommitOffsets(GROUP, GroupRequest.MemberRef.OUTSIDER, List.of())),
+                        any.end(ID, some, Outcome.COMMIT, V2, NO_CONNECTION),
+                        any.describe(ID),
+                        any.abort(ID),
+                        any.abortAt(new PartitionId(new TopicId(1, 1), 0), some)))
+                .allSatisfy(reply -> assertThat(reply.join().toString()).contains("lograft metadata upgrade"));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void recordsAndOffsetsAreCommittedOrAbortedTogether(TransactionFlow flow) {
+        start();
+        for (int round = 0; round < 3; round++) {
+            if (flow == CLASSIC) {
+                List<Participant> all = new ArrayList<>(List.of(new Participant.Group(GROUP)));
+                partitions.forEach(id -> all.add(new Participant.Partition(id)));
+                cluster.await(coordinator.add(ID, producer, all, NO_CONNECTION));
+            }
+            writeAll(flow == V2 ? 0 : round, flow);
+            assertThat(commitOffset(10 + round, flow)).isInstanceOf(GroupReply.Committed.class);
+            assertThat(stableOffsets()).containsOnly(2L * round);
+            producer = granted(
+                    coordinator.end(ID, producer, round == 2 ? Outcome.ABORT : Outcome.COMMIT, flow, NO_CONNECTION));
+        }
+        assertThat(stableOffsets()).containsOnly(6L);
+        GroupReply offsets = cluster.await(
+                groupLeader().groups().handle(new GroupRequest.FetchOffsets(GROUP), new CompletableFuture<>()));
+        assertThat(((GroupReply.Offsets) offsets)
+                        .offsets()
+                        .get(partitions.getFirst())
+                        .offset())
+                .isEqualTo(11);
+    }
+
+    @Test
+    void questionsAndMarkersTakeOneCallForEachOtherBroker() {
+        start();
+        writeAll(0, V2);
+        assertThat(cluster.callCount).isEqualTo(2);
+        granted(coordinator.end(ID, producer, Outcome.COMMIT, V2, NO_CONNECTION));
+        assertThat(cluster.callCount).isEqualTo(4);
+    }
+
+    @Test
+    void aLostMarkerIsSentAgainAndDelaysNoOther() {
+        start();
+        writeAll(0, V2);
+        cluster.silent.add(new BrokerId(coordinatorId.value() % 3 + 1));
+        granted(coordinator.end(ID, producer, Outcome.COMMIT, V2, NO_CONNECTION));
+        assertThat(stableOffsets()).containsExactlyInAnyOrder(0L, 0L, 2L, 2L, 2L, 2L);
+        cluster.silent.clear();
+        cluster.pass(10_000);
+        assertThat(stableOffsets()).containsOnly(2L);
+    }
+
+    @Test
+    void aTopicThatIsCreatedAgainWithinATransactionGetsNoMarker() {
+        start();
+        writeAll(0, V2);
+        cluster.metadata.carryOut(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
+        // No replica of the new topic runs, so a marker for it would stay owed.
+        cluster.metadata.topic("orders", 6);
+        granted(coordinator.end(ID, producer, Outcome.COMMIT, V2, NO_CONNECTION));
+        assertThat(state()).isEqualTo(TransactionOverview.State.COMPLETE_COMMIT);
+    }
+
+    @Test
+    void anAbandonedTransactionIsNamedAndThenTimesOut() {
+        start();
+        writeAll(0, V2);
+        PartitionId first = partitions.getFirst();
+        cluster.pass(TIMEOUT_MS - 1_000);
+        assertThat(cluster.await(cluster.leaderOf(first).transactions().openTransactions(first)))
+                .extracting(TransactionCoordination.OpenInPartition::transactionalId)
+                .containsExactly(Optional.of(ID));
+        cluster.pass(1_000);
+        assertThat(stableOffsets()).containsOnly(2L);
+        assertThat(state()).isEqualTo(TransactionOverview.State.COMPLETE_ABORT);
+    }
+
+    @Test
+    void aLeaderEndsATransactionThatNoCoordinatorHolds() {
+        start();
+        PartitionId first = partitions.getFirst();
+        ByteBuffer batch = batch(producer, 0, true);
+        cluster.await(
+                cluster.replica(first).withLog((log, highWatermark) -> log.appendAsLeader(batch, 0, cluster.wallMs())));
+        // Any transaction makes the leader look at the open ones.
+        ProducerEpoch other = granted(coordinator.init("other", TIMEOUT_MS, Optional.empty()));
+        cluster.await(write(first, batch(other, 0, true), sent -> sent.inTransaction("other", V2)));
+        granted(coordinator.end("other", other, Outcome.COMMIT, V2, NO_CONNECTION));
+        assertThat(stableOffsets().getFirst()).isZero();
+
+        cluster.pass(10_000);
+        assertThat(stableOffsets().getFirst()).isEqualTo(4);
+    }
+
+    @Test
+    void anOperatorsAbortAtOnePartitionReachesAll() {
+        start();
+        writeAll(0, V2);
+        PartitionId first = partitions.getFirst();
+        assertThat(cluster.await(cluster.leaderOf(first).transactions().abortAt(first, producer)))
+                .isEqualTo(new TransactionReply.Written());
+        assertThat(stableOffsets()).containsOnly(2L);
+        assertThat(state()).isEqualTo(TransactionOverview.State.COMPLETE_ABORT);
+    }
+
+    @Test
+    void aTransactionEndsOnFullDisks() {
+        start();
+        writeAll(0, V2);
+        cluster.members().forEach(member -> FullDisks.fillToReserve(member.room()));
+        assertThat(cluster.await(
+                        write(partitions.getFirst(), batch(producer, 1, true), sent -> sent.inTransaction(ID, V2))))
+                .isEqualTo(ErrorCode.DISK_FULL);
+        granted(coordinator.end(ID, producer, Outcome.ABORT, V2, NO_CONNECTION));
+        assertThat(stableOffsets()).containsOnly(2L);
+    }
+
+    @Test
+    void batchesThatDoNotFitTheirTransactionalIdAreRefused() {
+        start();
+        PartitionId first = partitions.getFirst();
+        UnaryOperator<ProduceIntake.Batch> own = sent -> sent.inTransaction(ID, V2);
+        ProducerEpoch other = granted(coordinator.init("other", TIMEOUT_MS, Optional.empty()));
+        ProducerEpoch named = new ProducerEpoch(NamedProducerId.of(ID), (short) 0);
+        assertThat(List.of(
+                        write(first, batch(producer, 0, false), own),
+                        write(first, batch(producer, 0, true), sent -> sent),
+                        write(first, batch(named, 0, true), own),
+                        write(first, batch(new ProducerEpoch(5, (short) 0), 0, true), own)))
+                .extracting(cluster::await)
+                .containsOnly(ErrorCode.INVALID_REQUEST);
+        assertThat(cluster.await(write(first, batch(other, 0, true), own)))
+                .isEqualTo(ErrorCode.UNKNOWN_TRANSACTIONAL_ID);
+        assertThat(cluster.await(write(first, batch(producer, 0, true), sent -> sent.inTransaction(ID, CLASSIC))))
+                .isEqualTo(ErrorCode.INVALID_TRANSACTION_STATE);
+        assertThat(cluster.replica(first).log().logEndOffset()).isZero();
+    }
+
+    @Test
+    void aGroupThatCouldNeverTakeItsMarkerIsNotAdded() {
+        start();
+        assertThat(cluster.await(coordinator.add(ID, producer, List.of(new Participant.Group("")), NO_CONNECTION)))
+                .hasFieldOrPropertyWithValue("code", ErrorCode.INVALID_GROUP_ID);
+        assertThat(state()).isEqualTo(TransactionOverview.State.EMPTY);
+    }
+
+    private void writeAll(int sequence, TransactionFlow flow) {
+        List<CompletableFuture<ErrorCode>> writes = partitions.stream()
+                .map(id -> write(id, batch(producer, sequence, true), sent -> sent.inTransaction(ID, flow)))
+                .toList();
+        assertThat(writes).extracting(cluster::await).containsOnly(ErrorCode.NONE);
+    }
+
+    private CompletableFuture<ErrorCode> write(
+            PartitionId id, ByteBuffer bytes, UnaryOperator<ProduceIntake.Batch> request) {
+        CompletableFuture<ErrorCode> code = new CompletableFuture<>();
+        cluster.leaderOf(id)
+                .intake()
+                .accept(
+                        request.apply(new ProduceIntake.Batch(
+                                id, bytes, RequiredAcks.ALL, 5_000, -1, SentSequences.NONE, Optional.empty())),
+                        (outcome, timeMs) -> code.complete(
+                                outcome instanceof ProduceOutcome.Refused refused ? refused.code() : ErrorCode.NONE));
+        return code;
+    }
+
+    private ByteBuffer batch(ProducerEpoch of, int sequence, boolean isTransactional) {
+        BatchBuilder builder = new BatchBuilder(256);
+        builder.append(cluster.wallMs(), null, new byte[] {1});
+        return ByteBuffer.wrap(
+                builder.build(BatchOptions.idempotent(Compression.NONE, of.producerId(), of.epoch(), sequence)
+                        .withFlags(isTransactional ? BatchHeader.TRANSACTIONAL_ATTRIBUTE : 0)));
+    }
+
+    private GroupReply commitOffset(long offset, TransactionFlow flow) {
+        GroupRequest.CommitOffsets commit = new GroupRequest.CommitOffsets(
+                GROUP,
+                GroupRequest.MemberRef.OUTSIDER,
+                List.of(new GroupRequest.OffsetCommit(partitions.getFirst(), offset, -1, "")));
+        return cluster.await(groupLeader().transactions().commitOffsets(ID, producer, flow, commit));
+    }
+
+    private TransactionalCluster.Member groupLeader() {
+        return cluster.member(((CoordinatorLocation.Found)
+                        cluster.topic(InternalTopic.OFFSETS).locate(GROUP))
+                .broker());
+    }
+
+    private List<Long> stableOffsets() {
+        return partitions.stream()
+                .map(id -> cluster.replica(id).view().lastStableOffset())
+                .toList();
+    }
+
+    private TransactionOverview.State state() {
+        return ((TransactionReply.Described) cluster.await(coordinator.describe(ID)))
+                .transaction()
+                .state();
+    }
+
+    private ProducerEpoch granted(CompletableFuture<TransactionReply> asked) {
+        TransactionReply reply = cluster.await(asked);
+        assertThat(reply).isInstanceOf(TransactionReply.Granted.class);
+        return ((TransactionReply.Granted) reply).producer();
+    }
+}
