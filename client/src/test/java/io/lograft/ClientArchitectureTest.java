@@ -9,6 +9,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.util.ServiceLoader;
 
 /** What the packages of the client may use: {@code client → client.core, client.transport → proto}. */
 @AnalyzeClasses(packages = "io.lograft.client", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -138,6 +139,16 @@ final class ClientArchitectureTest {
                     "org.slf4j",
                     "io.micrometer..",
                     "java..");
+
+    @ArchTest
+    static final ArchRule THE_COMMAND_LINE_IS_ON_TOP = noClasses()
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.lograft.cli..", "picocli..")
+            .orShould()
+            .callMethod(Class.class, "forName", String.class)
+            .orShould()
+            .callMethod(ServiceLoader.class, "load", Class.class);
 
     @ArchTest
     static final ArchRule MICROMETER_IS_OPTIONAL = noClasses()

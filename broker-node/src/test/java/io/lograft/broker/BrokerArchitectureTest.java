@@ -19,6 +19,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.util.ServiceLoader;
 import java.util.stream.Stream;
 
 /** What the packages of the broker may use; new imports are refused by default. Those that clients reach are in {@link FrontArchitectureTest}. */
@@ -435,6 +436,16 @@ final class BrokerArchitectureTest {
     @ArchTest
     static final ArchRule LISTENERS =
             wiringStandsOn("listeners", "config", "process", "member", "security", "services");
+
+    @ArchTest
+    static final ArchRule THE_COMMAND_LINE_IS_ON_TOP = noClasses()
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.lograft.cli..", "picocli..")
+            .orShould()
+            .callMethod(Class.class, "forName", String.class)
+            .orShould()
+            .callMethod(ServiceLoader.class, "load", Class.class);
 
     @ArchTest
     static final ArchRule RATIS_AND_ROCKSDB_STAY_IN_THEIR_MODULE =

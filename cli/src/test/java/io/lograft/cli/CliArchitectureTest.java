@@ -11,19 +11,9 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.util.ServiceLoader;
 
 /** What the packages of the command line may use: {@code cli → broker-node → client → proto}. */
-@AnalyzeClasses(
-        packages = {"io.lograft.cli", "io.lograft.broker", "io.lograft.client"},
-        importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "io.lograft.cli", importOptions = ImportOption.DoNotIncludeTests.class)
 final class CliArchitectureTest {
     private static final String REPORT = "io.lograft.broker.report";
-
-    @ArchTest
-    static final ArchRule NOTHING_ELSE_USES_THE_COMMAND_LINE = noClasses()
-            .that()
-            .resideOutsideOfPackage("io.lograft.cli..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage("io.lograft.cli..", "picocli..", "me.tongfei..");
 
     @ArchTest
     static final ArchRule NO_CLASS_IS_FOUND_BY_ITS_NAME = noClasses()
@@ -36,8 +26,6 @@ final class CliArchitectureTest {
     @ArchTest
     static final ArchRule MOST_COMMANDS_DO_NOT_KNOW_THE_BROKER = noClasses()
             .that()
-            .resideInAPackage("io.lograft.cli..")
-            .and()
             .resideOutsideOfPackages("io.lograft.cli.broker", "io.lograft.cli.local", "io.lograft.cli.log")
             .should()
             .dependOnClassesThat(JavaClass.Predicates.resideInAPackage("io.lograft.broker..")
@@ -96,8 +84,6 @@ final class CliArchitectureTest {
     @ArchTest
     static final ArchRule ONLY_KAFKAS_TOOLS_USE_ITS_LIBRARY = noClasses()
             .that()
-            .resideInAPackage("io.lograft.cli..")
-            .and()
             .resideOutsideOfPackage("io.lograft.cli.kafka")
             .should()
             .dependOnClassesThat()
@@ -136,8 +122,6 @@ final class CliArchitectureTest {
     @ArchTest
     static final ArchRule ONLY_THE_ISSUER_USES_BOUNCY_CASTLE = noClasses()
             .that()
-            .resideInAPackage("io.lograft.cli..")
-            .and()
             .doNotHaveSimpleName("Issuer")
             .should()
             .dependOnClassesThat()
