@@ -22,6 +22,7 @@ final class LogArchitectureTest {
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
                     "io.lograft.broker.log..",
+                    "io.lograft.broker.invariant",
                     "io.lograft.model",
                     "io.lograft.record",
                     "java.lang..",
