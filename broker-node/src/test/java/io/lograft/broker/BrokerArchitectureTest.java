@@ -98,7 +98,7 @@ final class BrokerArchitectureTest {
     static final ArchRule COMPACTED_LOGS = mayUseOnly("log.compact", ROOT + "log.config", ROOT + "log.state", RECORD);
 
     @ArchTest
-    static final ArchRule SETTINGS_OF_LOGS = mayUseOnly("log.config");
+    static final ArchRule SETTINGS_OF_LOGS = mayUseOnly("log.config", ROOT + "budget");
 
     @ArchTest
     static final ArchRule FILES = mayUseOnly("log.io");

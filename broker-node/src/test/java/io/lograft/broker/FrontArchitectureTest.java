@@ -86,6 +86,7 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule PRODUCED_BATCHES = mayUseOnly(
             "api.produce",
+            ROOT + "budget",
             ROOT + "access",
             ROOT + "transport",
             ROOT + "api",

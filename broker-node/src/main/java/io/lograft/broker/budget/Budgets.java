@@ -1,8 +1,7 @@
 package io.lograft.broker.budget;
 
 /**
- * The pools of one broker. The sizes of those for memory follow from the heap, which is also the JVM's limit for
- * network buffers.
+ * The pools of one broker. {@link MemoryUse} has the sizes of those for memory.
  *
  * @param openCalls bytes of the state and the headers of gRPC calls
  * @param ordinaryRequests bytes of gRPC requests that have arrived in part, or that their service has not read yet
@@ -12,6 +11,8 @@ package io.lograft.broker.budget;
  * @param queuedRequests bytes of decoded requests that wait for their answer, but for those of produce streams
  * @param reading bytes of the batches that the simple API and the console have fetched or decompressed
  * @param httpResponses bytes of metrics and of the console's pages that their clients have not read yet
+ * @param relayedResponses bytes that other brokers may send for relayed streams whose clients do not read
+ * @param unverifiedBytesMax what the connections of brokers without a certificate may hold together
  */
 public record Budgets(
         Pool openCalls,
@@ -22,9 +23,11 @@ public record Budgets(
         Pool queuedRequests,
         Pool reading,
         Pool httpResponses,
+        Pool relayedResponses,
+        long unverifiedBytesMax,
         LimitCounts refusals) {
     /** A tenant's share of this has room for a request of the greatest size, however small the heap is. */
-    private static final long ONE_REQUEST_BYTES = 24 << 20;
+    private static final long ONE_REQUEST_BYTES = 23 << 20;
 
     private static final int WATCHES_MAX = 10_000;
 
@@ -34,14 +37,16 @@ public record Budgets(
 
     public static Budgets ofHeap(long heapBytes) {
         return new Budgets(
-                new Pool(heapBytes / 8),
-                new Pool(heapBytes / 8 * 3),
-                new Pool(Math.max(ONE_REQUEST_BYTES, heapBytes / 8)),
-                new Pool(heapBytes / 2),
+                new Pool(MemoryUse.OPEN_CALLS.bytesOf(heapBytes)),
+                new Pool(MemoryUse.ORDINARY_REQUESTS.bytesOf(heapBytes)),
+                new Pool(Math.max(ONE_REQUEST_BYTES, MemoryUse.LARGE_REQUESTS.bytesOf(heapBytes))),
+                new Pool(MemoryUse.RESPONSES.bytesOf(heapBytes)),
                 new Pool(WATCHES_MAX),
-                new Pool(Math.max(ONE_REQUEST_BYTES, heapBytes / 6)),
-                new Pool(heapBytes / 8 * 3),
-                new Pool(heapBytes / 64),
+                new Pool(Math.max(ONE_REQUEST_BYTES, MemoryUse.QUEUED_REQUESTS.bytesOf(heapBytes))),
+                new Pool(MemoryUse.READING.bytesOf(heapBytes)),
+                new Pool(MemoryUse.HTTP_RESPONSES.bytesOf(heapBytes)),
+                new Pool(MemoryUse.RELAYED_RESPONSES.bytesOf(heapBytes)),
+                Math.max(ONE_REQUEST_BYTES, MemoryUse.UNVERIFIED_BROKERS.bytesOf(heapBytes)),
                 new LimitCounts());
     }
 }

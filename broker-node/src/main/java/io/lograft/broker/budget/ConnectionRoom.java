@@ -21,6 +21,11 @@ public record ConnectionRoom(int descriptors, int reserve, int clientsMax, int n
     private static final int HEAP_BYTES_PER_CLIENT = 64 << 10;
     private static final int HEAP_BYTES_PER_NEW = 256 << 10;
 
+    /** Connections that claim to be a broker's without a certificate. */
+    int unverifiedMax() {
+        return Math.min(descriptors / 4, NEW_MAX);
+    }
+
     /**
      * Divides the descriptors that the process has for its ports.
      *

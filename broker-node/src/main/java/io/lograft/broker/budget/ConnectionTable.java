@@ -15,7 +15,7 @@ import java.util.Set;
 /**
  * Decides which connections a broker keeps. Clients, brokers and probes come to the same port and cannot be told apart
  * when they connect, so every connection is accepted into a {@link Lobby}. The limits for clients apply when it signs
- * in. Brokers' connections are not subject to them.
+ * in. Brokers' connections are not subject to them, but those without a certificate have a limit of their own.
  *
  * <p>If all places are taken and one tenant has more than half of them, its newest connection gives way to another
  * tenant's. So a single user can use the whole limit, but cannot lock others out.
@@ -41,6 +41,9 @@ public final class ConnectionTable<C> {
     private final Map<String, Integer> countByAddress = new HashMap<>();
     private final Map<Tenant, SequencedSet<C>> byTenant = new HashMap<>();
     private final Set<C> brokers = new HashSet<>();
+    /** Those of the brokers that have shown no certificate. */
+    private final Lobby<C> unverified = new Lobby<>();
+
     private final Set<C> carried = new HashSet<>();
 
     public ConnectionTable(ConnectionConfig config, ConnectionRoom room) {
@@ -119,10 +122,36 @@ public final class ConnectionTable<C> {
 
     /** The connection is a broker's. False if it is gone, or if even the reserve is used up. */
     public boolean signInBroker(C connection) {
-        if (settledDescriptors() < room.descriptors() - NEW_OF_ADDRESS_MIN && remove(connection)) {
+        if (hasReserve() && remove(connection)) {
             brokers.add(connection);
         }
         return brokers.contains(connection);
+    }
+
+    /**
+     * A connection is about to claim to be a broker's without a certificate. Returns another such connection if one has
+     * to give way. Refusing the new one would let clients that make this claim lock real brokers out.
+     */
+    public Optional<Closing<C>> makeRoomForUnverified() {
+        if (unverified.size() == 0 || (unverified.size() < room.unverifiedMax() && hasReserve())) {
+            return Optional.empty();
+        }
+        String why = "closed the oldest of " + unverified.size() + " connections that claim to be a broker's";
+        C oldest = unverified.evict();
+        brokers.remove(oldest);
+        return Optional.of(new Closing<>(oldest, Limit.UNVERIFIED_BROKERS, why));
+    }
+
+    /** As {@link #signInBroker}, for a connection without a certificate. */
+    public boolean signInUnverified(C connection, String address) {
+        if (!brokers.contains(connection) && signInBroker(connection)) {
+            unverified.add(connection, address);
+        }
+        return brokers.contains(connection);
+    }
+
+    private boolean hasReserve() {
+        return settledDescriptors() < room.descriptors() - NEW_OF_ADDRESS_MIN;
     }
 
     /** The connection is carried to the gRPC port. It arrives there again, and is judged as that connection. */
@@ -136,6 +165,7 @@ public final class ConnectionTable<C> {
     public boolean remove(C connection) {
         Client client = clients.remove(connection);
         if (client == null) {
+            unverified.remove(connection);
             return lobby.remove(connection)
                     || http.remove(connection)
                     || brokers.remove(connection)

@@ -15,6 +15,8 @@ public enum Limit {
     REQUEST_MEMORY("request-memory"),
     QUEUED_REQUESTS("queued-requests"),
     RESPONSE_MEMORY("response-memory"),
+    RELAYED_RESPONSES("relayed-responses"),
+    UNVERIFIED_BROKERS("unverified-brokers"),
     METADATA_WATCHES("metadata-watches"),
     PUBLISH_CALLS("publish-calls"),
     PUBLISH_STREAMS("publish-streams"),

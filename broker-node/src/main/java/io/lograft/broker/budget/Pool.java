@@ -3,6 +3,7 @@ package io.lograft.broker.budget;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 
 /**
  * A number of bytes or places that tenants share. A tenant may hold at most three times what it leaves free. So one
@@ -86,6 +87,8 @@ public final class Pool {
         private volatile Account account;
 
         private long amount;
+        /** Null unless the lease was diverted. */
+        private LongConsumer elsewhere;
 
         private Lease(Tenant tenant) {
             this.tenant = tenant;
@@ -108,6 +111,8 @@ public final class Pool {
                 amount += more;
                 account.held.addAndGet(more);
                 held.addAndGet(more);
+            } else if (elsewhere != null && more != 0) {
+                elsewhere.accept(more);
             }
         }
 
@@ -142,6 +147,16 @@ public final class Pool {
                 close();
                 tenant = other;
                 account = join(other);
+                take(moved);
+            }
+        }
+
+        /** Leaves the pool. What the lease holds, and each later change, is told to the counter and never refused. */
+        public synchronized void divertTo(LongConsumer counter) {
+            if (account != null) {
+                long moved = amount;
+                close();
+                elsewhere = counter;
                 take(moved);
             }
         }

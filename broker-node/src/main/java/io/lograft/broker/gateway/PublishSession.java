@@ -79,7 +79,7 @@ final class PublishSession extends GatewaySession<PublishRequest, PublishRespons
             hasEnded = true;
         } else if (fault != null) {
             entry.response = failure(entry, ErrorCode.INVALID_REQUEST, fault);
-        } else if (!memory.tryTake(request.getSerializedSize())) {
+        } else if (!memory.tryCover(sizeBytes + request.getSerializedSize())) {
             // Refusing only this record would let the next one overtake it.
             entry.end = memory.refusal();
             hasEnded = true;
@@ -175,7 +175,7 @@ final class PublishSession extends GatewaySession<PublishRequest, PublishRespons
     private synchronized void answered(Entry entry, PublishResponse response) {
         entry.response = response;
         sizeBytes -= entry.sizeBytes;
-        memory.release(entry.sizeBytes);
+        memory.tryCover(sizeBytes);
         wake();
     }
 

@@ -10,9 +10,12 @@ import io.lograft.wire.GrpcErrors;
 
 /** The memory of one call's requests that wait to be carried out. Safe for use by several threads. */
 final class QueuedBytes implements AutoCloseable {
+    static final int STEP_BYTES = 16 << 10;
+
     private final Budgets budgets;
     private final Tenant tenant;
     private final Pool.Lease lease;
+    private long coveredBytes;
 
     QueuedBytes(Budgets budgets, Tenant tenant) {
         this.budgets = budgets;
@@ -26,6 +29,29 @@ final class QueuedBytes implements AutoCloseable {
 
     void release(long bytes) {
         lease.release(bytes);
+    }
+
+    /**
+     * Makes a stream's lease cover the bytes that it holds now; false if there is no room. The lease changes in steps, so
+     * that most small records take no lock and touch no counter that other streams use. The caller excludes other threads.
+     */
+    boolean tryCover(long bytes) {
+        if (bytes > coveredBytes) {
+            // Near the limit, a step may be refused although the bytes themselves fit.
+            return tryGrowTo(bytes + STEP_BYTES) || tryGrowTo(bytes);
+        }
+        if (bytes == 0 || coveredBytes - bytes > 2 * STEP_BYTES) {
+            long kept = bytes == 0 ? 0 : bytes + STEP_BYTES;
+            lease.release(coveredBytes - kept);
+            coveredBytes = kept;
+        }
+        return true;
+    }
+
+    private boolean tryGrowTo(long bytes) {
+        boolean isTaken = lease.tryTake(bytes - coveredBytes);
+        coveredBytes = isTaken ? bytes : coveredBytes;
+        return isTaken;
     }
 
     /** True once streams should keep to one request at a time, so that they are slowed down before any is refused. */

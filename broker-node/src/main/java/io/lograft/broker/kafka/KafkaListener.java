@@ -10,6 +10,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -34,16 +35,20 @@ public final class KafkaListener implements AutoCloseable {
             Supplier<ChannelHandler> detours)
             throws IOException {
         Doors doors = transport.doors();
-        long idleMs = doors.config().idleMax().toMillis();
         ServerBootstrap bootstrap = transport
                 .plainServer()
                 .handler(doors.pacing())
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT_BYTES);
         port = new ServerPort(bootstrap, address, connection -> {
-            connection.pipeline().addLast(new IdleStateHandler(0, 0, idleMs, TimeUnit.MILLISECONDS), detours.get());
+            connection.pipeline().addLast(idleWatch(doors.config().idleMax()), detours.get());
             service.serve(connection, number);
             doors.enterKafka(connection);
         });
+    }
+
+    /** Tells the connection's handlers when it has had no traffic for so long; never for zero or less. */
+    static ChannelHandler idleWatch(Duration idleMax) {
+        return new IdleStateHandler(0, 0, idleMax.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** The port that it listens at. */

@@ -4,6 +4,7 @@ import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.login.Logins;
+import io.lograft.broker.budget.MemoryUse;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.kafka.admin.ConfigDescriptions;
 import io.lograft.broker.kafka.admin.ConfigHandlers;
@@ -82,8 +83,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /** Serves all requests that are known, for all listeners of a broker. Safe for use by several threads. */
 public final class KafkaService {
 
-    private static final int MEMORY_SHARE = 4;
-
     private final Map<ApiKeys, RequestHandler> handlers = new EnumMap<>(ApiKeys.class);
     private final NoTransactions transactions = new NoTransactions();
     private final Connections connections;
@@ -127,13 +126,17 @@ public final class KafkaService {
      * @param readers where fetches run, which may wait for the disk
      */
     public KafkaService(Parts parts, EventLoopGroup readers) {
-        this(parts, readers, Runtime.getRuntime().maxMemory() / MEMORY_SHARE);
+        this(
+                parts,
+                readers,
+                MemoryUse.KAFKA_REQUESTS.bytesOfThisProcess(),
+                MemoryUse.KAFKA_FETCHES.bytesOfThisProcess());
     }
 
-    /** With so much memory for requests, and as much for fetched records. */
-    public KafkaService(Parts parts, EventLoopGroup readers, long memoryBytes) {
+    /** With so much memory for requests, and for fetched records. */
+    public KafkaService(Parts parts, EventLoopGroup readers, long requestBytes, long fetchBytes) {
         this.security = parts.security();
-        this.connections = new Connections(memoryBytes, security.logins(), security.tls(), parts.gather());
+        this.connections = new Connections(requestBytes, security.logins(), security.tls(), parts.gather());
         this.cluster = new KafkaCluster(parts.state(), parts.listeners());
         this.batches = new RequestBatches(cluster, parts.topics().controller(), parts.limits());
         TopicCreation creation = new TopicCreation(
@@ -147,7 +150,7 @@ public final class KafkaService {
                 ApiKeys.FETCH,
                 new FetchHandler(
                         new FetchHandler.Environment(
-                                cluster, parts.reader(), new FetchMemory(memoryBytes), parts.metrics()),
+                                cluster, parts.reader(), new FetchMemory(fetchBytes), parts.metrics()),
                         readers));
         handlers.put(ApiKeys.LIST_OFFSETS, new OffsetsHandler(cluster, parts.offsets()));
         handlers.put(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new EpochEndsHandler(cluster, parts.offsets()));

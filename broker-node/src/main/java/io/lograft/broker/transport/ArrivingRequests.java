@@ -138,7 +138,7 @@ final class ArrivingRequests extends Http2FrameListenerDecorator {
         if (call == null || call.isOver) {
             return data.readableBytes() + padding;
         }
-        if (seat.isBroker()) {
+        if (seat.isExempt()) {
             return super.onDataRead(reading, streamId, data, padding, isEnd);
         }
         call.progress.read(data);
@@ -154,6 +154,7 @@ final class ArrivingRequests extends Http2FrameListenerDecorator {
     private void offerLargeFrames() {
         if (seat.isBroker()) {
             hasLargeFrames = true;
+            calls.take(Http2Tuning.FRAME_BYTES_MAX);
         } else if (seat.isSettled() && doors.largeFrames().tryAcquire()) {
             hasLargeFrames = true;
             context.channel()
@@ -188,7 +189,7 @@ final class ArrivingRequests extends Http2FrameListenerDecorator {
     }
 
     private void lookSoon() {
-        if (!isLookDue && !seat.isBroker()) {
+        if (!isLookDue && !seat.isExempt()) {
             isLookDue = true;
             context.executor().schedule(this::lookAtAll, lookInterval.toNanos(), TimeUnit.NANOSECONDS);
         }
@@ -208,10 +209,10 @@ final class ArrivingRequests extends Http2FrameListenerDecorator {
     }
 
     private void lookAt(Http2Stream stream, Call call) throws Http2Exception {
-        if (call == null || call.isOver || seat.isBroker()) {
+        if (call == null || call.isOver || seat.isExempt()) {
             return;
         }
-        if (call.progress.look(unreadBytes(stream)) > LOOKS_MAX && !stream.isTrailersSent()) {
+        if (call.progress.look(unreadBytes(stream)) > LOOKS_MAX && !stream.isTrailersSent() && !seat.isBroker()) {
             refuse(
                     stream,
                     Limit.REQUEST_TIME,

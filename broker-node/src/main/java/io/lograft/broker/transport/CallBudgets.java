@@ -15,10 +15,12 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.lograft.broker.budget.Budgets;
 import io.lograft.broker.budget.Limit;
+import io.lograft.broker.budget.MemoryUse;
 import io.lograft.broker.budget.Pool;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.LogServiceGrpc;
+import io.lograft.proto.v1.ReplicationServiceGrpc;
 import io.lograft.wire.GrpcErrors;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +42,11 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
     /** Streams of records overshoot a share by one message each, which must not stop the tenant's heartbeats. */
     private static final int TOLERANCE_PARTS = 16;
 
-    private record Place(Seat seat, Pool.Lease requests, Pool.Lease responses, Pool.Lease watches) {}
+    /** A broker that relays reads a large response at once, so one such response must not get its connection closed. */
+    private static final int UNVERIFIED_RESPONSES_MIN = 8;
+
+    private record Place(
+            Seat seat, Pool.Lease requests, Pool.Lease responses, Pool.Lease watches, Pool.Lease relayed) {}
 
     private final Doors doors;
     private final Budgets budgets;
@@ -53,12 +59,24 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
     public CallBudgets(Doors doors) {
         this.doors = doors;
         this.budgets = doors.budgets();
-        this.fetchesOfBrokers = new Pool(budgets.responses().size() / 3);
+        this.fetchesOfBrokers = new Pool(MemoryUse.FETCHES_OF_BROKERS.bytesOfThisProcess());
     }
 
     /** The seat of a call's connection; empty if the server has no budgets. */
     public static Optional<Seat> seatOf(ServerCall<?, ?> call) {
         return Optional.ofNullable(call.getAttributes().get(PLACE)).map(Place::seat);
+    }
+
+    /** For a relayed call; empty if it has one response only, or if the server has no budgets. */
+    static Optional<RelayWindow> windowOf(ServerCall<?, ?> call) {
+        return Optional.ofNullable(call.getAttributes().get(PLACE))
+                .filter(place -> !RelayRegistry.served(call.getMethodDescriptor())
+                        .getType()
+                        .serverSendsOneMessage())
+                .map(place -> new RelayWindow(
+                        place.relayed(),
+                        place.seat().tenant(),
+                        place.seat().doors().budgets().refusals()));
     }
 
     @Override
@@ -69,7 +87,8 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
                         seat,
                         seat.lease(budgets.queuedRequests()),
                         seat.lease(budgets.responses()),
-                        seat.lease(budgets.metadataWatches())))
+                        seat.lease(budgets.metadataWatches()),
+                        seat.lease(budgets.relayedResponses())))
                 .map(place -> connection.toBuilder().set(PLACE, place).build())
                 .orElse(connection);
     }
@@ -79,14 +98,20 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         Place place = call.getAttributes().get(PLACE);
         String method = call.getMethodDescriptor().getFullMethodName();
-        if (place == null || (place.seat().isBroker() && !method.endsWith("/Fetch"))) {
+        // Replication has its own bound on what is under way to each follower.
+        if (place == null
+                || ReplicationServiceGrpc.SERVICE_NAME.equals(
+                        call.getMethodDescriptor().getServiceName())
+                || (place.seat().isExempt() && !method.endsWith("/Fetch"))) {
             return next.startCall(call, headers);
         }
-        if (place.seat().isBroker()) {
+        if (place.seat().isBroker() && method.endsWith("/Fetch")) {
             Pool.Lease responses = fetchesOfBrokers.lease(
                     new Tenant(place.seat().channel().id().asShortText()));
-            Counted<Q, R> fetch =
-                    new Counted<>(call, new Place(place.seat(), place.requests(), responses, place.watches()), method);
+            Counted<Q, R> fetch = new Counted<>(
+                    call,
+                    new Place(place.seat(), place.requests(), responses, place.watches(), place.relayed()),
+                    method);
             return fetch.listenWith(next.startCall(fetch, headers), responses::close);
         }
         boolean isWatch = method.endsWith("/WatchMetadata");
@@ -127,6 +152,8 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
         private final Place place;
         private final boolean isUnary;
         private final boolean givesRecords;
+        /** False for a broker's fetch, whose responses count in a pool for such fetches. */
+        private final boolean isOfSeat;
         /**
          * The simple API counts its requests itself, because its work outlives a cancelled call. A relayed request
          * counts here, because it reaches the other broker over a connection without limits.
@@ -142,6 +169,7 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
         private Counted(ServerCall<Q, R> call, Place place, String method) {
             super(call);
             this.place = place;
+            this.isOfSeat = place.equals(call.getAttributes().get(PLACE));
             this.isUnary = call.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY;
             this.givesRecords =
                     method.endsWith("/Fetch") || method.endsWith("/Subscribe") || method.endsWith("/FetchOne");
@@ -153,6 +181,9 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
         @Override
         public void sendMessage(R message) {
             int bytes = countedBytes(message);
+            if (isOfSeat && place.seat().isBroker()) {
+                bytes = (int) Math.min(bytes, budgets.unverifiedBytesMax() / UNVERIFIED_RESPONSES_MIN);
+            }
             if (isUnary && givesRecords && bytes > 0 && !place.responses().hasRoom(bytes)) {
                 refuse(this, Limit.RESPONSE_MEMORY, place.seat().tenant() + " leaves too many responses unread");
                 return;

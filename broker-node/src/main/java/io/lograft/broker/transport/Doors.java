@@ -7,7 +7,10 @@ import io.lograft.broker.budget.ConnectionRoom;
 import io.lograft.broker.budget.ConnectionTable;
 import io.lograft.broker.budget.ConnectionTable.Closing;
 import io.lograft.broker.budget.Limit;
+import io.lograft.broker.budget.MemoryUse;
 import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.budget.UnverifiedMemory;
+import io.lograft.client.transport.Http2Tuning;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -31,16 +34,16 @@ public final class Doors {
     /** A client that has to sign in may take this long. */
     public static final Duration SIGN_IN_TIME = Duration.ofSeconds(30);
 
-    /** A large frame is buffered until it is complete, so only a few connections may send such frames. */
-    private static final int HEAP_BYTES_PER_LARGE_FRAME = 2 << 20;
-
     private final ConnectionConfig config;
     private final ConnectionRoom room;
     private final Budgets budgets;
     private final Optional<Duration> signInTime;
     private final AcceptPace pace;
+    /** A large frame is buffered until it is complete, so only a few connections may send such frames. */
     private final Semaphore largeFrames =
-            new Semaphore((int) (Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_LARGE_FRAME));
+            new Semaphore((int) (MemoryUse.LARGE_FRAMES.bytesOfThisProcess() / Http2Tuning.FRAME_BYTES_MAX));
+
+    private final UnverifiedMemory<Seat> unverified;
     private final Map<List<SocketAddress>, Seat> grpcSeats = new ConcurrentHashMap<>();
     /** Guarded by its own monitor. */
     private final ConnectionTable<Seat> table;
@@ -56,6 +59,7 @@ public final class Doors {
         this.budgets = budgets;
         this.signInTime = signInTime;
         this.pace = new AcceptPace(config.perSecondMax());
+        this.unverified = new UnverifiedMemory<>(budgets.unverifiedBytesMax());
         this.table = new ConnectionTable<>(config, room);
     }
 
@@ -148,6 +152,30 @@ public final class Doors {
         return decide(all -> all.signInBroker(seat));
     }
 
+    boolean signInUnverified(Seat seat) {
+        Optional<Closing<Seat>> displaced;
+        boolean isSeated;
+        synchronized (table) {
+            displaced = table.makeRoomForUnverified();
+            isSeated = table.signInUnverified(seat, seat.address());
+        }
+        displaced.ifPresent(this::close);
+        if (isSeated) {
+            unverified.open(seat, seat.address());
+            seat.channel().closeFuture().addListener(closed -> unverified.remove(seat));
+        }
+        return isSeated;
+    }
+
+    /** Called while a frame is read or a lease is locked, so connections are closed in a task of their own. */
+    void countUnverified(Seat seat, long bytes) {
+        for (Seat largest : unverified.count(seat, bytes)) {
+            String why = "closed a connection from " + largest.address()
+                    + " that claims to be a broker's, because such connections hold too much memory";
+            largest.channel().eventLoop().execute(() -> close(new Closing<>(largest, Limit.UNVERIFIED_BROKERS, why)));
+        }
+    }
+
     void carry(Seat seat) {
         synchronized (table) {
             table.carry(seat);
@@ -170,7 +198,8 @@ public final class Doors {
         return new ChannelInboundHandlerAdapter() {
             @Override
             public void channelRead(ChannelHandlerContext port, Object accepted) {
-                long pauseMs = pace.pauseMs(TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+                long pauseMs = pace.pauseMs(
+                        TimeUnit.NANOSECONDS.toMillis(port.executor().ticker().nanoTime()));
                 if (pauseMs > 0) {
                     port.channel().config().setAutoRead(false);
                     port.executor()

@@ -8,6 +8,8 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -20,10 +22,12 @@ final class RelayedCall {
     private final ClientCall<byte[], byte[]> target;
     private final Throttle fromClient = new Throttle();
     private final Throttle fromTarget = new Throttle();
+    private final Optional<RelayWindow> window;
 
     private RelayedCall(ServerCall<byte[], byte[]> client, ClientCall<byte[], byte[]> target) {
         this.client = client;
         this.target = target;
+        this.window = CallBudgets.windowOf(client);
     }
 
     /**
@@ -87,24 +91,45 @@ final class RelayedCall {
         @Override
         public void onReady() {
             if (fromTarget.ready()) {
+                window.ifPresent(RelayWindow::release);
                 target.request(1);
             }
         }
     }
 
     private final class TargetListener extends ClientCall.Listener<byte[]> {
+        private StatusRuntimeException refusal;
+
         @Override
         public void onMessage(byte[] message) {
             client.sendMessage(message);
-            if (fromTarget.passed(client::isReady)) {
+            if (fromTarget.passed(this::isClientReady)) {
                 target.request(1);
+            } else if (refusal != null) {
+                // Frees what the other broker has sent. The client gets the refusal from onClose.
+                target.cancel("the client of the relayed call does not read", null);
             }
+        }
+
+        /** Takes the window under the throttle's lock, so that the event that releases it cannot come first. */
+        private boolean isClientReady() {
+            boolean isReady = client.isReady();
+            if (!isReady && window.isPresent() && !window.get().tryHold()) {
+                refusal = window.get().refusal();
+            }
+            return isReady;
         }
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            if (!client.isCancelled()) {
+            window.ifPresent(RelayWindow::release);
+            if (client.isCancelled()) {
+                return;
+            }
+            if (refusal == null) {
                 client.close(status, trailers);
+            } else {
+                client.close(refusal.getStatus(), refusal.getTrailers());
             }
         }
 

@@ -13,7 +13,8 @@ import java.util.Optional;
 /**
  * The place of one connection at a broker's {@link Doors}, with its leases of memory. These count for the client's
  * address until it signs in, and for its first user from then on. A broker's connection has no limits on memory, because
- * replication must go on when clients are refused. Safe for use by several threads.
+ * replication must go on when clients are refused. If it has shown no certificate, its memory counts in {@link
+ * io.lograft.broker.budget.UnverifiedMemory}. Safe for use by several threads.
  */
 public final class Seat {
     private static final AttributeKey<Seat> KEY = AttributeKey.valueOf("seat");
@@ -25,6 +26,10 @@ public final class Seat {
     private volatile Tenant tenant;
     private volatile boolean isSettled;
     private volatile boolean isBroker;
+    private volatile boolean isUnverified;
+    /** A claim that found no room must not pass for a proof later. */
+    private volatile boolean hasClaimed;
+
     private boolean hasLimits = true;
 
     Seat(Doors doors, Channel channel) {
@@ -63,11 +68,30 @@ public final class Seat {
 
     /** The connection is known to be a broker's. */
     public void signInBroker() {
-        if (!isBroker && doors.signInBroker(this)) {
+        if (!isBroker && !hasClaimed && doors.signInBroker(this)) {
             isBroker = true;
             isSettled = true;
             endLeases();
         }
+    }
+
+    /** The connection claims to be a broker's, and nothing proves it. */
+    public void signInUnverified() {
+        hasClaimed = true;
+        if (!isBroker && doors.signInUnverified(this)) {
+            divertLeases();
+        }
+    }
+
+    private synchronized void divertLeases() {
+        isUnverified = true;
+        isBroker = true;
+        isSettled = true;
+        leases.forEach(this::divert);
+    }
+
+    private void divert(Pool.Lease lease) {
+        lease.divertTo(bytes -> doors.countUnverified(this, bytes));
     }
 
     /** The connection is carried to the gRPC port, where it gets another seat. */
@@ -84,7 +108,9 @@ public final class Seat {
     /** A lease that ends with the connection. */
     synchronized Pool.Lease lease(Pool pool) {
         Pool.Lease lease = pool.lease(tenant);
-        if (hasLimits) {
+        if (isUnverified) {
+            divert(lease);
+        } else if (hasLimits) {
             leases.add(lease);
         } else {
             lease.close();
@@ -111,12 +137,21 @@ public final class Seat {
         return isBroker;
     }
 
+    /** True for a broker that has shown its certificate. */
+    boolean isExempt() {
+        return isBroker && !isUnverified;
+    }
+
     Tenant tenant() {
         return tenant;
     }
 
     String address() {
         return address;
+    }
+
+    Doors doors() {
+        return doors;
     }
 
     Channel channel() {

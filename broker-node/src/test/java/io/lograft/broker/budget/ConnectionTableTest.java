@@ -81,6 +81,25 @@ final class ConnectionTableTest {
     }
 
     @Test
+    void clientsThatClaimToBeBrokersPushOutOnlyEachOther() {
+        assertThat(claim("broker", THERE)).isEmpty();
+        for (int i = 0; i < 200; i++) {
+            assertThat(claim("c" + i, HERE)).isEqualTo(i < 24 ? Optional.empty() : Optional.of("c" + (i - 24)));
+        }
+        assertThat(claim("broker beside them", HERE)).contains("c176");
+        fill("alice", 10);
+        assertThat(table.census()).isEqualTo(new Census(10, 25, 0, 0));
+    }
+
+    /** Returns the connection that gives way. */
+    private Optional<String> claim(String connection, String address) {
+        table.arrive(connection, address);
+        Optional<String> displaced = table.makeRoomForUnverified().map(Closing::connection);
+        assertThat(table.signInUnverified(connection, address)).isTrue();
+        return displaced;
+    }
+
+    @Test
     void carriedConnectionsCountWithAllTheirDescriptors() {
         for (int i = 0; i < 40; i++) {
             table.arriveAsClient("c" + i, HERE);

@@ -139,6 +139,7 @@ public final class ServedBroker implements AutoCloseable {
                                 new AccessChanges(metadata::submit)),
                         BrokerMetrics.NONE),
                 broker.loops(),
+                memoryBytes,
                 memoryBytes);
     }
 

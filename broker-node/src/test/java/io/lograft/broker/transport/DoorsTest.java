@@ -9,7 +9,10 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
@@ -36,7 +39,6 @@ import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.RemoteError;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Optional;
@@ -61,40 +63,40 @@ final class DoorsTest {
             new Pool(1),
             new Pool(1),
             new Pool(1),
+            new Pool(2 << 20),
+            2 << 20,
             new LimitCounts());
     private final BlockingQueue<ServerCallStreamObserver<?>> begun = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
-    private GrpcTransport transport;
-    private Server server;
+    private final BlockingQueue<ClientCall.Listener<byte[]>> relayed = new LinkedBlockingQueue<>();
+    private boolean claimsBroker;
+    private LoopbackGrpc grpc;
     private ManagedChannel channel;
 
     private void start(Duration lookInterval) throws IOException {
         Doors doors =
                 new Doors(ConnectionConfig.DEFAULT, new ConnectionRoom(100, 40, 10, 1, 1), budgets, Optional.empty());
         CallBudgets calls = new CallBudgets(doors);
-        transport = new GrpcTransport(1, doors, lookInterval);
-        server = transport
-                .server(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addTransportFilter(calls)
-                .intercept(calls)
-                .addService(new Unhurried())
-                .fallbackHandlerRegistry(new RelayRegistry(broker -> Optional.of(new SilentBroker())))
-                .build()
-                .start();
-        channel = transport.channel("127.0.0.1", server.getPort());
+        grpc = LoopbackGrpc.start(
+                new GrpcTransport(1, doors, lookInterval),
+                server -> server.addTransportFilter(calls)
+                        .intercept(new Claims())
+                        .intercept(calls)
+                        .addService(new Unhurried())
+                        .fallbackHandlerRegistry(new RelayRegistry(broker -> Optional.of(new SilentBroker()))));
+        channel = grpc.channel();
     }
 
     @AfterEach
     void stop() {
-        channel.shutdownNow();
-        server.shutdownNow();
-        transport.close();
+        grpc.close();
     }
 
     @Test
     void aSilentConnectionMakesRoomForTheNextOne() throws Exception {
         start(NEVER);
-        try (Socket silent = new Socket(InetAddress.getLoopbackAddress(), server.getPort())) {
+        try (Socket silent =
+                new Socket(InetAddress.getLoopbackAddress(), grpc.server().getPort())) {
             publish(new Client<>());
             begun.take();
             silent.getInputStream().readAllBytes();
@@ -178,17 +180,60 @@ final class DoorsTest {
     @Test
     void aRelayedRequestCountsAtTheBrokerThatRelaysIt() throws Exception {
         start(NEVER);
-        MethodDescriptor<JoinGroupRequest, JoinGroupResponse> join = GroupServiceGrpc.getJoinGroupMethod();
         Client<JoinGroupRequest, JoinGroupResponse> client = new Client<>();
         ClientCalls.asyncUnaryCall(
-                channel.newCall(
-                        join.toBuilder()
-                                .setFullMethodName(RelayRegistry.PREFIX + "2." + join.getFullMethodName())
-                                .build(),
-                        CallOptions.DEFAULT),
+                relayedCall(GroupServiceGrpc.getJoinGroupMethod()),
                 JoinGroupRequest.newBuilder().setGroupId("g".repeat(8 << 10)).build(),
                 client);
         assertEnded(client, ErrorCode.BUSY, "(limit queued-requests)");
+    }
+
+    @Test
+    void relayedStreamsThatAreNotReadCountWithTheirWindows() throws Exception {
+        start(NEVER);
+        byte[] response = SubscribeResponse.newBuilder()
+                .addRecords(LogRecord.newBuilder().setValue(ByteString.copyFrom(new byte[1_200_000])))
+                .build()
+                .toByteArray();
+        Client<SubscribeRequest, SubscribeResponse> first = new Client<>();
+        ClientCalls.asyncBidiStreamingCall(relayedCall(LogServiceGrpc.getSubscribeMethod()), first);
+        ClientCall.Listener<byte[]> toFirst = relayed.take();
+        Client<SubscribeRequest, SubscribeResponse> second = new Client<>();
+        ClientCalls.asyncBidiStreamingCall(relayedCall(LogServiceGrpc.getSubscribeMethod()), second);
+        ClientCall.Listener<byte[]> toSecond = relayed.take();
+
+        toFirst.onMessage(response);
+        assertThat(budgets.relayedResponses().held()).isEqualTo(1 << 20);
+        toSecond.onMessage(response);
+        second.requests.request(1);
+        assertEnded(second, ErrorCode.BUSY, "(limit relayed-responses)");
+
+        toFirst.onClose(Status.OK, new Metadata());
+        assertThat(budgets.relayedResponses().held()).isZero();
+    }
+
+    @Test
+    void aConnectionThatClaimsToBeABrokersEscapesTheSharesButNotItsOwnLimit() throws Exception {
+        claimsBroker = true;
+        start(NEVER);
+        for (int i = 0; i < 10; i++) {
+            publish(new Client<>());
+            begun.take();
+        }
+        assertThat(budgets.openCalls().held()).isZero();
+
+        Client<PublishRequest, PublishResponse> client = new Client<>();
+        publish(client).onNext(record(900 << 10));
+        publish(new Client<>()).onNext(record(900 << 10));
+        publish(new Client<>()).onNext(record(900 << 10));
+
+        client.failure.join();
+        assertThat(budgets.refusals().of(Limit.UNVERIFIED_BROKERS)).isEqualTo(1);
+    }
+
+    private <Q, R> ClientCall<Q, R> relayedCall(MethodDescriptor<Q, R> method) {
+        String name = RelayRegistry.PREFIX + "2." + method.getFullMethodName();
+        return channel.newCall(method.toBuilder().setFullMethodName(name).build(), CallOptions.DEFAULT);
     }
 
     private StreamObserver<PublishRequest> publish(Client<PublishRequest, PublishResponse> client) {
@@ -207,19 +252,39 @@ final class DoorsTest {
         assertThat(error.code()).isEqualTo(code);
     }
 
-    /** Takes every call, and answers none. */
-    private static final class SilentBroker extends Channel {
+    /** Stands for the gate. */
+    private final class Claims implements ServerInterceptor {
+        @Override
+        public <Q, R> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+            if (claimsBroker) {
+                CallBudgets.seatOf(call).orElseThrow().signInUnverified();
+            }
+            return next.startCall(call, headers);
+        }
+    }
+
+    /** Takes every call, and leaves the responses to the test. */
+    private final class SilentBroker extends Channel {
         @Override
         public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
             return new ClientCall<>() {
+                private Listener<R> listener;
+
                 @Override
-                public void start(Listener<R> responses, Metadata headers) {}
+                @SuppressWarnings("unchecked")
+                public void start(Listener<R> responses, Metadata headers) {
+                    listener = responses;
+                    relayed.add((Listener<byte[]>) responses);
+                }
 
                 @Override
                 public void request(int messages) {}
 
                 @Override
-                public void cancel(String message, Throwable cause) {}
+                public void cancel(String message, Throwable cause) {
+                    listener.onClose(Status.CANCELLED, new Metadata());
+                }
 
                 @Override
                 public void halfClose() {}

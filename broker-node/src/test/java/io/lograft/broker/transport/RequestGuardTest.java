@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
-import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
@@ -26,8 +25,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -45,28 +42,23 @@ class RequestGuardTest {
 
     private static final byte[] NO_MESSAGE = {(byte) 0xff, (byte) 0xff, 7, 1};
 
-    private final GrpcTransport transport = new GrpcTransport(2);
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
     private StreamObserver<ProduceResponse> answers;
-    private Server server;
+    private LoopbackGrpc grpc;
     private ManagedChannel channel;
 
     @BeforeEach
     void start() throws IOException {
-        server = transport
-                .server(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(RequestGuard.around(new Describe().bindService()))
-                .addService(RequestGuard.around(new Produce().bindService()))
-                .build()
-                .start();
-        channel = transport.channel("127.0.0.1", server.getPort());
+        grpc = LoopbackGrpc.start(
+                new GrpcTransport(2),
+                server -> server.addService(RequestGuard.around(new Describe().bindService()))
+                        .addService(RequestGuard.around(new Produce().bindService())));
+        channel = grpc.channel();
     }
 
     @AfterEach
     void stop() {
-        channel.shutdownNow();
-        server.shutdownNow();
-        transport.close();
+        grpc.close();
     }
 
     @Test

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
  * 64 KiB by themselves, and a piece costs more CPU time than its bytes do.
  */
 public final class Http2Tuning {
-    private static final int FLOW_CONTROL_WINDOW_BYTES = 1 << 20;
-    private static final int FRAME_BYTES_MAX = 256 << 10;
+    public static final int FLOW_CONTROL_WINDOW_BYTES = 1 << 20;
+    public static final int FRAME_BYTES_MAX = 256 << 10;
     private static final int READS_PER_TURN = 4;
 
     /** HTTP/2 hands the socket no more than the upper mark at a time. */

@@ -96,6 +96,20 @@ final class KafkaWire implements AutoCloseable {
                 .write(ByteBuffer.allocate(Integer.BYTES).putInt(bytes).array());
     }
 
+    /** Sends all of a request but its last byte, as far as the broker reads it. */
+    void sendAlmost(int bytes) throws IOException {
+        announce(bytes);
+        socket.getOutputStream().write(new byte[bytes - 1]);
+    }
+
+    /** Closes the connection at once, also while another thread is blocked in writing to it. */
+    void abort() throws IOException {
+        if (!socket.isClosed()) {
+            socket.setSoLinger(true, 0);
+            socket.close();
+        }
+    }
+
     private static byte[] frame(ApiKeys api, short version, Map<String, String> fields) {
         Struct request = (Struct) value(api.messageType.requestSchemas()[version], "", fields);
         ByteBuffer header = MessageUtil.toByteBufferAccessor(

@@ -39,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -243,6 +244,55 @@ final class SmallBrokerTest {
                 .isGreaterThan(recordBytes);
     }
 
+    @Test
+    void aUserWhoFillsAllDoorsAtOnceEndsNoBrokerAndShutsNobodyOut() throws Exception {
+        operator.runs("topic create greedy-all -p 1");
+        operator.runs("topic create greedy-plain -p 1");
+        try (var kafka = new KafkaProducer<>(zipping(), new ByteArraySerializer(), new ByteArraySerializer())) {
+            kafka.send(new org.apache.kafka.clients.producer.ProducerRecord<>("greedy-all", new byte[63 << 20]))
+                    .get();
+        }
+        ManagedChannel channel = channel("greedy");
+        for (int i = 0; i < 10; i++) {
+            publish(channel, "greedy-plain");
+        }
+        Map<String, String> fetch = Map.of(
+                "*", "greedy-plain", "replica_id", "-1", "max_bytes", "8000000", "partition_max_bytes", "8000000");
+        for (int i = 0; i < 30; i++) {
+            kafkaWire("greedy").askAndStall(ApiKeys.FETCH, (short) 4, fetch);
+        }
+        for (int i = 0; i < 16; i++) {
+            KafkaWire wire = new KafkaWire(broker.grpcPort(1) + 3, root.resolve("greedy"));
+            open.add(wire::abort);
+            int bytes = i < 2 ? 16 << 20 : 2 << 20;
+            Thread.ofVirtual().start(new FutureTask<>(() -> {
+                wire.sendAlmost(bytes);
+                return null;
+            }));
+        }
+        for (int i = 0; i < 2; i++) {
+            open.add(new StalledRequest(broker.grpcPort(1), root.resolve("greedy")));
+        }
+        for (int i = 0; i < 200; i++) {
+            Socket socket = new Socket(InetAddress.getLoopbackAddress(), broker.grpcPort(1) + 2);
+            open.add(socket);
+            socket.getOutputStream().write('G');
+        }
+        Future<FetchOneResponse> large = LogServiceGrpc.newFutureStub(channel)
+                .withMaxInboundMessageSize(80 << 20)
+                .fetchOne(FetchOneRequest.newBuilder().setTopic("greedy-all").build());
+        CompletableFuture<Throwable> firstRefusal = new CompletableFuture<>();
+        for (int i = 0; i < 3_000; i++) {
+            var unused = new Subscriber(channel).failure.thenAccept(firstRefusal::complete);
+        }
+        assertThat(GrpcErrors.of(firstRefusal.join()).message()).contains("(limit open-calls)");
+
+        anotherUserIsServed();
+
+        assertThat(broker.areReady()).isTrue();
+        assertThat(large.get().getRecords(0).getValue().size()).isEqualTo(63 << 20);
+    }
+
     private void produceOverKafka(String user, int bytes) throws Exception {
         Map<String, Object> settings = SecureCluster.kafkaSettings(broker, root.resolve(user));
         settings.put("max.request.size", 8 << 20);
@@ -265,17 +315,21 @@ final class SmallBrokerTest {
     /** Over a new connection. */
     private void anotherUserIsServed() throws IOException {
         ManagedChannel channel = channel("other");
-        long offset = LogServiceGrpc.newBlockingStub(channel)
-                .withWaitForReady()
-                .withDeadlineAfter(20, TimeUnit.SECONDS)
-                .publishOne(PublishOneRequest.newBuilder()
-                        .setTopic("other")
-                        .setRecord(NewRecord.newBuilder().setValue(ByteString.copyFrom(new byte[900_000])))
-                        .build())
-                .getOffset();
+        long offset = publish(channel, "other");
         Subscriber stream = new Subscriber(channel).start("other", "", Long.MAX_VALUE);
         Eventually.holds(Operator.WAIT, "the other user reads their record", () -> stream.offsets.contains(offset));
         channel.shutdownNow();
+    }
+
+    private static long publish(ManagedChannel channel, String topic) {
+        return LogServiceGrpc.newBlockingStub(channel)
+                .withWaitForReady()
+                .withDeadlineAfter(20, TimeUnit.SECONDS)
+                .publishOne(PublishOneRequest.newBuilder()
+                        .setTopic(topic)
+                        .setRecord(NewRecord.newBuilder().setValue(ByteString.copyFrom(new byte[900_000])))
+                        .build())
+                .getOffset();
     }
 
     private ManagedChannel channel(String user) throws IOException {

@@ -101,7 +101,7 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
             return gatekeeper.isEnforcing() ? answerUnread(call, headers, next) : next.startCall(call, headers);
         }
         if (rule.audience() == RpcRule.Audience.BROKERS && !gatekeeper.isEnforcing()) {
-            CallBudgets.seatOf(call).ifPresent(Seat::signInBroker);
+            CallBudgets.seatOf(call).ifPresent(Seat::signInUnverified);
             return next.startCall(call, headers);
         }
         Peer peer = call.getAttributes().get(PEER);
@@ -120,7 +120,7 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
                         "grpc",
                         peer.host(),
                         () -> identify(peer, claimed, headers).thenApply(who -> actedFor(who, headers)))
-                .thenApply(who -> seated(call, who, headers))
+                .thenApply(who -> seated(call, who, headers, claimed))
                 .whenComplete((who, failure) -> {
                     if (failure != null) {
                         gated.end(RefusedException.in(failure));
@@ -154,9 +154,11 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
     }
 
     /** Throws {@link RefusedException} if the broker has no room for another client's connection. */
-    private static Identity seated(ServerCall<?, ?> call, Identity who, Metadata headers) {
+    private static Identity seated(ServerCall<?, ?> call, Identity who, Metadata headers, OptionalInt claimed) {
         CallBudgets.seatOf(call).ifPresent(seat -> {
-            if (headers.containsKey(CallHeaders.ON_BEHALF_OF)) {
+            if (claimed.isPresent()) {
+                seat.signInUnverified();
+            } else if (headers.containsKey(CallHeaders.ON_BEHALF_OF)) {
                 seat.signInBroker();
             }
             seat.signIn(who).ifPresent(why -> {

@@ -1,5 +1,6 @@
 package io.lograft.broker.api.produce;
 
+import io.lograft.broker.budget.MemoryUse;
 import io.lograft.broker.concurrent.FairRoom;
 
 /**
@@ -12,11 +13,6 @@ public final class ProduceBacklog {
     /** A stream with no more than this unanswered has room of its own, and does not queue behind others' full buffers. */
     static final int MODEST_BYTES_MAX = 64 << 10;
 
-    /** HTTP/2 lets the client of a stream that waits send so much more. */
-    static final int WINDOW_BYTES = 1 << 20;
-
-    private static final int HEAP_PARTS_APPENDED = 32;
-    private static final int HEAP_PARTS_WAITING = 2;
     private static final int ORDINARY_PER_MODEST = 4;
 
     /** What becomes of a request. Exactly one method is called. */
@@ -37,10 +33,12 @@ public final class ProduceBacklog {
 
     public ProduceBacklog(long streamBytesMax, long heapBytesMax) {
         // One stream alone is to fill only half of the room.
-        this.streamBytesMax = Math.min(streamBytesMax, heapBytesMax / HEAP_PARTS_APPENDED / 2);
+        long ordinaryBytesMax =
+                MemoryUse.PRODUCE_APPENDED.bytesOf(heapBytesMax) * ORDINARY_PER_MODEST / (ORDINARY_PER_MODEST + 1);
+        this.streamBytesMax = Math.min(streamBytesMax, ordinaryBytesMax / 2);
         this.ordinary = new FairRoom(2 * this.streamBytesMax);
         this.modest = new FairRoom(2 * this.streamBytesMax / ORDINARY_PER_MODEST);
-        this.queue = new FairRoom(heapBytesMax / HEAP_PARTS_WAITING);
+        this.queue = new FairRoom(MemoryUse.PRODUCE_WAITING.bytesOf(heapBytesMax));
     }
 
     /** No more is to be read from a stream with so many unanswered bytes. */
@@ -50,16 +48,15 @@ public final class ProduceBacklog {
 
     /** A stream has read a request; {@code streamBytes} are its unanswered ones with these. */
     void enter(long bytes, long streamBytes, Request request) {
-        long heldBytes = bytes + WINDOW_BYTES;
         if (streamBytes <= MODEST_BYTES_MAX && modest.tryTake(bytes)) {
             request.admitted(modest);
         } else if (ordinary.tryTake(bytes)) {
             request.admitted(ordinary);
-        } else if (!queue.tryTake(heldBytes)) {
+        } else if (!queue.tryTake(bytes)) {
             request.refused();
         } else {
             Runnable granted = () -> {
-                queue.release(heldBytes);
+                queue.release(bytes);
                 request.admittedLater(ordinary);
             };
             if (ordinary.take(bytes, granted)) {

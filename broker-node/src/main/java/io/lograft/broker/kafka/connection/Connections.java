@@ -27,7 +27,8 @@ public final class Connections {
 
     public Connections(long memoryBytes, Logins logins, Optional<BrokerTls> tls, Gather gather) {
         this.memory = new FrameMemory(memoryBytes);
-        this.frameBytesMax = (int) Math.min(FRAME_BYTES_MAX, memoryBytes / 2);
+        // That is an eighth of the heap.
+        this.frameBytesMax = (int) Math.min(FRAME_BYTES_MAX, memoryBytes / 8 * 5);
         this.logins = logins;
         this.tls = tls;
         this.gather = gather;

@@ -1,5 +1,6 @@
 package io.lograft.broker.log.config;
 
+import io.lograft.broker.budget.MemoryUse;
 import java.time.Duration;
 
 /**
@@ -10,9 +11,9 @@ import java.time.Duration;
  * @param room the memory that the tails of all logs may have together
  */
 public record TailConfig(int bytesMax, Duration age, TailRoom room) {
-    /** 4 MiB of each log for 10 seconds, and of all logs together a quarter of the greatest heap. */
-    public static final TailConfig DEFAULTS = new TailConfig(
-            4 << 20, Duration.ofSeconds(10), new TailRoom(Runtime.getRuntime().maxMemory() / 4));
+    /** 4 MiB of each log for 10 seconds, and of all logs together their part of the heap. */
+    public static final TailConfig DEFAULTS =
+            new TailConfig(4 << 20, Duration.ofSeconds(10), new TailRoom(MemoryUse.LOG_TAILS.bytesOfThisProcess()));
 
     public TailConfig {
         if (bytesMax < 0 || age.isNegative()) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.api.RecordingClient;
+import io.lograft.broker.budget.MemoryUse;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.ProduceLimits;
@@ -37,7 +38,7 @@ final class ProduceSessionTest {
     private static final int REQUEST_BYTES = 2 * BATCH.size();
 
     private static final int ADMITTED = HEAP_BYTES / 32 / REQUEST_BYTES;
-    private static final int QUEUED = HEAP_BYTES / 2 / (REQUEST_BYTES + ProduceBacklog.WINDOW_BYTES);
+    private static final int QUEUED = (int) MemoryUse.PRODUCE_WAITING.bytesOf(HEAP_BYTES) / REQUEST_BYTES;
 
     private final FuzzedBroker broker = new FuzzedBroker();
     private final ProduceServiceApi.Environment environment = new ProduceServiceApi.Environment(

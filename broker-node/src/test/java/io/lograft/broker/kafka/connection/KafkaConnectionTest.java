@@ -2,7 +2,9 @@ package io.lograft.broker.kafka.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.access.BlockedUser;
 import io.lograft.access.Quota;
+import io.lograft.broker.access.Identity;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
 import io.lograft.broker.access.login.Logins;
@@ -12,17 +14,22 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.RequestHeaderData;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -346,6 +353,37 @@ final class KafkaConnectionTest {
 
     private static SignIn anybody() {
         return new SignIn(TestAccess.logins(SecurityMode.OPEN, ClusterImage::empty), new EmbeddedChannel());
+    }
+
+    @Test
+    void aWrongPasswordIsAnsweredOnlyAfterTheDelay() {
+        Queue<Runnable> delayed = new ArrayDeque<>();
+        TestAccess access = new TestAccess(SecurityMode.OPTIONAL);
+        access.put(new BlockedUser("somebody"));
+        EmbeddedChannel channel = new EmbeddedChannel();
+        SignIn signIn = new SignIn(
+                new Logins(access.gatekeeper, Optional.empty(), Runnable::run, Runnable::run, delayed::add), channel);
+        signIn.encrypted(Identity::anonymous);
+        FrameMemory.Frames frames = framesOf("anybody");
+        FrameDecoder decoder = new FrameDecoder(frames, () -> FRAME_BYTES_MAX);
+        channel.pipeline().addLast(decoder, new KafkaConnection(begun::add, frames, decoder, 0, signIn, NEVER));
+        channel.writeInbound(
+                request(ApiKeys.SASL_HANDSHAKE, 1, 1, new SaslHandshakeRequestData().setMechanism("PLAIN")));
+        signIn.handshake(begun.getLast());
+        assertThat(answered(channel)).containsExactly(1);
+
+        byte[] password = "\0alice\0wrong".getBytes(StandardCharsets.UTF_8);
+        channel.writeInbound(
+                request(ApiKeys.SASL_AUTHENTICATE, 1, 2, new SaslAuthenticateRequestData().setAuthBytes(password)));
+        signIn.authenticate(begun.getLast());
+        channel.runPendingTasks();
+        assertThat(answered(channel)).isEmpty();
+        assertThat(channel.isOpen()).isTrue();
+
+        delayed.remove().run();
+        channel.runPendingTasks();
+        assertThat(answered(channel)).containsExactly(2);
+        assertThat(channel.isOpen()).isFalse();
     }
 
     @Test

@@ -1,0 +1,62 @@
+package io.lograft.broker.budget;
+
+/**
+ * Divides a broker's memory among all that its clients can fill, so that everything fits when it is full at once. There
+ * are two areas of the same size, because the JVM allows as many bytes of network buffers as of heap.
+ *
+ * <p>Each use has a size for the smallest supported heap, and a percentage of all heap beyond that. In the smallest heap,
+ * most goes to the uses that have to take the largest request or batch.
+ */
+public enum MemoryUse {
+    /** One user's share takes a decompressed batch of 64 MiB. */
+    READING(Area.HEAP, 92, 10),
+    /** One user's share takes the 24 MiB of requests that a quota may hold back and then release at once. */
+    QUEUED_REQUESTS(Area.HEAP, 36, 8),
+    OPEN_CALLS(Area.HEAP, 12, 5),
+    KAFKA_REQUESTS(Area.HEAP, 52, 20),
+    PRODUCE_APPENDED(Area.HEAP, 10, 4),
+    PRODUCE_WAITING(Area.HEAP, 16, 15),
+    LOG_TAILS(Area.HEAP, 4, 20),
+    HTTP_RESPONSES(Area.HEAP, 2, 1),
+
+    /** One user's share takes a record of 64 MiB. */
+    RESPONSES(Area.BUFFERS, 90, 15),
+    ORDINARY_REQUESTS(Area.BUFFERS, 40, 25),
+    /** One user's share takes a gRPC request of 16 MiB. */
+    LARGE_REQUESTS(Area.BUFFERS, 24, 8),
+    LARGE_FRAMES(Area.BUFFERS, 4, 5),
+    KAFKA_FETCHES(Area.BUFFERS, 26, 20),
+    FETCHES_OF_BROKERS(Area.BUFFERS, 12, 6),
+    RELAYED_RESPONSES(Area.BUFFERS, 12, 6),
+    UNVERIFIED_BROKERS(Area.BUFFERS, 32, 8);
+
+    static final long SMALLEST_HEAP_BYTES = 256 << 20;
+
+    enum Area {
+        HEAP,
+        BUFFERS
+    }
+
+    private final Area area;
+    private final int mibInSmallest;
+    private final int percentOfRest;
+
+    MemoryUse(Area area, int mibInSmallest, int percentOfRest) {
+        this.area = area;
+        this.mibInSmallest = mibInSmallest;
+        this.percentOfRest = percentOfRest;
+    }
+
+    Area area() {
+        return area;
+    }
+
+    public long bytesOf(long heapBytes) {
+        long first = Math.min(heapBytes, SMALLEST_HEAP_BYTES);
+        return first * mibInSmallest / (SMALLEST_HEAP_BYTES >> 20) + (heapBytes - first) / 100 * percentOfRest;
+    }
+
+    public long bytesOfThisProcess() {
+        return bytesOf(Runtime.getRuntime().maxMemory());
+    }
+}

@@ -1,0 +1,72 @@
+package io.lograft.broker.budget;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Bounds the memory of connections that claim to be a broker's without a certificate. Real brokers are among them, so no
+ * request is refused. If all of them together hold too much, one connection is closed: the one that holds most at the
+ * address that holds most. Safe for use by several threads.
+ *
+ * @param <C> a connection
+ */
+public final class UnverifiedMemory<C> {
+    private static final class Account {
+        private final String address;
+        private long held;
+
+        private Account(String address) {
+            this.address = address;
+        }
+    }
+
+    private final long size;
+    private final Map<C, Account> accounts = new HashMap<>();
+    private long held;
+
+    public UnverifiedMemory(long size) {
+        this.size = size;
+    }
+
+    public synchronized void open(C connection, String address) {
+        accounts.putIfAbsent(connection, new Account(address));
+    }
+
+    /** Counts so many more bytes, or fewer. Returns the connections that have to be closed, which count no longer. */
+    public synchronized List<C> count(C connection, long bytes) {
+        Account account = accounts.get(connection);
+        if (account == null) {
+            return List.of();
+        }
+        account.held += bytes;
+        held += bytes;
+        if (held <= size) {
+            return List.of();
+        }
+        List<C> closings = new ArrayList<>();
+        while (held > size) {
+            closings.add(largest());
+            remove(closings.getLast());
+        }
+        return closings;
+    }
+
+    public synchronized void remove(C connection) {
+        Account account = accounts.remove(connection);
+        held -= account == null ? 0 : account.held;
+    }
+
+    private C largest() {
+        Map<String, Long> byAddress = new HashMap<>();
+        accounts.values().forEach(account -> byAddress.merge(account.address, account.held, Long::sum));
+        return accounts.entrySet().stream()
+                .max(Map.Entry.comparingByValue(
+                        Comparator.<Account>comparingLong(account -> byAddress.get(account.address))
+                                .thenComparingLong(account -> account.held)))
+                .orElseThrow()
+                .getKey();
+    }
+}

@@ -1,0 +1,80 @@
+package io.lograft.broker.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.budget.ConnectionConfig;
+import io.lograft.broker.budget.ConnectionRoom;
+import io.lograft.broker.transport.Doors;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.Test;
+
+/** The settings for connections at a Kafka listener. Time passes only when the test says so. */
+final class KafkaListenerTest {
+    private static final int IDLE_MS = 60_000;
+
+    @Test
+    void aConnectionIsClosedOnceItHasHadNoTrafficForTheIdleTime() {
+        try (ServedBroker broker = new ServedBroker()) {
+            EmbeddedChannel client = connect(broker, Duration.ofMillis(IDLE_MS));
+            pass(client, IDLE_MS - 1);
+            broker.send(client, SampleRequests.frame(ApiKeys.API_VERSIONS, (short) 3));
+            pass(client, IDLE_MS - 1);
+            assertThat(client.isOpen()).isTrue();
+            pass(client, 1);
+            assertThat(client.isOpen()).isFalse();
+            client.finishAndReleaseAll();
+        }
+    }
+
+    @Test
+    void aNegativeIdleTimeKeepsConnectionsOpen() {
+        try (ServedBroker broker = new ServedBroker()) {
+            EmbeddedChannel client = connect(broker, Duration.ofMillis(-1));
+            pass(client, 1_000 * IDLE_MS);
+            assertThat(client.isOpen()).isTrue();
+            client.finishAndReleaseAll();
+        }
+    }
+
+    @Test
+    void acceptingPausesAtTheRateAndGoesOnInTheNextSecond() {
+        int unlimited = ConnectionConfig.UNLIMITED;
+        Doors doors = new Doors(
+                new ConnectionConfig(unlimited, unlimited, Map.of(), 2, Duration.ZERO, Duration.ZERO),
+                new ConnectionRoom(100, 40, 10, 10, 10),
+                Budgets.ofThisProcess(),
+                Optional.empty());
+        EmbeddedChannel port = new EmbeddedChannel(doors.pacing());
+        port.freezeTime();
+
+        port.writeInbound("first");
+        assertThat(port.config().isAutoRead()).isTrue();
+        pass(port, 300);
+        port.writeInbound("second");
+        pass(port, 699);
+        assertThat(port.config().isAutoRead()).isFalse();
+        pass(port, 1);
+        port.writeInbound("third");
+
+        assertThat(port.config().isAutoRead()).isTrue();
+        assertThat(port.inboundMessages()).containsExactly("first", "second", "third");
+    }
+
+    private static EmbeddedChannel connect(ServedBroker broker, Duration idleMax) {
+        EmbeddedChannel client = broker.connect();
+        client.freezeTime();
+        client.pipeline().addFirst(KafkaListener.idleWatch(idleMax));
+        return client;
+    }
+
+    private static void pass(EmbeddedChannel channel, int ms) {
+        channel.advanceTimeBy(ms, TimeUnit.MILLISECONDS);
+        channel.runPendingTasks();
+    }
+}
