@@ -5,6 +5,9 @@ import static io.lograft.broker.transaction.TransactionFlow.V2;
 import static io.lograft.broker.transaction.TransactionRequest.NO_CONNECTION;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.stub.ClientCalls;
 import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
@@ -23,6 +26,11 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
+import io.lograft.proto.v1.ConsultRequest;
+import io.lograft.proto.v1.DecisionValue;
+import io.lograft.proto.v1.ParticipantValue;
+import io.lograft.proto.v1.PeerQuestion;
+import io.lograft.proto.v1.TransactionPeerServiceGrpc;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
@@ -30,11 +38,14 @@ import io.lograft.record.Compression;
 import io.lograft.record.NamedProducerId;
 import io.lograft.record.SentSequences;
 import io.lograft.record.TransactionMarker.Outcome;
+import io.lograft.wire.WireBytes;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -225,6 +236,24 @@ final class TransactionCoordinationTest {
         assertThat(cluster.await(coordinator.add(ID, producer, List.of(new Participant.Group("")), NO_CONNECTION)))
                 .hasFieldOrPropertyWithValue("code", ErrorCode.INVALID_GROUP_ID);
         assertThat(state()).isEqualTo(TransactionOverview.State.EMPTY);
+    }
+
+    @Test
+    void aMarkerWithoutAProducerIsNotTakenFromAPeer() {
+        start();
+        PartitionId first = partitions.getFirst();
+        ConsultRequest request = ConsultRequest.newBuilder()
+                .addQuestions(PeerQuestion.newBuilder()
+                        .setParticipant(ParticipantValue.newBuilder().setTopicId(WireBytes.topicId(first.topic())))
+                        .setWriteMarker(DecisionValue.newBuilder().setNumber(1)))
+                .build();
+        Channel channel = cluster.channelTo(new BrokerId(
+                cluster.metadata.image().partition(first).orElseThrow().leader()));
+        assertThat(ClientCalls.futureUnaryCall(
+                        channel.newCall(TransactionPeerServiceGrpc.getConsultMethod(), CallOptions.DEFAULT), request))
+                .failsWithin(Duration.ZERO)
+                .withThrowableOfType(ExecutionException.class)
+                .withMessageContaining("malformed");
     }
 
     private void writeAll(int sequence, TransactionFlow flow) {

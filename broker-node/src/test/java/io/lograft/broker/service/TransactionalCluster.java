@@ -210,6 +210,10 @@ final class TransactionalCluster implements Clock {
                 topic.internalTopic().isPresent());
     }
 
+    Channel channelTo(BrokerId id) {
+        return new Link(id);
+    }
+
     Member member(BrokerId id) {
         return members.get(id);
     }

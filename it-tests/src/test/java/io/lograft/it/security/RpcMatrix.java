@@ -84,7 +84,7 @@ abstract class RpcMatrix {
             DrainBroker ForgetBroker AddVoter RemoveVoter TransferMetadataLeadership MoveReplica | alter cluster | broker_id: 99
             AlterAccess | alter cluster | remove { blocked_user: "nobody" }
             AlterAccess | alter-configs cluster | remove { quota { user: "nobody" kind: "producer_byte_rate" value: 1 } }
-            Session Submit Barrier FindController Probe DescribeVoter ChangeVoters PrepareVoter Replicate | brokers
+            Session Submit Barrier FindController Probe DescribeVoter ChangeVoters PrepareVoter Replicate Consult | brokers
             """);
     private static final Pattern RELAYED =
             Pattern.compile("lograft.v1.(Produce|Fetch|Metadata|Admin|Group|Log)Service");

@@ -22,7 +22,8 @@ import java.util.Set;
  *       Kafka's further topic settings, an empty cleanup policy, topic defaults of one running broker,
  *       the roles, listener names and {@code delete.topic.enable} that brokers announce,
  *       named producers' sequences by user, ACLs that reserve producers' names by prefix,
- *       the reserved name {@code __transaction_state}, offsets pending in a transaction in the groups' log,
+ *       the topic {@code __transaction_state}, transactional batches and markers,
+ *       offsets pending in a transaction in the groups' log,
  *       whole subjects as the names of users of an operator's own CA, and
  *       what else refers to {@link #KAFKA_PARITY}</td></tr>
  * </table>

@@ -82,7 +82,7 @@ public final class TransactionCoordinators {
         EventLoop loop = local.loops().loopFor(0);
         PeerAnswers answers = new PeerAnswers(this::handle, local.partitions(), local.groups());
         peers = new TransactionPeers(cluster.self(), loop, cluster.channels(), answers);
-        peerService = new TransactionPeerApi(answers, loop);
+        peerService = new TransactionPeerApi(answers, loop, cluster.image());
         MarkerDelivery markers = new MarkerDelivery(peers, loop, cluster);
         runtime = new CoordinatorRuntime<>(
                 TransactionCore.KIND,
