@@ -238,8 +238,8 @@ final class FrontArchitectureTest {
             LOGGER);
 
     @ArchTest
-    static final ArchRule KAFKAS_TERMS =
-            kafkaMayUseOnly("kafka.mapping", ROOT + "group", ROOT + "service", "io.lograft.access");
+    static final ArchRule KAFKAS_TERMS = kafkaMayUseOnly(
+            "kafka.mapping", ROOT + "group", ROOT + "service", ROOT + "transaction", "io.lograft.access");
 
     @ArchTest
     static final ArchRule KAFKAS_SECURITY = kafkaMayUseOnly(
@@ -267,12 +267,22 @@ final class FrontArchitectureTest {
             ROOT + "kafka.transaction",
             ROOT + "replica",
             ROOT + "service",
+            ROOT + "transaction",
             "io.lograft.access",
             RECORD);
 
     @ArchTest
     static final ArchRule KAFKAS_TRANSACTIONS = kafkaMayUseOnly(
-            "kafka.transaction", ROOT + "access", ROOT + "kafka.connection", ROOT + "kafka.mapping", LOGGER);
+            "kafka.transaction",
+            ROOT + "access",
+            ROOT + "group",
+            ROOT + "kafka.connection",
+            ROOT + "kafka.mapping",
+            ROOT + "service",
+            ROOT + "transaction",
+            "io.lograft.access",
+            RECORD,
+            LOGGER);
 
     @ArchTest
     static final ArchRule KAFKAS_FETCHES = kafkaMayUseOnly(

@@ -4,6 +4,7 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * A pattern for names of topics. RE2 never takes more time than the text times the pattern, but counted repeats make
@@ -38,7 +39,11 @@ public final class TopicPattern {
 
     /** Names of topics that match as a whole; the pattern has no mistake. */
     public static List<String> matches(String pattern, TopicCatalog catalog) {
-        Pattern compiled = Pattern.compile(pattern);
-        return catalog.names().stream().filter(compiled::matches).toList();
+        return catalog.names().stream().filter(matcher(pattern)).toList();
+    }
+
+    /** Tests whether a name matches as a whole; the pattern has no mistake. */
+    public static Predicate<String> matcher(String pattern) {
+        return Pattern.compile(pattern)::matches;
     }
 }

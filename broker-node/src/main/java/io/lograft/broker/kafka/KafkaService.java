@@ -47,7 +47,9 @@ import io.lograft.broker.kafka.security.Denials;
 import io.lograft.broker.kafka.security.QuotaHandlers;
 import io.lograft.broker.kafka.security.RequestRules;
 import io.lograft.broker.kafka.security.ScramHandlers;
-import io.lograft.broker.kafka.transaction.NoTransactions;
+import io.lograft.broker.kafka.transaction.TransactionAdminHandlers;
+import io.lograft.broker.kafka.transaction.TransactionHandlers;
+import io.lograft.broker.kafka.transaction.TransactionOffsetsHandler;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.service.AccessChanges;
 import io.lograft.broker.service.ClusterState;
@@ -63,6 +65,7 @@ import io.lograft.broker.service.RuntimeChanges;
 import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.service.TimedSubmitter;
 import io.lograft.broker.service.TopicChanges;
+import io.lograft.broker.service.TransactionCoordination;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.quorum.QuorumReader;
 import io.lograft.broker.service.read.PartitionReader;
@@ -77,14 +80,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Serves all requests that are known, for all listeners of a broker. Safe for use by several threads. */
 public final class KafkaService {
 
     private final Map<ApiKeys, RequestHandler> handlers = new EnumMap<>(ApiKeys.class);
-    private final NoTransactions transactions = new NoTransactions();
     private final Connections connections;
     private final KafkaCluster cluster;
     private final RequestBatches batches;
@@ -112,6 +113,7 @@ public final class KafkaService {
             LeaderOffsets offsets,
             LeaderDeletions deletions,
             GroupCoordination groups,
+            TransactionCoordination transactions,
             PartitionChanges changes,
             QuorumReader quorum,
             DirectoryOperations directories,
@@ -143,9 +145,7 @@ public final class KafkaService {
                 parts.topics().changes(), batches, parts.topics().areMadeWhenUsed());
         handlers.put(ApiKeys.METADATA, new MetadataHandler(cluster, creation));
         handlers.put(ApiKeys.PRODUCE, new ProduceHandler(cluster, parts.intakes(), parts.limits()));
-        handlers.put(ApiKeys.INIT_PRODUCER_ID, new ProducerIdHandler(parts.producerIds(), transactions));
         handlers.put(ApiKeys.DESCRIBE_PRODUCERS, new ProducersHandler(cluster, parts.replicas()));
-        handlers.put(ApiKeys.LIST_TRANSACTIONS, call -> call.answer(new ListTransactionsResponseData()));
         handlers.put(
                 ApiKeys.FETCH,
                 new FetchHandler(
@@ -154,16 +154,19 @@ public final class KafkaService {
                         readers));
         handlers.put(ApiKeys.LIST_OFFSETS, new OffsetsHandler(cluster, parts.offsets()));
         handlers.put(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new EpochEndsHandler(cluster, parts.offsets()));
+        handlers.put(ApiKeys.FIND_COORDINATOR, new CoordinatorHandler(cluster, parts.groups(), parts.transactions()));
         addGroups(parts.groups());
+        addTransactions(parts);
         addAdministration(parts);
         addSecurity();
-        handlers.put(ApiKeys.API_VERSIONS, new ApiVersionsHandler(cluster, Set.copyOf(served())));
+        handlers.put(
+                ApiKeys.API_VERSIONS,
+                new ApiVersionsHandler(cluster, Set.copyOf(served()), parts.transactions()::isAvailable));
     }
 
     private void addGroups(GroupCoordination groups) {
         MembershipHandlers membership = new MembershipHandlers(groups);
         GroupOffsetHandlers offsets = new GroupOffsetHandlers(cluster, groups);
-        handlers.put(ApiKeys.FIND_COORDINATOR, new CoordinatorHandler(cluster, groups, transactions));
         handlers.put(ApiKeys.JOIN_GROUP, membership::join);
         handlers.put(ApiKeys.SYNC_GROUP, membership::sync);
         handlers.put(ApiKeys.HEARTBEAT, membership::heartbeat);
@@ -173,6 +176,19 @@ public final class KafkaService {
         handlers.put(ApiKeys.OFFSET_FETCH, offsets::fetch);
         handlers.put(ApiKeys.OFFSET_DELETE, new OffsetDeletionHandler(cluster, groups));
         handlers.put(ApiKeys.CONSUMER_GROUP_DESCRIBE, new ConsumerGroupDescriptions(cluster, groups));
+    }
+
+    private void addTransactions(Parts parts) {
+        TransactionHandlers producers = new TransactionHandlers(cluster, parts.transactions());
+        TransactionAdminHandlers tools = new TransactionAdminHandlers(cluster, parts.transactions());
+        handlers.put(ApiKeys.INIT_PRODUCER_ID, new ProducerIdHandler(parts.producerIds(), producers));
+        handlers.put(ApiKeys.ADD_PARTITIONS_TO_TXN, producers::addPartitions);
+        handlers.put(ApiKeys.ADD_OFFSETS_TO_TXN, producers::addOffsets);
+        handlers.put(ApiKeys.TXN_OFFSET_COMMIT, new TransactionOffsetsHandler(cluster, parts.transactions()));
+        handlers.put(ApiKeys.END_TXN, producers::end);
+        handlers.put(ApiKeys.LIST_TRANSACTIONS, tools::list);
+        handlers.put(ApiKeys.DESCRIBE_TRANSACTIONS, tools::describe);
+        handlers.put(ApiKeys.WRITE_TXN_MARKERS, tools::abort);
     }
 
     private void addAdministration(Parts parts) {

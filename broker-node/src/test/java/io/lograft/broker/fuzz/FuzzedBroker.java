@@ -15,6 +15,7 @@ import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.runtime.CollectedFailures;
+import io.lograft.broker.replica.runtime.CoordinatorPort;
 import io.lograft.broker.replica.runtime.DiskRoom;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
@@ -68,6 +69,8 @@ public final class FuzzedBroker implements AutoCloseable {
     public static final PartitionId REFILLED = new PartitionId(TOPIC, 2);
     /** The log of the consumer groups, led here, too; empty. */
     public static final PartitionId OFFSETS = new PartitionId(new TopicId(1, 1), 0);
+    /** The log of the transactional ids; empty, and only after {@link #leadTransactions}. */
+    public static final PartitionId TRANSACTIONS = new PartitionId(new TopicId(2, 2), 0);
     /** The number of a replica's first Follow in a process. */
     public static final long FOLLOW_NUMBER = 1L << 32;
 
@@ -84,12 +87,14 @@ public final class FuzzedBroker implements AutoCloseable {
     private final ReplicationServer followers = new ReplicationServer(() -> CLUSTER, registry);
     private final Workers storage = new Workers("storage", 1, loop::broke);
 
+    private final CoordinatorPort coordinators = new CoordinatorPort();
+    private final ReplicaHost host;
     private final FaultyFileStore ownDisk = DISK.copy();
     private volatile boolean isDiskFailing;
 
     /** Starts it. */
     public FuzzedBroker() {
-        ReplicaHost host = new ReplicaHost(
+        host = new ReplicaHost(
                 open(ownDisk),
                 BareHost.setup(loops(), storage),
                 registry,
@@ -102,7 +107,8 @@ public final class FuzzedBroker implements AutoCloseable {
                         // Nothing that comes by the network is a fault of the disk.
                         new CollectedFailures(this::diskFailed),
                         new DiskRoom(),
-                        BrokerMetrics.NONE));
+                        BrokerMetrics.NONE,
+                        coordinators));
         loop.await(host.recover(LogConfig.DEFAULTS));
         BareHost.configure(host, spec(LED, SELF));
         BareHost.configure(host, spec(OFFSETS, SELF));
@@ -110,6 +116,16 @@ public final class FuzzedBroker implements AutoCloseable {
         BareHost.configure(host, spec(REFILLED, OTHER));
 
         settle();
+    }
+
+    public void leadTransactions() {
+        BareHost.configure(host, spec(TRANSACTIONS, SELF));
+        settle();
+    }
+
+    /** By which the replicas ask about transactions. */
+    public CoordinatorPort coordinators() {
+        return coordinators;
     }
 
     /** The partition that is led here checks batches by these rules from now on. */
@@ -168,6 +184,9 @@ public final class FuzzedBroker implements AutoCloseable {
     }
 
     private static TopicPartition name(PartitionId id) {
+        if (id.equals(TRANSACTIONS)) {
+            return new TopicPartition(InternalTopic.TRANSACTIONS.topicName(), 0);
+        }
         return new TopicPartition(id.equals(OFFSETS) ? InternalTopic.OFFSETS.topicName() : NAME, id.partition());
     }
 

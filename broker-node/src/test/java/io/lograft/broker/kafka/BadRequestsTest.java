@@ -250,9 +250,9 @@ final class BadRequestsTest {
                 Errors.GROUP_ID_NOT_FOUND,
                 (DeleteGroupsRequestData r) -> r.setGroupsNames(List.of("none")));
         bad(
-                "a transaction",
+                "a transaction before the upgrade",
                 ApiKeys.INIT_PRODUCER_ID,
-                Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+                Errors.INVALID_REQUEST,
                 (InitProducerIdRequestData r) -> r.setTransactionalId("t").setTransactionTimeoutMs(1));
         bad(
                 "an election of an unknown partition",

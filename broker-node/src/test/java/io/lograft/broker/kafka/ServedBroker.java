@@ -28,13 +28,17 @@ import io.lograft.broker.service.ProduceLimits;
 import io.lograft.broker.service.RuntimeChanges;
 import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.service.TopicChanges;
+import io.lograft.broker.service.TransactionCoordination;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.quorum.QuorumReader;
 import io.lograft.broker.service.read.BatchSource;
+import io.lograft.broker.transaction.TransactionSettings;
+import io.lograft.broker.transaction.runtime.TransactionCoordinators;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -51,6 +55,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -60,6 +65,8 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 /** Kafka's protocol in front of the replicas of a {@link FuzzedBroker}. */
 public final class ServedBroker implements AutoCloseable {
     public static final String TOPIC = "orders";
+
+    private static final int TRANSACTION_ROUNDS = 12;
 
     private final FuzzedBroker broker = new FuzzedBroker();
     private final FuzzedMetadata metadata = new FuzzedMetadata();
@@ -100,11 +107,19 @@ public final class ServedBroker implements AutoCloseable {
                 ServedBroker::group,
                 (reader, topic) -> true);
         broker.registry().find(FuzzedBroker.OFFSETS).ifPresent(coordinators::added);
-        CoordinatorTopic offsetsTopic = new CoordinatorTopic(
-                InternalTopic.OFFSETS,
-                metadata::image,
-                metadata::submit,
-                new CoordinatorTopic.Settings(1, 1, 1 << 20, TopicDefaults.STANDARD));
+        CoordinatorTopic offsetsTopic = topic(InternalTopic.OFFSETS);
+        TransactionCoordinators transactions = TransactionCoordinators.attach(
+                new TransactionCoordinators.Cluster(
+                        state.self(),
+                        metadata::image,
+                        barrier::pass,
+                        other -> Optional.empty(),
+                        topic(InternalTopic.TRANSACTIONS),
+                        offsetsTopic),
+                new TransactionCoordinators.Local(
+                        broker.registry(), broker.coordinators(), coordinators, broker.loops(), () -> true),
+                TransactionSettings.DEFAULT);
+        AtomicLong producerIds = new AtomicLong();
         SettingSources settings =
                 new SettingSources(state.self(), Map.of("log.retention.ms", new SettingValue("1s", "--set")));
         return new KafkaService(
@@ -122,6 +137,12 @@ public final class ServedBroker implements AutoCloseable {
                         new LeaderOffsets(broker.registry(), ServedBroker::leadership, barrier, broker.loop()),
                         new LeaderDeletions(state, broker.registry(), ServedBroker::leadership, barrier),
                         new GroupCoordination(coordinators, offsetsTopic, barrier),
+                        new TransactionCoordination(
+                                transactions,
+                                coordinators,
+                                broker.registry(),
+                                () -> CompletableFuture.completedFuture(producerIds.incrementAndGet()),
+                                metadata::image),
                         new PartitionChanges(state, metadata::submit),
                         new QuorumReader(new LoneVoter(), leader -> Optional.empty()),
                         new FuzzedDirectories(),
@@ -141,6 +162,21 @@ public final class ServedBroker implements AutoCloseable {
                 broker.loops(),
                 memoryBytes,
                 memoryBytes);
+    }
+
+    private CoordinatorTopic topic(InternalTopic topic) {
+        return new CoordinatorTopic(
+                topic,
+                metadata::image,
+                metadata::submit,
+                new CoordinatorTopic.Settings(1, 1, 1 << 20, TopicDefaults.STANDARD));
+    }
+
+    /** Raises the metadata version, and makes this broker the coordinator of all transactional ids. */
+    public void allowTransactions() {
+        metadata.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.KAFKA_PARITY));
+        metadata.topic(FuzzedBroker.TRANSACTIONS.topic(), InternalTopic.TRANSACTIONS.topicName(), 1);
+        broker.leadTransactions();
     }
 
     public void checkBy(ProduceRules rules) {
@@ -222,6 +258,22 @@ public final class ServedBroker implements AutoCloseable {
     public ApiMessage ask(EmbeddedChannel client, ApiKeys api, ApiMessage request) {
         send(client, SampleRequests.frame(api, api.latestVersion(false), request));
         return answer(client, api, api.latestVersion(false));
+    }
+
+    /** The answer to a request that passes coordinators and logs, after all that it leads to is done. */
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // An answer has the class of its request.
+    public <R extends ApiMessage> R exchange(EmbeddedChannel client, int version, ApiMessage request) {
+        ApiKeys api = ApiKeys.forId(request.apiKey());
+        client.writeInbound(SampleRequests.frame(api, (short) version, request));
+        settleTransactions(client);
+        return (R) answer(client, api, (short) version);
+    }
+
+    /** As {@link #settle}, for the longer way of a transaction's request and its markers. */
+    public void settleTransactions(EmbeddedChannel client) {
+        for (int round = 0; round < TRANSACTION_ROUNDS; round++) {
+            settle(client);
+        }
     }
 
     /** What the client has got, read as an answer of this version. */

@@ -45,6 +45,12 @@ final class RightCommands {
         private List<String> groups = new ArrayList<>();
 
         @Option(
+                names = "--transactional-id",
+                paramLabel = "NAME",
+                description = "Also allow write on this transactional id, which transactional producers need.")
+        private List<String> transactionalIds = new ArrayList<>();
+
+        @Option(
                 names = "--host",
                 paramLabel = "ADDRESS",
                 defaultValue = Names.ANY,
@@ -55,10 +61,13 @@ final class RightCommands {
         private boolean isDeny;
 
         List<AccessRule> named() {
-            return Stream.concat(
+            return Stream.of(
                             Stream.of(operations.split(",", -1))
                                     .map(word -> AccessRule.allow(who, Operation.parse(word.strip()), resources)),
-                            groups.stream().map(group -> AccessRule.allow(who, Operation.READ, "group:" + group)))
+                            groups.stream().map(group -> AccessRule.allow(who, Operation.READ, "group:" + group)),
+                            transactionalIds.stream()
+                                    .map(id -> AccessRule.allow(who, Operation.WRITE, "transactional-id:" + id)))
+                    .flatMap(rules -> rules)
                     .map(rule -> (isDeny ? rule.denying() : rule).from(host))
                     .toList();
         }
@@ -71,6 +80,7 @@ final class RightCommands {
                 "",
                 "Examples:",
                 "  lograft security grant alice read topic:orders --group billing",
+                "  lograft security grant alice write topic:payments --transactional-id 'pay-*'",
                 "  lograft security grant Role:shop write,create 'topic:shop-*'"
             })
     static final class Grant extends SecurityVerb {

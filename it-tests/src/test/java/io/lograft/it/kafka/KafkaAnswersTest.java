@@ -1,7 +1,6 @@
 package io.lograft.it.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.it.ClusterProcesses;
 import io.lograft.it.Eventually;
@@ -112,14 +111,6 @@ class KafkaAnswersTest {
     }
 
     @Test
-    void aTransactionalProducerIsToldTheCause() {
-        try (KafkaProducer<String, String> producer = producer(Map.of("transactional.id", "payments"))) {
-            assertThatThrownBy(producer::initTransactions).hasMessageContaining("Lograft has no transactions");
-        }
-        assertThat(BROKER.said(1)).containsOnlyOnce("client 'producer-payments' of User:");
-    }
-
-    @Test
     void aUserInterfaceGetsWhatItAsksFor() throws Exception {
         TopicPartition partition = create("shown");
         write("shown", "a", "b");
@@ -128,7 +119,7 @@ class KafkaAnswersTest {
                 .get();
 
         assertThat(admin.describeFeatures().featureMetadata().get().finalizedFeatures())
-                .containsOnlyKeys("metadata.version", "group.version");
+                .containsOnlyKeys("metadata.version", "group.version", "transaction.version");
         assertThat(admin.describeCluster(new DescribeClusterOptions().includeAuthorizedOperations(true))
                         .authorizedOperations()
                         .get())

@@ -6,10 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.access.AccessRule;
 import io.lograft.access.Operation;
 import io.lograft.model.TopicId;
+import io.lograft.record.BatchBuilder;
+import io.lograft.record.BatchHeader;
+import io.lograft.record.BatchOptions;
+import io.lograft.record.Compression;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,10 +22,14 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +39,13 @@ abstract class KafkaMatrix {
             ApiVersions SaslHandshake SaslAuthenticate | anybody
             DescribeCluster InitProducerId ListTransactions
             DescribeProducers | read matrix
+            InitProducerId EndTxn | write transactional-id:tx | transactional_id=tx
+            AddPartitionsToTxn | write transactional-id:tx, write matrix | v3_and_below_transactional_id=tx to=3
+            AddOffsetsToTxn | write transactional-id:tx, read group:g | transactional_id=tx
+            TxnOffsetCommit | write transactional-id:tx, read group:g, read matrix | transactional_id=tx
+            FindCoordinator | describe transactional-id:tx | *=tx key_type=1 from=1
+            DescribeTransactions | describe transactional-id:tx | *=tx
+            WriteTxnMarkers | alter cluster
             Produce | write matrix | acks=1
             Fetch | read matrix | session_epoch=-1 forgotten_topics_data=none
             Metadata DescribeTopicPartitions ListOffsets OffsetForLeaderEpoch | describe matrix
@@ -62,7 +78,7 @@ abstract class KafkaMatrix {
             AlterClientQuotas | alter-configs cluster
             """);
     private static final String USUAL =
-            "*=matrix group_id=g transactional_id=none cursor=none from=0 resource_type=2 resource_type_filter=2"
+            "*=matrix group_id=g transactional_id=none cursor=none from=0 to=99 resource_type=2 resource_type_filter=2"
                     + " resource_pattern_type=3 pattern_type_filter=3 operation=3 permission_type=3";
 
     private final SecureCluster cluster = SecureClusterTest.cluster();
@@ -102,18 +118,20 @@ abstract class KafkaMatrix {
 
     private Map<String, String> answers(Matrix.Who who, ApiKeys api, Map<String, String> fields) throws Exception {
         // A stranger is turned away before the version matters, and each time costs a handshake.
+        int latest = Math.min(api.latestVersion(false), Integer.parseInt(fields.get("to")));
         int oldest = who == Matrix.Who.STRANGER
-                ? api.latestVersion(false)
+                ? latest
                 : Math.max(api.oldestVersion(), Integer.parseInt(fields.get("from")));
         Map<String, String> answers = new TreeMap<>();
-        for (int version = oldest; version <= api.latestVersion(false); version++) {
+        for (int version = oldest; version <= latest; version++) {
             Optional<ApiMessage> answer = ask(who, api, (short) version, fields);
             assertThat(answer.isPresent() || who == Matrix.Who.STRANGER || who == Matrix.Who.PLAINTEXT)
                     .as(() -> api + " of " + who + " is answered; the broker said\n" + cluster.brokers.tail(1))
                     .isTrue();
             answers.put(
                     "v" + version,
-                    answer.map(told -> told.toString().replaceAll("errorCode=(29|30|31)\\b", "AUTHORIZATION_FAILED"))
+                    answer.map(told ->
+                                    told.toString().replaceAll("[eE]rrorCode=(29|30|31|53)\\b", "AUTHORIZATION_FAILED"))
                             .orElse("UNAUTHENTICATED"));
         }
         return answers;
@@ -129,6 +147,47 @@ abstract class KafkaMatrix {
             wires.remove(who).close();
         }
         return answer;
+    }
+
+    @Test
+    void aTransactionalIdIsOnlyForTheUsersThatAnAclAllows() throws Exception {
+        cluster.operator.runs("topic create paid");
+        cluster.operator.runs("security grant teller write topic:paid --transactional-id till-*");
+        cluster.put(AccessRule.allow("clerk", Operation.WRITE, "paid"));
+        Path clerk = cluster.certified("clerk");
+
+        try (KafkaProducer<String, String> teller = transactional(cluster.certified("teller"), "till-1");
+                KafkaProducer<String, String> other = transactional(clerk, "till-1");
+                KafkaProducer<String, String> unnamed = transactional(clerk, "no-acl-names-this");
+                Admin admin = Admin.create(cluster.kafkaSettings(clerk));
+                KafkaWire wire = new KafkaWire(cluster.brokers.grpcPort(1) + 3, clerk)) {
+            teller.initTransactions();
+            teller.beginTransaction();
+            teller.send(new ProducerRecord<>("paid", "a")).get();
+            assertThatThrownBy(other::initTransactions).isInstanceOf(TransactionalIdAuthorizationException.class);
+            assertThatThrownBy(unnamed::initTransactions).isInstanceOf(TransactionalIdAuthorizationException.class);
+            assertThat(admin.listTransactions().all().get()).isEmpty();
+            BatchBuilder batch = new BatchBuilder(1_000);
+            batch.append(System.currentTimeMillis(), null, new byte[1]);
+            String records = HexFormat.of()
+                    .formatHex(batch.build(BatchOptions.idempotent(Compression.NONE, 1, (short) 0, 0)
+                            .withFlags(BatchHeader.TRANSACTIONAL_ATTRIBUTE)));
+            assertThat(wire.ask(
+                                    ApiKeys.PRODUCE,
+                                    (short) 12,
+                                    Map.of("*", "paid", "transactional_id", "till-1", "acks", "-1", "records", records))
+                            .toString())
+                    .contains("errorCode=53");
+            teller.commitTransaction();
+        }
+        assertThat(cluster.operator.runs("security explain clerk write transactional-id:no-acl-names-this"))
+                .startsWith("denied: no ACL allows");
+    }
+
+    private KafkaProducer<String, String> transactional(Path user, String id) throws Exception {
+        Map<String, Object> settings = new HashMap<>(cluster.kafkaSettings(user));
+        settings.put("transactional.id", id);
+        return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
     }
 
     @Test

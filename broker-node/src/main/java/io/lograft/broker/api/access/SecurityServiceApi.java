@@ -16,6 +16,7 @@ import io.lograft.broker.access.Rights;
 import io.lograft.broker.service.AccessChanges;
 import io.lograft.broker.transport.Callers;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.InternalTopic;
 import io.lograft.proto.v1.AlterAccessRequest;
 import io.lograft.proto.v1.AlterAccessResponse;
 import io.lograft.proto.v1.BrokerProtection;
@@ -34,6 +35,8 @@ import java.util.function.Supplier;
 
 /** Serves {@code SecurityService}, behind the gate. Safe for use by several threads. */
 public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServiceImplBase {
+    private static final String FREE_NAME = "no ACL guards this name, so a named producer may use it";
+
     private final Gatekeeper gatekeeper;
     private final AccessChanges changes;
     private final Supplier<CompletableFuture<List<BrokerProtection>>> survey;
@@ -90,21 +93,27 @@ public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServic
         Resource resource = valid(() -> Resource.parse(request.getResource()));
         Rights rights = gatekeeper.rights();
         Rights.Verdict verdict = rights.decide(who, operation, resource);
+        int version = gatekeeper.image().metadataVersion();
         boolean isFreeName = resource.type() == Resource.Type.TRANSACTIONAL_ID
                 && operation == Operation.WRITE
                 && verdict.ground() == Rights.Ground.RULES
                 && rights.producerNames()
-                        .guarding(who, resource.name(), gatekeeper.image().metadataVersion())
+                        .guarding(who, resource.name(), version)
                         .isEmpty();
+        // A name that is free for named producers is still denied as a transactional id, once there are transactions.
+        boolean isAllowedAsName = isFreeName && !InternalTopic.TRANSACTIONS.isReservedIn(version);
+        String reason = verdict.reason();
+        if (isAllowedAsName) {
+            reason = FREE_NAME;
+        } else if (isFreeName && !verdict.isAllowed()) {
+            reason = "no ACL allows transactions with this id; but " + FREE_NAME;
+        }
         answer(
                 client,
                 ExplainAccessResponse.newBuilder()
-                        .setAllowed(verdict.isAllowed() || isFreeName)
+                        .setAllowed(verdict.isAllowed() || isAllowedAsName)
                         .setEnforced(gatekeeper.isEnforcing())
-                        .setReason(
-                                isFreeName
-                                        ? "no ACL guards this name, so a named producer may use it"
-                                        : verdict.reason())
+                        .setReason(reason)
                         .addAllNearMisses(new NearMisses(rights, who, operation, resource).find())
                         .build());
     }

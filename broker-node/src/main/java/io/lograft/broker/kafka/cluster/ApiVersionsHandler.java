@@ -7,6 +7,7 @@ import io.lograft.broker.kafka.mapping.KafkaCluster;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
@@ -20,16 +21,30 @@ public final class ApiVersionsHandler implements RequestHandler {
     /**
      * Tools take the level of {@code metadata.version} for the broker's release, and choose their requests by it. Level
      * 25 is Kafka 4.0: it has KIP-848 groups and neither share groups nor streams groups, and tools know its number. It
-     * has nothing to do with Lograft's own metadata version. Without {@code transaction.version}, {@code share.version}
+     * has nothing to do with Lograft's own metadata version. Without {@code share.version}
      * and {@code kraft.version}, clients take those features to be off.
      */
     private static final Map<String, Short> FEATURES =
             new TreeMap<>(Map.of("metadata.version", (short) 25, "group.version", (short) 1));
 
+    /** Level 2 lets producers use flow V2 (KIP-890). */
+    private static final short TRANSACTION_VERSION = 2;
+
+    /** Announced only once the cluster can store transactions. */
+    private static final Set<ApiKeys> OF_TRANSACTIONS = Set.of(
+            ApiKeys.ADD_PARTITIONS_TO_TXN,
+            ApiKeys.ADD_OFFSETS_TO_TXN,
+            ApiKeys.TXN_OFFSET_COMMIT,
+            ApiKeys.END_TXN,
+            ApiKeys.DESCRIBE_TRANSACTIONS,
+            ApiKeys.WRITE_TXN_MARKERS);
+
     private final KafkaCluster cluster;
     private final Set<ApiKeys> served;
+    private final BooleanSupplier hasTransactions;
 
-    public ApiVersionsHandler(KafkaCluster cluster, Set<ApiKeys> served) {
+    public ApiVersionsHandler(KafkaCluster cluster, Set<ApiKeys> served, BooleanSupplier hasTransactions) {
+        this.hasTransactions = hasTransactions;
         this.cluster = cluster;
         this.served = served;
     }
@@ -46,7 +61,13 @@ public final class ApiVersionsHandler implements RequestHandler {
             // The client asks again with a version that is told here.
             response.setErrorCode(Errors.UNSUPPORTED_VERSION.code());
         }
+        // Java takes new features only from a rising epoch. So it is read first, and is never newer than they are.
+        response.setFinalizedFeaturesEpoch(cluster.image().metadataVersion());
+        boolean isTransactional = hasTransactions.getAsBoolean();
         for (ApiKeys api : served) {
+            if (!isTransactional && OF_TRANSACTIONS.contains(api)) {
+                continue;
+            }
             api.toApiVersionForApiResponse(false, ApiMessageType.ListenerType.BROKER)
                     .ifPresent(range -> response.apiKeys()
                             .add(new ApiVersion()
@@ -55,24 +76,24 @@ public final class ApiVersionsHandler implements RequestHandler {
                                     .setMaxVersion(range.maxVersion())));
         }
         response.apiKeys().find(ApiKeys.API_VERSIONS.id).setMaxVersion(AddressedVersionsRequest.VERSION);
-        addFeatures(response);
+        FEATURES.forEach((name, level) -> addFeature(response, name, level));
+        if (isTransactional) {
+            addFeature(response, "transaction.version", TRANSACTION_VERSION);
+        }
         call.answer(response);
     }
 
     /** Each feature has one level, which never changes. Versions of the answer without these fields leave them out. */
-    private static void addFeatures(ApiVersionsResponseData response) {
-        response.setFinalizedFeaturesEpoch(0);
-        FEATURES.forEach((name, level) -> {
-            response.supportedFeatures()
-                    .add(new SupportedFeatureKey()
-                            .setName(name)
-                            .setMinVersion(level)
-                            .setMaxVersion(level));
-            response.finalizedFeatures()
-                    .add(new FinalizedFeatureKey()
-                            .setName(name)
-                            .setMinVersionLevel(level)
-                            .setMaxVersionLevel(level));
-        });
+    private static void addFeature(ApiVersionsResponseData response, String name, short level) {
+        response.supportedFeatures()
+                .add(new SupportedFeatureKey()
+                        .setName(name)
+                        .setMinVersion(level)
+                        .setMaxVersion(level));
+        response.finalizedFeatures()
+                .add(new FinalizedFeatureKey()
+                        .setName(name)
+                        .setMinVersionLevel(level)
+                        .setMaxVersionLevel(level));
     }
 }

@@ -2,6 +2,7 @@ package io.lograft.broker.kafka.connection;
 
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.kafka.mapping.KafkaFields;
 import io.lograft.broker.service.ProduceIntake;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -12,6 +13,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -41,6 +44,9 @@ public final class Call {
     public interface Connection {
         /** Number of the listener that the client connected to, from 0. */
         int listener();
+
+        /** Rises with each connection that the broker accepts, from 1. */
+        long number();
 
         /** Address of the client, for people. */
         String clientHost();
@@ -144,6 +150,18 @@ public final class Call {
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Each handler knows what it serves.
     public <T extends ApiMessage> T request() {
         return (T) request;
+    }
+
+    /** True for a request that would change a transaction. */
+    boolean isTransactional() {
+        return switch (api) {
+            case ADD_PARTITIONS_TO_TXN, ADD_OFFSETS_TO_TXN, TXN_OFFSET_COMMIT, END_TXN -> true;
+            case INIT_PRODUCER_ID -> ((InitProducerIdRequestData) request).transactionalId() != null;
+            case PRODUCE ->
+                !KafkaFields.orEmpty(((ProduceRequestData) request).transactionalId())
+                        .isEmpty();
+            default -> false;
+        };
     }
 
     public boolean isUnderstood() {

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -38,7 +39,9 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     private static final int CALLS_MAX = 256;
     private static final int CALL_BYTES_MAX = 8 << 20;
     private static final int SESSION_PARTITIONS_MAX = 10_000;
+    private static final AtomicLong ACCEPTED = new AtomicLong();
 
+    private final long number = ACCEPTED.incrementAndGet();
     private final RequestHandler handler;
     private final FrameMemory.Frames memory;
     private final FrameDecoder decoder;
@@ -88,6 +91,11 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     @Override
     public int listener() {
         return listener;
+    }
+
+    @Override
+    public long number() {
+        return number;
     }
 
     @Override
@@ -341,7 +349,10 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         }
     }
 
-    /** The requests of a client that has gone are still served, such as to leave a group, and are not answered. */
+    /**
+     * The requests of a client that has gone are still served, such as to leave a group, and are not answered. Those of
+     * a transaction are dropped: the producer sends them again, and a late copy could hit its next transaction.
+     */
     @Override
     public void channelInactive(ChannelHandlerContext ended) {
         List<Call> unanswered = List.copyOf(calls);
@@ -352,7 +363,9 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         gathering.release();
         stopGatherTimer();
         try {
-            unbegun.stream().filter(call -> !RequestCosts.isUnpaidWrite(call)).forEach(handler::handle);
+            unbegun.stream()
+                    .filter(call -> !call.isTransactional() && !RequestCosts.isUnpaidWrite(call))
+                    .forEach(handler::handle);
         } catch (RuntimeException failed) {
             exceptionCaught(ended, failed);
         }

@@ -6,8 +6,9 @@ import io.lograft.broker.kafka.connection.RequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaCluster;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaFields;
-import io.lograft.broker.kafka.transaction.NoTransactions;
+import io.lograft.broker.kafka.transaction.TransactionRefusals;
 import io.lograft.broker.service.GroupCoordination;
+import io.lograft.broker.service.TransactionCoordination;
 import io.lograft.metadata.command.BrokerAddress;
 import java.util.List;
 import java.util.Optional;
@@ -17,14 +18,14 @@ import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Tells which broker coordinates a group. */
+/** Tells which broker coordinates a group or a transactional id. */
 public final class CoordinatorHandler implements RequestHandler {
-    private static final byte TRANSACTION = 1;
     private final KafkaCluster cluster;
     private final GroupCoordination groups;
-    private final NoTransactions transactions;
+    private final TransactionCoordination transactions;
+    private final TransactionRefusals refusals = new TransactionRefusals();
 
-    public CoordinatorHandler(KafkaCluster cluster, GroupCoordination groups, NoTransactions transactions) {
+    public CoordinatorHandler(KafkaCluster cluster, GroupCoordination groups, TransactionCoordination transactions) {
         this.transactions = transactions;
         this.cluster = cluster;
         this.groups = groups;
@@ -36,13 +37,18 @@ public final class CoordinatorHandler implements RequestHandler {
         List<String> keys =
                 call.version() >= KafkaFields.SEVERAL_COORDINATORS ? request.coordinatorKeys() : List.of(request.key());
         int listener = call.connection().listener();
-        if (request.keyType() == TRANSACTION) {
-            transactions.refused(call);
-        }
         List<CompletableFuture<FindCoordinatorResponseData.Coordinator>> found = keys.stream()
-                .map(key -> request.keyType() == KafkaFields.GROUP_KEY
-                        ? groups.find(key).thenApply(coordinator -> answer(key, coordinator, listener))
-                        : CompletableFuture.completedFuture(unserved(key, request.keyType(), call.version())))
+                .map(key -> switch (request.keyType()) {
+                    case KafkaFields.GROUP_KEY ->
+                        groups.find(key).thenApply(coordinator -> answer(key, coordinator, listener));
+                    case KafkaFields.TRANSACTION_KEY ->
+                        transactions.find(key).thenApply(coordinator -> ofTransaction(call, key, coordinator));
+                    default ->
+                        CompletableFuture.completedFuture(refused(
+                                key,
+                                Errors.INVALID_REQUEST,
+                                "only consumer groups and transactional ids have coordinators"));
+                })
                 .toList();
         call.answerWith(Call.all(found, all -> {
             if (call.version() >= KafkaFields.SEVERAL_COORDINATORS) {
@@ -78,10 +84,14 @@ public final class CoordinatorHandler implements RequestHandler {
         };
     }
 
-    private static FindCoordinatorResponseData.Coordinator unserved(String key, byte keyType, short version) {
-        return keyType == TRANSACTION
-                ? refused(key, NoTransactions.ofCoordinatorSearch(version), NoTransactions.MESSAGE)
-                : refused(key, Errors.INVALID_REQUEST, "only consumer groups have coordinators");
+    private FindCoordinatorResponseData.Coordinator ofTransaction(
+            Call call, String key, CoordinatorLocation coordinator) {
+        if (coordinator instanceof CoordinatorLocation.Missing missing
+                && !missing.code().isRetriable()) {
+            refusals.refused(call, missing.message());
+            return refused(key, TransactionRefusals.ofCoordinatorSearch(call.version()), missing.message());
+        }
+        return answer(key, coordinator, call.connection().listener());
     }
 
     private static FindCoordinatorResponseData.Coordinator refused(String key, Errors error, String message) {

@@ -1,6 +1,5 @@
 package io.lograft.broker.kafka.group;
 
-import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupRequest.MemberRef;
@@ -21,6 +20,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
@@ -87,10 +88,7 @@ public final class GroupOffsetHandlers {
                 request.groupId(), member, offsets, GroupRequest.CommitRules.ofKafka(request.retentionTimeMs()));
         call.answerWith(groups.handle(commit, call.over()).thenApply(reply -> {
             for (int i = 0; i < answers.size(); i++) {
-                short code = reply instanceof GroupReply.Committed committed
-                        ? KafkaErrors.code(call.api(), committed.results().get(i))
-                        : KafkaErrors.code(call.api(), reply);
-                answers.get(i).setErrorCode(code);
+                answers.get(i).setErrorCode(KafkaErrors.ofCommit(call.api(), reply, i));
             }
             return response;
         }));
@@ -109,10 +107,32 @@ public final class GroupOffsetHandlers {
         Set<String> askedForAll = new HashSet<>();
         List<CompletableFuture<OffsetFetchResponseGroup>> found = request.groups().stream()
                 .filter(group -> group.topics() != null || askedForAll.add(group.groupId()))
-                .map(group -> groups.fetchOffsets(new GroupRequest.FetchOffsets(group.groupId()), call.over())
+                .map(group -> ask(
+                                call,
+                                group.groupId(),
+                                group.topics() == null
+                                        ? null
+                                        : group.topics().stream()
+                                                .flatMap(topic -> partitions(
+                                                        topic.name(), topic.topicId(), topic.partitionIndexes())))
                         .thenApply(reply -> group(call, group, reply)))
                 .toList();
         call.answerWith(Call.all(found, all -> new OffsetFetchResponseData().setGroups(all)));
+    }
+
+    /** The partitions are null if all are asked for. */
+    private CompletableFuture<GroupReply> ask(Call call, String groupId, Stream<PartitionId> partitions) {
+        if (call.<OffsetFetchRequestData>request().requireStable()) {
+            Set<PartitionId> named = partitions == null ? Set.of() : partitions.collect(Collectors.toSet());
+            if (partitions == null || !named.isEmpty()) {
+                return groups.fetchStableOffsets(new GroupRequest.FetchStableOffsets(groupId, named), call.over());
+            }
+        }
+        return groups.fetchOffsets(new GroupRequest.FetchOffsets(groupId), call.over());
+    }
+
+    private Stream<PartitionId> partitions(String topic, Uuid topicId, List<Integer> numbers) {
+        return numbers.stream().map(number -> cluster.partition(topic, topicId, number));
     }
 
     private OffsetFetchResponseGroup group(Call call, OffsetFetchRequestGroup asked, GroupReply reply) {
@@ -122,7 +142,7 @@ public final class GroupOffsetHandlers {
         if (answer.errorCode() != 0) {
             return answer;
         }
-        SortedMap<PartitionId, CommittedOffset> offsets = offsets(reply);
+        SortedMap<PartitionId, ShownOffset> offsets = offsets(reply);
         if (asked.topics() == null) {
             byTopic(offsets)
                     .forEach((topic, partitions) -> answer.topics()
@@ -141,77 +161,98 @@ public final class GroupOffsetHandlers {
                             .setName(topic.name())
                             .setTopicId(topic.topicId())
                             .setPartitions(topic.partitionIndexes().stream()
-                                    .map(partition -> answer(partition, offset(offsets, known, partition))
-                                            .setErrorCode(
-                                                    known.isEmpty() && call.version() >= TOPIC_IDS
-                                                            ? Errors.UNKNOWN_TOPIC_ID.code()
-                                                            : 0))
+                                    .map(partition -> answer(
+                                            partition,
+                                            known.isEmpty() && call.version() >= TOPIC_IDS
+                                                    ? ShownOffset.none(Errors.UNKNOWN_TOPIC_ID)
+                                                    : offset(offsets, known, partition)))
                                     .toList()));
         }
         return answer;
     }
 
-    private static OffsetFetchResponsePartitions answer(int partition, CommittedOffset offset) {
+    private static OffsetFetchResponsePartitions answer(int partition, ShownOffset offset) {
         return new OffsetFetchResponsePartitions()
                 .setPartitionIndex(partition)
                 .setCommittedOffset(offset.offset())
                 .setCommittedLeaderEpoch(offset.leaderEpoch())
-                .setMetadata(offset.metadata());
+                .setMetadata(offset.metadata())
+                .setErrorCode(offset.error().code());
     }
 
     private void fetchOfOne(Call call, OffsetFetchRequestData request) {
-        call.answerWith(groups.fetchOffsets(new GroupRequest.FetchOffsets(request.groupId()), call.over())
-                .thenApply(reply -> {
-                    OffsetFetchResponseData response = new OffsetFetchResponseData();
-                    SortedMap<PartitionId, CommittedOffset> offsets = offsets(reply);
-                    short code = KafkaErrors.code(call.api(), reply);
-                    response.setErrorCode(code);
-                    if (request.topics() == null) {
-                        byTopic(offsets)
-                                .forEach((topic, partitions) -> response.topics()
-                                        .add(new OffsetFetchResponseTopic()
-                                                .setName(topic.name())
-                                                .setPartitions(partitions.keySet().stream()
-                                                        .map(partition ->
-                                                                answerOfOne(partition, partitions.get(partition), code))
-                                                        .toList())));
-                    } else {
-                        request.topics()
-                                .forEach(topic -> response.topics()
-                                        .add(new OffsetFetchResponseTopic()
-                                                .setName(topic.name())
-                                                .setPartitions(topic.partitionIndexes().stream()
-                                                        .map(partition -> answerOfOne(
-                                                                partition,
-                                                                offset(
-                                                                        offsets,
-                                                                        cluster.topic(topic.name(), Uuid.ZERO_UUID),
-                                                                        partition),
-                                                                code))
-                                                        .toList())));
-                    }
-                    return response;
-                }));
+        Stream<PartitionId> named = request.topics() == null
+                ? null
+                : request.topics().stream()
+                        .flatMap(topic -> partitions(topic.name(), Uuid.ZERO_UUID, topic.partitionIndexes()));
+        call.answerWith(ask(call, request.groupId(), named).thenApply(reply -> {
+            OffsetFetchResponseData response = new OffsetFetchResponseData();
+            SortedMap<PartitionId, ShownOffset> offsets = offsets(reply);
+            short code = KafkaErrors.code(call.api(), reply);
+            response.setErrorCode(code);
+            if (request.topics() == null) {
+                byTopic(offsets)
+                        .forEach((topic, partitions) -> response.topics()
+                                .add(new OffsetFetchResponseTopic()
+                                        .setName(topic.name())
+                                        .setPartitions(partitions.keySet().stream()
+                                                .map(partition ->
+                                                        answerOfOne(partition, partitions.get(partition), code))
+                                                .toList())));
+            } else {
+                request.topics()
+                        .forEach(topic -> response.topics()
+                                .add(new OffsetFetchResponseTopic()
+                                        .setName(topic.name())
+                                        .setPartitions(topic.partitionIndexes().stream()
+                                                .map(partition -> answerOfOne(
+                                                        partition,
+                                                        offset(
+                                                                offsets,
+                                                                cluster.topic(topic.name(), Uuid.ZERO_UUID),
+                                                                partition),
+                                                        code))
+                                                .toList())));
+            }
+            return response;
+        }));
     }
 
-    private static OffsetFetchResponsePartition answerOfOne(int partition, CommittedOffset offset, short code) {
+    private static OffsetFetchResponsePartition answerOfOne(int partition, ShownOffset offset, short code) {
         return new OffsetFetchResponsePartition()
                 .setPartitionIndex(partition)
                 .setCommittedOffset(offset.offset())
                 .setCommittedLeaderEpoch(offset.leaderEpoch())
                 .setMetadata(offset.metadata())
-                .setErrorCode(code);
+                .setErrorCode(code == 0 ? offset.error().code() : code);
     }
 
-    private static SortedMap<PartitionId, CommittedOffset> offsets(GroupReply reply) {
-        return reply instanceof GroupReply.Offsets committed ? committed.offsets() : new TreeMap<>();
+    /** What an answer has about one partition. */
+    private record ShownOffset(long offset, int leaderEpoch, String metadata, Errors error) {
+        static ShownOffset none(Errors error) {
+            return new ShownOffset(-1, -1, "", error);
+        }
     }
 
-    private static CommittedOffset offset(
-            Map<PartitionId, CommittedOffset> offsets, Optional<TopicImage> topic, int partition) {
+    private static SortedMap<PartitionId, ShownOffset> offsets(GroupReply reply) {
+        SortedMap<PartitionId, ShownOffset> shown = new TreeMap<>();
+        if (reply instanceof GroupReply.Offsets found) {
+            found.offsets()
+                    .forEach((partition, offset) -> shown.put(
+                            partition,
+                            new ShownOffset(offset.offset(), offset.leaderEpoch(), offset.metadata(), Errors.NONE)));
+            // A transaction may still replace these, so the client asks again.
+            found.unstable()
+                    .forEach(partition -> shown.put(partition, ShownOffset.none(Errors.UNSTABLE_OFFSET_COMMIT)));
+        }
+        return shown;
+    }
+
+    private static ShownOffset offset(
+            Map<PartitionId, ShownOffset> offsets, Optional<TopicImage> topic, int partition) {
         return topic.filter(known -> partition >= 0)
                 .map(known -> offsets.get(new PartitionId(known.id(), partition)))
-                .orElse(new CommittedOffset(-1, -1, "", 0));
+                .orElse(ShownOffset.none(Errors.NONE));
     }
 
     /** A topic as an answer names it. */
@@ -223,9 +264,8 @@ public final class GroupOffsetHandlers {
     }
 
     /** Offsets of topics that there are, in the order of their names. */
-    private SortedMap<Topic, SortedMap<Integer, CommittedOffset>> byTopic(
-            SortedMap<PartitionId, CommittedOffset> offsets) {
-        SortedMap<Topic, SortedMap<Integer, CommittedOffset>> topics = new TreeMap<>();
+    private SortedMap<Topic, SortedMap<Integer, ShownOffset>> byTopic(SortedMap<PartitionId, ShownOffset> offsets) {
+        SortedMap<Topic, SortedMap<Integer, ShownOffset>> topics = new TreeMap<>();
         offsets.forEach((partition, offset) -> cluster.image()
                 .topic(partition.topic())
                 .ifPresent(topic -> topics.computeIfAbsent(new Topic(topic.name(), topic.id()), none -> new TreeMap<>())

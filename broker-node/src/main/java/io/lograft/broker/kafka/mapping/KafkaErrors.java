@@ -1,10 +1,14 @@
 package io.lograft.broker.kafka.mapping;
 
+import static org.apache.kafka.common.protocol.ApiKeys.ADD_OFFSETS_TO_TXN;
+import static org.apache.kafka.common.protocol.ApiKeys.ADD_PARTITIONS_TO_TXN;
 import static org.apache.kafka.common.protocol.ApiKeys.CONSUMER_GROUP_DESCRIBE;
 import static org.apache.kafka.common.protocol.ApiKeys.CONSUMER_GROUP_HEARTBEAT;
 import static org.apache.kafka.common.protocol.ApiKeys.DELETE_GROUPS;
 import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_GROUPS;
 import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_QUORUM;
+import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_TRANSACTIONS;
+import static org.apache.kafka.common.protocol.ApiKeys.END_TXN;
 import static org.apache.kafka.common.protocol.ApiKeys.FETCH;
 import static org.apache.kafka.common.protocol.ApiKeys.FIND_COORDINATOR;
 import static org.apache.kafka.common.protocol.ApiKeys.HEARTBEAT;
@@ -13,18 +17,22 @@ import static org.apache.kafka.common.protocol.ApiKeys.JOIN_GROUP;
 import static org.apache.kafka.common.protocol.ApiKeys.LEAVE_GROUP;
 import static org.apache.kafka.common.protocol.ApiKeys.LIST_GROUPS;
 import static org.apache.kafka.common.protocol.ApiKeys.LIST_OFFSETS;
+import static org.apache.kafka.common.protocol.ApiKeys.LIST_TRANSACTIONS;
 import static org.apache.kafka.common.protocol.ApiKeys.OFFSET_COMMIT;
 import static org.apache.kafka.common.protocol.ApiKeys.OFFSET_DELETE;
 import static org.apache.kafka.common.protocol.ApiKeys.OFFSET_FETCH;
 import static org.apache.kafka.common.protocol.ApiKeys.OFFSET_FOR_LEADER_EPOCH;
 import static org.apache.kafka.common.protocol.ApiKeys.PRODUCE;
 import static org.apache.kafka.common.protocol.ApiKeys.SYNC_GROUP;
+import static org.apache.kafka.common.protocol.ApiKeys.TXN_OFFSET_COMMIT;
+import static org.apache.kafka.common.protocol.ApiKeys.WRITE_TXN_MARKERS;
 
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.RefusalReason;
 import io.lograft.model.ErrorCode;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -48,7 +56,7 @@ public final class KafkaErrors {
 
     private static final Set<ApiKeys> OFFSET_LOOKUPS = EnumSet.of(LIST_OFFSETS, OFFSET_FOR_LEADER_EPOCH);
 
-    /** Requests that go to the coordinator of a group. */
+    /** Requests that go to the coordinator of a group or of a transactional id. */
     private static final Set<ApiKeys> TO_COORDINATOR = EnumSet.of(
             JOIN_GROUP,
             SYNC_GROUP,
@@ -60,7 +68,19 @@ public final class KafkaErrors {
             OFFSET_DELETE,
             DESCRIBE_GROUPS,
             CONSUMER_GROUP_DESCRIBE,
-            DELETE_GROUPS);
+            DELETE_GROUPS,
+            ADD_PARTITIONS_TO_TXN,
+            ADD_OFFSETS_TO_TXN,
+            TXN_OFFSET_COMMIT,
+            END_TXN,
+            DESCRIBE_TRANSACTIONS);
+
+    /** The first versions whose clients know PRODUCER_FENCED. Others get INVALID_PRODUCER_EPOCH, as from Kafka. */
+    private static final Map<ApiKeys, Integer> KNOW_FENCED =
+            Map.of(INIT_PRODUCER_ID, 4, ADD_PARTITIONS_TO_TXN, 2, ADD_OFFSETS_TO_TXN, 2, END_TXN, 2);
+
+    /** The first versions whose clients can be told to abort, where INVALID_TXN_STATE would end the producer. */
+    private static final Map<ApiKeys, Integer> KNOW_ABORTABLE = Map.of(PRODUCE, 11, TXN_OFFSET_COMMIT, 4);
 
     /** The first rule that fits counts. */
     private static final List<Rule> RULES = List.of(
@@ -86,19 +106,39 @@ public final class KafkaErrors {
                     transientOr(ErrorCode.OFFSET_NOT_AVAILABLE, ErrorCode.STORAGE_ERROR, ErrorCode.DISK_FULL)),
             // After the other codes about a coordinator, Java's producer looks for one of transactions.
             new Rule(
-                    Set.of(INIT_PRODUCER_ID, LIST_GROUPS),
+                    Set.of(INIT_PRODUCER_ID, LIST_GROUPS, LIST_TRANSACTIONS),
                     Errors.COORDINATOR_LOAD_IN_PROGRESS,
                     transientOr(ErrorCode.COORDINATOR_NOT_AVAILABLE)),
             new Rule(Set.of(FIND_COORDINATOR), Errors.COORDINATOR_NOT_AVAILABLE, transientOr()),
             // Java's consumer fails if SyncGroup, Heartbeat or LeaveGroup tell it that the coordinator is loading.
             new Rule(
-                    Set.of(JOIN_GROUP, CONSUMER_GROUP_HEARTBEAT, OFFSET_COMMIT, OFFSET_FETCH),
+                    Set.of(
+                            JOIN_GROUP,
+                            CONSUMER_GROUP_HEARTBEAT,
+                            OFFSET_COMMIT,
+                            OFFSET_FETCH,
+                            ADD_PARTITIONS_TO_TXN,
+                            ADD_OFFSETS_TO_TXN,
+                            TXN_OFFSET_COMMIT,
+                            END_TXN),
                     Errors.COORDINATOR_LOAD_IN_PROGRESS,
                     Set.of(ErrorCode.BUSY)),
             // COORDINATOR_NOT_AVAILABLE is fatal in OffsetFetch for Java before 3.9, and in JoinGroup for Sarama.
             new Rule(TO_COORDINATOR, Errors.NOT_COORDINATOR, transientOr(ErrorCode.COORDINATOR_NOT_AVAILABLE)),
             // To Kafka's clients, a commit from outside a group with members is that of an unknown member.
             rule(OFFSET_COMMIT, Errors.UNKNOWN_MEMBER_ID, ErrorCode.GROUP_NOT_EMPTY),
+            // Producers abort after this code, and end after that of the same meaning.
+            rule(
+                    TXN_OFFSET_COMMIT,
+                    Errors.ILLEGAL_GENERATION,
+                    ErrorCode.UNKNOWN_GROUP,
+                    ErrorCode.REBALANCE_IN_PROGRESS),
+            rule(DESCRIBE_TRANSACTIONS, Errors.TRANSACTIONAL_ID_NOT_FOUND, ErrorCode.UNKNOWN_TRANSACTIONAL_ID),
+            // Java's admin client retries an abort only after codes about the partition's leader.
+            new Rule(
+                    Set.of(WRITE_TXN_MARKERS),
+                    Errors.NOT_LEADER_OR_FOLLOWER,
+                    transientOr(ErrorCode.NOT_COORDINATOR, ErrorCode.COORDINATOR_NOT_AVAILABLE)),
             // After these two a member joins again.
             rule(CONSUMER_GROUP_HEARTBEAT, Errors.FENCED_MEMBER_EPOCH, ErrorCode.ILLEGAL_GENERATION),
             rule(CONSUMER_GROUP_HEARTBEAT, Errors.UNKNOWN_MEMBER_ID, ErrorCode.UNKNOWN_GROUP),
@@ -156,6 +196,27 @@ public final class KafkaErrors {
         return reply instanceof GroupReply.Refused refused
                 ? code(request, refused.code(), refused.reason())
                 : Errors.NONE.code();
+    }
+
+    /** The code for the offset at this index of a commit. */
+    public static short ofCommit(ApiKeys request, GroupReply reply, int index) {
+        return reply instanceof GroupReply.Committed committed
+                ? code(request, committed.results().get(index))
+                : code(request, reply);
+    }
+
+    /** Replaces a code about a transaction with the more exact one that clients of this version know. */
+    public static short inVersion(ApiKeys request, short version, short code) {
+        if (code == Errors.INVALID_PRODUCER_EPOCH.code() && isKnown(KNOW_FENCED, request, version)) {
+            return Errors.PRODUCER_FENCED.code();
+        }
+        return code == Errors.INVALID_TXN_STATE.code() && isKnown(KNOW_ABORTABLE, request, version)
+                ? Errors.TRANSACTION_ABORTABLE.code()
+                : code;
+    }
+
+    private static boolean isKnown(Map<ApiKeys, Integer> firstVersions, ApiKeys request, short version) {
+        return version >= firstVersions.getOrDefault(request, Integer.MAX_VALUE);
     }
 
     public static short code(ApiKeys request, GroupReply.CommitResult result) {

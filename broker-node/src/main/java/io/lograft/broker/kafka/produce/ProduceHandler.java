@@ -1,12 +1,14 @@
 package io.lograft.broker.kafka.produce;
 
 import io.lograft.access.Operation;
+import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.Refusal;
 import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.kafka.connection.RequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaCluster;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
+import io.lograft.broker.kafka.mapping.KafkaFields;
 import io.lograft.broker.kafka.security.RequestRules;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
@@ -15,6 +17,7 @@ import io.lograft.broker.service.ProduceLimits;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
+import io.lograft.record.BatchHeader;
 import io.lograft.record.RecordFault;
 import io.lograft.record.SentSequences;
 import java.nio.ByteBuffer;
@@ -60,12 +63,13 @@ public final class ProduceHandler implements RequestHandler {
         Optional<RequiredAcks> acks = acks(request.acks());
         ProduceIntake intake = call.connection()
                 .produceIntake(() -> new ProduceIntake(intakes, connections.getAndIncrement(), () -> {}));
+        String transactionalId = KafkaFields.orEmpty(request.transactionalId());
         Answers answers = new Answers(call, request);
         int index = 0;
         for (TopicProduceData topic : request.topicData()) {
             for (PartitionProduceData data : topic.partitionData()) {
                 int at = index++;
-                Optional<Refusal> refusal = refusal(call.caller(), topic, data);
+                Optional<Refusal> refusal = refusal(call.caller(), transactionalId, topic, data);
                 if (refusal.isPresent()) {
                     answers.take(
                             at,
@@ -80,15 +84,19 @@ public final class ProduceHandler implements RequestHandler {
                 } else {
                     ByteBuffer bytes = forTheLog(records.buffer(), call.frameBytes());
                     PartitionId partition = cluster.partition(topic.name(), topic.topicId(), data.index());
+                    ProduceIntake.Batch batch = new ProduceIntake.Batch(
+                            partition,
+                            bytes,
+                            acks.get(),
+                            limits.timeoutMs(request.timeoutMs()),
+                            -1,
+                            SentSequences.NONE,
+                            call.caller().producerUser());
                     intake.accept(
-                            new ProduceIntake.Batch(
-                                    partition,
-                                    bytes,
-                                    acks.get(),
-                                    limits.timeoutMs(request.timeoutMs()),
-                                    -1,
-                                    SentSequences.NONE,
-                                    call.caller().producerUser()),
+                            transactionalId.isEmpty()
+                                    ? batch
+                                    : batch.inTransaction(
+                                            transactionalId, KafkaFields.flow(call.api(), call.version())),
                             (outcome, appendTimeMs) -> answers.take(at, outcome, appendTimeMs));
                 }
             }
@@ -107,11 +115,22 @@ public final class ProduceHandler implements RequestHandler {
                 : ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
     }
 
-    private static Optional<Refusal> refusal(Caller caller, TopicProduceData topic, PartitionProduceData data) {
+    private static Optional<Refusal> refusal(
+            Caller caller, String transactionalId, TopicProduceData topic, PartitionProduceData data) {
         return RequestRules.ofTopic(caller, Operation.WRITE, topic.name(), topic.topicId())
                 .or(() -> data.records() instanceof MemoryRecords records
-                        ? caller.refusalToWriteAs(records.buffer(), "")
+                        ? refusalOfProducer(caller, transactionalId, records.buffer())
                         : Optional.empty());
+    }
+
+    /** The batch is not checked yet. One that is transactional without an id is refused later, as invalid. */
+    private static Optional<Refusal> refusalOfProducer(Caller caller, String transactionalId, ByteBuffer batch) {
+        boolean isTransactional = !transactionalId.isEmpty()
+                && batch.remaining() >= BatchHeader.SIZE_BYTES
+                && BatchHeader.read(batch, batch.position()).isTransactional();
+        return isTransactional
+                ? caller.refusal(Operation.WRITE, Resource.transactionalId(transactionalId))
+                : caller.refusalToWriteAs(batch, "");
     }
 
     private static Optional<RequiredAcks> acks(short asked) {
@@ -188,8 +207,9 @@ public final class ProduceHandler implements RequestHandler {
         }
 
         private void refuse(PartitionProduceResponse partition, ProduceOutcome.Refused refused) {
+            short code = KafkaErrors.code(ApiKeys.PRODUCE, refused.code(), call.version() >= TOPIC_IDS);
             partition
-                    .setErrorCode(KafkaErrors.code(ApiKeys.PRODUCE, refused.code(), call.version() >= TOPIC_IDS))
+                    .setErrorCode(KafkaErrors.inVersion(ApiKeys.PRODUCE, call.version(), code))
                     .setErrorMessage(refused.message());
             for (RecordFault record : refused.records()) {
                 if (blamedRecords.incrementAndGet() <= RecordFault.NAMED_MAX) {

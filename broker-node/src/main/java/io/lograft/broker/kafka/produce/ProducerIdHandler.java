@@ -3,7 +3,7 @@ package io.lograft.broker.kafka.produce;
 import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.kafka.connection.RequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
-import io.lograft.broker.kafka.transaction.NoTransactions;
+import io.lograft.broker.kafka.transaction.TransactionHandlers;
 import io.lograft.broker.service.ProducerIds;
 import io.lograft.model.ErrorCode;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -12,12 +12,13 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Gives idempotent producers their ids. A client that raised its epoch by itself, after a gap, is none the wiser here.
+ * A transactional producer gets its id from its coordinator.
  */
 public final class ProducerIdHandler implements RequestHandler {
     private final ProducerIds ids;
-    private final NoTransactions transactions;
+    private final TransactionHandlers transactions;
 
-    public ProducerIdHandler(ProducerIds ids, NoTransactions transactions) {
+    public ProducerIdHandler(ProducerIds ids, TransactionHandlers transactions) {
         this.ids = ids;
         this.transactions = transactions;
     }
@@ -26,9 +27,7 @@ public final class ProducerIdHandler implements RequestHandler {
     public void handle(Call call) {
         InitProducerIdRequestData request = call.request();
         if (request.transactionalId() != null) {
-            // The answer has no message, and every client gives up at this error.
-            transactions.refused(call);
-            call.answer(failed(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
+            transactions.init(call);
             return;
         }
         ids.next()

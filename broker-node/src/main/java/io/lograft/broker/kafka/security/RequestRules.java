@@ -8,6 +8,7 @@ import static io.lograft.access.Operation.DELETE;
 import static io.lograft.access.Operation.DESCRIBE;
 import static io.lograft.access.Operation.DESCRIBE_CONFIGS;
 import static io.lograft.access.Operation.READ;
+import static io.lograft.access.Operation.WRITE;
 
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
@@ -25,6 +26,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
@@ -46,16 +49,21 @@ import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
+import org.apache.kafka.common.message.DescribeTransactionsRequestData;
+import org.apache.kafka.common.message.DescribeTransactionsResponseData;
+import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
@@ -66,6 +74,9 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -77,9 +88,7 @@ public record RequestRules(Call call) {
     /** Takes refused items out of the request; throws {@link RefusedException} where all of it is refused. */
     public void apply() {
         switch (call.api()) {
-            case DESCRIBE_CLUSTER, INIT_PRODUCER_ID -> {}
-            // The list is always empty.
-            case LIST_TRANSACTIONS -> {}
+            case DESCRIBE_CLUSTER -> {}
             // Their handlers judge each topic as they resolve it: in a session, in a page, or before it is made.
             case PRODUCE, FETCH, METADATA, DESCRIBE_TOPIC_PARTITIONS -> {}
             case DESCRIBE_QUORUM,
@@ -149,6 +158,47 @@ public record RequestRules(Call call) {
                                 owner.resourceName(),
                                 () -> ChangeDetails.of(owner)),
                         IncrementalAlterConfigsResponseData::responses);
+            default -> applyToTransactions();
+        }
+    }
+
+    /** Unlike the name of a named producer, a transactional id is denied unless an ACL allows it. */
+    private void applyToTransactions() {
+        switch (call.<ApiMessage>request()) {
+            case InitProducerIdRequestData init -> {
+                if (init.transactionalId() != null) {
+                    demand(WRITE, Resource.transactionalId(init.transactionalId()));
+                }
+            }
+            // The handler judges the topics, because it adds all or none, and refuses the versions of brokers.
+            case AddPartitionsToTxnRequestData add -> {
+                if (call.version() < KafkaFields.ADDS_OF_BROKERS) {
+                    demand(WRITE, Resource.transactionalId(add.v3AndBelowTransactionalId()));
+                }
+            }
+            case AddOffsetsToTxnRequestData add -> {
+                demand(WRITE, Resource.transactionalId(add.transactionalId()));
+                demand(READ, Resource.group(add.groupId()));
+            }
+            case TxnOffsetCommitRequestData commit -> {
+                demand(WRITE, Resource.transactionalId(commit.transactionalId()));
+                demand(READ, Resource.group(commit.groupId()));
+                Denials.each(
+                        call,
+                        TxnOffsetCommitRequestData::topics,
+                        topic -> ofTopic(READ, topic.name()),
+                        TxnOffsetCommitResponseData::topics);
+            }
+            case EndTxnRequestData end -> demand(WRITE, Resource.transactionalId(end.transactionalId()));
+            case DescribeTransactionsRequestData describe ->
+                Denials.each(
+                        call,
+                        DescribeTransactionsRequestData::transactionalIds,
+                        id -> call.caller().refusal(DESCRIBE, Resource.transactionalId(id)),
+                        DescribeTransactionsResponseData::transactionStates);
+            // The handler leaves out the ids that the caller may not see.
+            case ListTransactionsRequestData list -> {}
+            case WriteTxnMarkersRequestData abort -> demandChange(ALTER);
             default -> applyToGroups();
         }
     }
@@ -223,17 +273,19 @@ public record RequestRules(Call call) {
 
     private void findCoordinator() {
         FindCoordinatorRequestData request = call.request();
-        if (request.keyType() != KafkaFields.GROUP_KEY) {
+        boolean isForGroups = request.keyType() == KafkaFields.GROUP_KEY;
+        if (!isForGroups && request.keyType() != KafkaFields.TRANSACTION_KEY) {
             // Nothing else has a coordinator, as the handler says.
             return;
         }
+        Resource.Type type = isForGroups ? Resource.Type.GROUP : Resource.Type.TRANSACTIONAL_ID;
         if (call.version() < KafkaFields.SEVERAL_COORDINATORS) {
-            demand(DESCRIBE, Resource.group(request.key()));
+            demand(DESCRIBE, new Resource(type, request.key()));
         }
         Denials.each(
                 call,
                 FindCoordinatorRequestData::coordinatorKeys,
-                group -> ofGroup(DESCRIBE, group),
+                key -> call.caller().refusal(DESCRIBE, new Resource(type, key)),
                 FindCoordinatorResponseData::coordinators);
     }
 

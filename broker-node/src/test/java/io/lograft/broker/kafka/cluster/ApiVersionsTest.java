@@ -41,6 +41,7 @@ final class ApiVersionsTest {
 
     @Test
     void aClientThatNamesThisBrokerOrNoneIsAnsweredAtOnce() {
+        broker.allowTransactions();
         for (ApiVersionsResponseData answer : new ApiVersionsResponseData[] {ask(null, -1), ask(clusterId(), SELF)}) {
             assertThat(answer.errorCode()).isZero();
             assertThat(answer.apiKeys()).hasSameSizeAs(broker.served());
@@ -62,13 +63,22 @@ final class ApiVersionsTest {
     }
 
     @Test
-    void theFeaturesPromiseNoTransactions() {
+    void transactionsAreAnnouncedAfterTheUpgradeWithAHigherEpoch() {
         ApiVersionsResponseData answer = ask(null, -1);
 
         assertThat(answer.finalizedFeaturesEpoch()).isNotNegative();
         assertThat(answer.finalizedFeatures().stream().map(each -> each.name() + "=" + each.maxVersionLevel()))
                 .containsExactly("group.version=1", "metadata.version=25");
         assertThat(answer.supportedFeatures()).hasSize(2);
+        assertThat(answer.apiKeys().find(ApiKeys.END_TXN.id)).isNull();
+
+        broker.allowTransactions();
+        ApiVersionsResponseData after = ask(null, -1);
+
+        assertThat(after.finalizedFeaturesEpoch()).isGreaterThan(answer.finalizedFeaturesEpoch());
+        assertThat(after.finalizedFeatures().find("transaction.version").maxVersionLevel())
+                .isEqualTo((short) 2);
+        assertThat(after.apiKeys().find(ApiKeys.END_TXN.id).maxVersion()).isEqualTo((short) 5);
     }
 
     @Test

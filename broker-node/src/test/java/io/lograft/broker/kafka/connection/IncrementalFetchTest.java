@@ -54,6 +54,29 @@ final class IncrementalFetchTest {
     }
 
     @Test
+    void aLastStableOffsetThatAloneHasMovedIsNews() {
+        IncrementalFetch session = new IncrementalFetch(2);
+        int id = begin(session, 0, 0, at(0, 4));
+
+        assertThat(List.of(isTold(session, id, 1, 2), isTold(session, id, 2, 2), isTold(session, id, 3, 4)))
+                .containsExactly(true, false, true);
+    }
+
+    private static boolean isTold(IncrementalFetch session, int id, int epoch, long lastStableOffset) {
+        assertThat(session.begin(request(id, epoch))).isEqualTo(Errors.NONE);
+        FetchableTopicResponse topic = new FetchableTopicResponse().setTopicId(TOPIC);
+        topic.partitions()
+                .add(new PartitionData()
+                        .setHighWatermark(9)
+                        .setLastStableOffset(lastStableOffset)
+                        .setRecords(LogSlices.NONE));
+        FetchResponseData response = new FetchResponseData();
+        response.responses().add(topic);
+        session.end(response);
+        return !response.responses().isEmpty();
+    }
+
+    @Test
     void aFailureIsToldUntilItIsOver() {
         FetchResponseData first = fetch(0, 0, at(0, 4), at(9, 0));
         assertThat(only(fetch(first.sessionId(), 1)).errorCode())

@@ -128,6 +128,13 @@ final class ClientReactions {
                     DESCRIBE_GROUPS,
                     CONSUMER_GROUP_DESCRIBE,
                     DELETE_GROUPS -> all(ABOUT_COORDINATOR).survived;
+            // KafkaJS repeats neither AddOffsetsToTxn nor EndTxn, whatever the code. librdkafka gives an EndTxn up
+            // after
+            // REQUEST_TIMED_OUT.
+            case ADD_PARTITIONS_TO_TXN, ADD_OFFSETS_TO_TXN, TXN_OFFSET_COMMIT, END_TXN, DESCRIBE_TRANSACTIONS ->
+                all(ABOUT_COORDINATOR).survived;
+            case LIST_TRANSACTIONS -> all(Set.of(COORDINATOR_LOAD_IN_PROGRESS)).survived;
+            case WRITE_TXN_MARKERS -> all(Set.of(NOT_LEADER_OR_FOLLOWER)).survived;
             case LIST_GROUPS -> all(Set.of(COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE)).survived;
             default -> Map.of();
         };

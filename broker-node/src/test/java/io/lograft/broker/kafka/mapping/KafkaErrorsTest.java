@@ -15,6 +15,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -44,7 +45,8 @@ final class KafkaErrorsTest {
                 causes.addAll(List.of(
                         ErrorCode.OFFSET_NOT_AVAILABLE, ErrorCode.FENCED_LEADER_EPOCH, ErrorCode.UNKNOWN_LEADER_EPOCH));
             }
-            case FIND_COORDINATOR, LIST_GROUPS, INIT_PRODUCER_ID -> causes.add(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+            case FIND_COORDINATOR, LIST_GROUPS, LIST_TRANSACTIONS, INIT_PRODUCER_ID ->
+                causes.add(ErrorCode.COORDINATOR_NOT_AVAILABLE);
             default -> causes.addAll(List.of(ErrorCode.NOT_COORDINATOR, ErrorCode.COORDINATOR_NOT_AVAILABLE));
         }
         return causes;
@@ -83,6 +85,26 @@ final class KafkaErrorsTest {
     void aMemberThatWasRemovedJoinsAgain(ErrorCode cause) {
         assertThat(KafkaErrors.of(ApiKeys.CONSUMER_GROUP_HEARTBEAT, cause))
                 .isIn(Errors.UNKNOWN_MEMBER_ID, Errors.FENCED_MEMBER_EPOCH);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "END_TXN, 1, PRODUCER_FENCED, INVALID_PRODUCER_EPOCH",
+        "END_TXN, 2, PRODUCER_FENCED, PRODUCER_FENCED",
+        "END_TXN, 5, TRANSACTION_ABORTED, PRODUCER_FENCED",
+        "END_TXN, 5, INVALID_TRANSACTION_STATE, INVALID_TXN_STATE",
+        "INIT_PRODUCER_ID, 3, PRODUCER_FENCED, INVALID_PRODUCER_EPOCH",
+        "INIT_PRODUCER_ID, 4, PRODUCER_FENCED, PRODUCER_FENCED",
+        "TXN_OFFSET_COMMIT, 5, PRODUCER_FENCED, INVALID_PRODUCER_EPOCH",
+        "TXN_OFFSET_COMMIT, 3, INVALID_TRANSACTION_STATE, INVALID_TXN_STATE",
+        "TXN_OFFSET_COMMIT, 4, INVALID_TRANSACTION_STATE, TRANSACTION_ABORTABLE",
+        "PRODUCE, 13, TRANSACTION_ABORTED, INVALID_PRODUCER_EPOCH",
+        "PRODUCE, 10, INVALID_TRANSACTION_STATE, INVALID_TXN_STATE",
+        "PRODUCE, 11, INVALID_TRANSACTION_STATE, TRANSACTION_ABORTABLE"
+    })
+    void aProducerGetsOnlyCodesThatItsVersionKnows(ApiKeys request, short version, ErrorCode cause, Errors sent) {
+        assertThat(KafkaErrors.inVersion(request, version, KafkaErrors.code(request, cause)))
+                .isEqualTo(sent.code());
     }
 
     @Test

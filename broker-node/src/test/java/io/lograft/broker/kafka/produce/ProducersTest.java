@@ -7,7 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.lograft.broker.kafka.SampleRequests;
 import io.lograft.broker.kafka.ServedBroker;
-import io.lograft.broker.kafka.transaction.NoTransactions;
+import io.lograft.broker.kafka.transaction.TransactionRefusals;
 import io.lograft.broker.validation.CompressionRules;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.broker.validation.TimestampRules;
@@ -76,10 +76,10 @@ final class ProducersTest {
     }
 
     @Test
-    void aTransactionalProducerGetsAFatalErrorWithTheCauseAndIsLoggedOnce() {
+    void beforeTheUpgradeATransactionalProducerGetsAFatalErrorWithTheCauseAndIsLoggedOnce() {
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
-        Logger logger = (Logger) LoggerFactory.getLogger(NoTransactions.class);
+        Logger logger = (Logger) LoggerFactory.getLogger(TransactionRefusals.class);
         logger.addAppender(lines);
         try {
             var old = findCoordinator(2, new FindCoordinatorRequestData().setKey("payments"));
@@ -90,7 +90,7 @@ final class ProducersTest {
             assertThat(Errors.forCode(old.errorCode())).isEqualTo(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
             assertThat(Errors.forCode(newer.errorCode())).isEqualTo(Errors.CLUSTER_AUTHORIZATION_FAILED);
             assertThat(List.of(old.errorMessage(), newer.errorMessage()))
-                    .allMatch(message -> message.startsWith("Lograft has no transactions"));
+                    .allMatch(message -> message.contains("lograft metadata upgrade"));
             assertThat(lines.list.stream().map(ILoggingEvent::getFormattedMessage))
                     .singleElement()
                     .asString()

@@ -9,14 +9,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells transactional producers that Lograft has no transactions, and the operator which clients want them. Safe for use
- * by several threads.
+ * Stops transactional producers while the cluster cannot store transactions, as before {@code lograft metadata upgrade},
+ * and tells the operator which clients want them. Safe for use by several threads.
  */
-public final class NoTransactions {
-    public static final String MESSAGE =
-            "Lograft has no transactions; remove transactional.id from the producer's settings";
-
-    private static final Logger LOG = LoggerFactory.getLogger(NoTransactions.class);
+public final class TransactionRefusals {
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionRefusals.class);
     /** Further clients are not logged, so that changing client ids fill neither the memory nor the log. */
     private static final int CLIENTS_MAX = 1_000;
 
@@ -35,15 +32,12 @@ public final class NoTransactions {
                 : Errors.CLUSTER_AUTHORIZATION_FAILED;
     }
 
-    /** Logs the call's client and user, once for each pair. Network loop only. */
-    public void refused(Call call) {
+    /** Logs the call's client and user, once for each pair. */
+    public void refused(Call call, String why) {
         String who = "client '" + plain(call.clientId()) + "' of "
                 + plain(call.caller().identity().principal());
         if (logged.size() < CLIENTS_MAX && logged.add(who)) {
-            LOG.warn(
-                    "{} from {} was refused: it asks for transactions, and Lograft has no transactions",
-                    who,
-                    call.connection().clientHost());
+            LOG.warn("{} from {} was refused: {}", who, call.connection().clientHost(), why);
         }
     }
 
