@@ -201,7 +201,14 @@ public final class FuzzedBroker implements AutoCloseable {
                 1,
                 FlushMode.COMMIT,
                 -1);
-        return new ReplicaSpec(id, name(id), LogConfig.DEFAULTS, ProduceRules.of(BATCH_BYTES_MAX), configuration);
+        return new ReplicaSpec(
+                id,
+                name(id),
+                LogConfig.DEFAULTS,
+                ProduceRules.of(BATCH_BYTES_MAX),
+                configuration,
+                ReplicaSpec.Joining.NONE,
+                id.equals(TRANSACTIONS) || id.equals(OFFSETS));
     }
 
     private static PartitionConfiguration.Member member(BrokerId id, boolean isInSync) {
