@@ -40,6 +40,7 @@ import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
@@ -72,6 +73,7 @@ public final class ServedBroker implements AutoCloseable {
     private final FuzzedMetadata metadata = new FuzzedMetadata();
     private final List<Submitted> submitted = new ArrayList<>();
     private final KafkaService service;
+    private GroupCoordinators coordinators;
 
     /** A command of a request about topics, with the time that it was given. */
     public record Submitted(MetadataCommand command, long timeoutMs) {}
@@ -99,7 +101,7 @@ public final class ServedBroker implements AutoCloseable {
         metadata.topic(FuzzedBroker.TOPIC, TOPIC, 3);
         LeadershipBarrier barrier = () -> CompletableFuture.completedFuture(null);
         ClusterState state = new FuzzedState(metadata);
-        GroupCoordinators coordinators = new GroupCoordinators(
+        coordinators = new GroupCoordinators(
                 broker.loops(),
                 () -> true,
                 metadata::image,
@@ -172,10 +174,14 @@ public final class ServedBroker implements AutoCloseable {
                 new CoordinatorTopic.Settings(1, 1, 1 << 20, TopicDefaults.STANDARD));
     }
 
-    /** Raises the metadata version, and makes this broker the coordinator of all transactional ids. */
+    /** Raises the metadata version, and makes this broker the only live one, so that markers are sent to it. */
     public void allowTransactions() {
+        ClusterImage before = metadata.image();
         metadata.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.KAFKA_PARITY));
         metadata.topic(FuzzedBroker.TRANSACTIONS.topic(), InternalTopic.TRANSACTIONS.topicName(), 1);
+        metadata.submit(new MetadataCommand.FenceBrokers(
+                List.of(before.brokers().get(FuzzedBroker.OTHER).ref())));
+        coordinators.imageChanged(before, metadata.image(), Optional.empty());
         broker.leadTransactions();
     }
 

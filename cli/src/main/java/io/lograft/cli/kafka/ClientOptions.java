@@ -52,7 +52,7 @@ final class ClientOptions {
 
     /** Adds the options that {@code produce} and {@code perf produce} share. */
     void addProducerOptions(ToolLine.Command command) {
-        refuse("transactional.id", "", "there are no transactions");
+        refuse("transactional.id", "", "this tool does not write in transactions");
         Optional<String> acks = take("acks");
         Optional<String> codec = take("compression.type");
         command.with("--acks", line.one("request-required-acks").or(() -> acks))

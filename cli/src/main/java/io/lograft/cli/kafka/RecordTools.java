@@ -49,7 +49,11 @@ final class RecordTools {
             .ignored("the figures are printed at the end", "print-metrics", "reporting-interval")
             .alias("producer.config", "command-config")
             .refused("each line of a file is a record", "payload-delimiter", "payload-monotonic")
-            .refused("there are no transactions", "transactional-id", "transaction-duration-ms", "transaction-id")
+            .refused(
+                    "this tool does not write in transactions",
+                    "transactional-id",
+                    "transaction-duration-ms",
+                    "transaction-id")
             .refused("records are sent as they are due", "warmup-records");
 
     private static final ToolSyntax CONSUMER_PERFORMANCE = new ToolSyntax("kafka-consumer-perf-test.sh")

@@ -229,7 +229,7 @@ class TranslationTest {
                 "kafka-console-consumer --topic t --group g --consumer.config client | name different groups",
                 "kafka-console-consumer --topic t --consumer-property auto.offset.reset=none | only earliest and latest are supported",
                 "kafka-configs --alter --topic orders --add-config retention.ms | is not KEY=VALUE",
-                "kafka-console-producer --topic orders --producer-property transactional.id=x | there are no transactions",
+                "kafka-console-producer --topic orders --producer-property transactional.id=x | does not write in transactions",
                 "kafka-console-consumer --topic orders --property print.colour=true | property print.colour is not known",
                 "kafka-console-consumer --topic orders --value-deserializer my.Avro | deserializer my.Avro is not supported",
                 "kafka-console-consumer --from-beginning | needs --topic or --include",

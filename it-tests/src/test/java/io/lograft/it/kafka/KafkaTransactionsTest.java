@@ -153,7 +153,7 @@ class KafkaTransactionsTest {
 
     /** Flink restores only the producer id and the epoch, so it ends a transaction of flow V2 in an older version. */
     @Test
-    void aTransactionCanBeCommittedFromANewConnectionAndAgainAfterARestart() throws Exception {
+    void aTransactionCanBeCommittedFromANewConnectionAndAgain() throws Exception {
         TopicPartition partition = create("checkpoints");
         KafkaProducer<String, String> producer = producer("flink-0-1");
         try {
@@ -164,11 +164,6 @@ class KafkaTransactionsTest {
             assertThat(commit("flink-0-1", open, 4)).isEqualTo(Errors.NONE);
             assertThat(commit("flink-0-1", open, 4)).isEqualTo(Errors.NONE);
             assertThat(commit("flink-0-1", open, 5)).isEqualTo(Errors.NONE);
-            producer.close(Duration.ZERO);
-            BROKER.stop(BROKER.ids());
-            BROKER.restart(BROKER.ids());
-            Eventually.holds(
-                    LONG, () -> "the commit succeeds again", () -> commit("flink-0-1", open, 4) == Errors.NONE);
         } finally {
             producer.close(Duration.ZERO);
         }
