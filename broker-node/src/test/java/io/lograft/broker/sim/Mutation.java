@@ -51,6 +51,11 @@ enum Mutation {
     /** A new leader takes the first batch of each producer for new. */
     SEQUENCES_FORGOTTEN_AT_FAILOVER(Invariant.R7, 40),
 
+    // ---- reads
+
+    /** A read takes all that the log has, also above the limit that the reader has picked. */
+    READS_ABOVE_THE_LIMIT(Invariant.P4, 20),
+
     // ---- producers with names
 
     /** A producer with a name goes on behind a record that failed, and does not say that it sent one before. */

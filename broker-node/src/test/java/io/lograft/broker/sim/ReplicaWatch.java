@@ -20,7 +20,7 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Shows the {@link SimChecker} every step of one running replica, and is the way of simulated clients to it. */
+/** Shows the {@link SimChecker} every step of one running replica. */
 final class ReplicaWatch implements Interceptor<ReplicaEvent, ReplicaEffect> {
     private final SimCluster cluster;
     private final SimProcess process;
@@ -114,7 +114,7 @@ final class ReplicaWatch implements Interceptor<ReplicaEvent, ReplicaEffect> {
         verifyRecords();
     }
 
-    /** A client's batch with acks=all arrives. */
+    /** Writes a batch with acks=all past the front, as a coordinator does. */
     void produce(ByteBuffer batch, int leaderEpoch, SentSequences sent, Consumer<ProduceOutcome> answer) {
         runtime.produce(new ProduceWork(
                 batch,

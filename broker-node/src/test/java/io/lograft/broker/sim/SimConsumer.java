@@ -61,39 +61,42 @@ final class SimConsumer {
 
     private void arrive(int broker, int epoch) {
         SimProcess process = cluster.process(broker);
-        ReplicaWatch replica = process == null ? null : process.replica(partition);
-        if (replica == null || process.isPaused() || isGone) {
+        if (process == null || process.replica(partition) == null || process.isPaused() || isGone) {
             return;
         }
-        switch (replica.core().judgeFetch(position, epoch, toldEpoch())) {
-            case FetchVerdict.Committed committed -> {
-                long from = position;
-                List<SimBatch> batches = committed(replica, committed.highWatermark());
-                cluster.network().pipe(broker, id).send(() -> read(from, batches));
-            }
-            case FetchVerdict.Refused refused -> {
-                if (refused.code() == ErrorCode.OFFSET_OUT_OF_RANGE && position < refused.logStartOffset()) {
-                    long from = position;
-                    cluster.network().pipe(broker, id).send(() -> resumeAt(from, refused.logStartOffset()));
-                    return;
-                }
-                boolean isLoss = refused.code() == ErrorCode.LOG_TRUNCATED
-                        || (refused.code() == ErrorCode.OFFSET_OUT_OF_RANGE
-                                && cluster.partitionImage(partition)
-                                        .filter(now -> now.leaderEpoch() == refused.leaderEpoch())
-                                        .isPresent());
-                if (isLoss && cluster.checker().isLostBelow(partition, position, lastReadEpoch)) {
-                    long from = position;
-                    long to = refused.divergedAt() >= 0
-                            ? refused.divergedAt()
-                            : Math.min(refused.logEndOffset(), position);
-                    boolean isKnown = refused.divergedAt() > refused.logStartOffset();
-                    cluster.network().pipe(broker, id).send(() -> goBackTo(from, to, isKnown));
-                } else if (isLoss) {
-                    throw new SimulationFailure("P4 broken: a consumer at " + position + " after epoch " + lastReadEpoch
-                            + " is told " + refused);
-                }
-            }
+        SimFront.Fetched fetched = process.front().fetch(partition, position, epoch, toldEpoch());
+        if (fetched.refusal().isPresent()) {
+            refused(broker, fetched.refusal().get());
+        } else {
+            long from = position;
+            List<SimBatch> batches = cluster.compactions().originals(partition, from, fetched.batches());
+            cluster.network().pipe(broker, id).send(() -> read(from, batches));
+        }
+    }
+
+    private void refused(int broker, FetchVerdict.Refused refused) {
+        // A replica that knows of its damage refuses with the end of its log. Without an end, the read itself failed.
+        if (refused.code() == ErrorCode.STORAGE_ERROR && refused.logEndOffset() < 0) {
+            throw new SimulationFailure("R6 broken: a consumer at " + position + " is told " + refused);
+        }
+        if (refused.code() == ErrorCode.OFFSET_OUT_OF_RANGE && position < refused.logStartOffset()) {
+            long from = position;
+            cluster.network().pipe(broker, id).send(() -> resumeAt(from, refused.logStartOffset()));
+            return;
+        }
+        boolean isLoss = refused.code() == ErrorCode.LOG_TRUNCATED
+                || (refused.code() == ErrorCode.OFFSET_OUT_OF_RANGE
+                        && cluster.partitionImage(partition)
+                                .filter(now -> now.leaderEpoch() == refused.leaderEpoch())
+                                .isPresent());
+        if (isLoss && cluster.checker().isLostBelow(partition, position, lastReadEpoch)) {
+            long from = position;
+            long to = refused.divergedAt() >= 0 ? refused.divergedAt() : Math.min(refused.logEndOffset(), position);
+            boolean isKnown = refused.divergedAt() > refused.logStartOffset();
+            cluster.network().pipe(broker, id).send(() -> goBackTo(from, to, isKnown));
+        } else if (isLoss) {
+            throw new SimulationFailure(
+                    "P4 broken: a consumer at " + position + " after epoch " + lastReadEpoch + " is told " + refused);
         }
     }
 
@@ -135,12 +138,6 @@ final class SimConsumer {
         history.clear();
         position = to;
         lastReadEpoch = -1;
-    }
-
-    private List<SimBatch> committed(ReplicaWatch replica, long highWatermark) {
-        return replica.log().batches(position, 2_000).stream()
-                .filter(batch -> batch.header().nextOffset() <= highWatermark)
-                .toList();
     }
 
     private void read(long from, List<SimBatch> batches) {

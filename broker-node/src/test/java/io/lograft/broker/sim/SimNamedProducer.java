@@ -212,12 +212,17 @@ final class SimNamedProducer {
         private void arrive(
                 ProducerBatch batch, long copy, ByteBuffer bytes, SentSequences sent, int broker, int leaderEpoch) {
             SimProcess process = cluster.process(broker);
-            ReplicaWatch replica = process == null ? null : process.replica(partition);
-            if (replica == null || isGone) {
+            if (process == null || process.replica(partition) == null || isGone) {
                 return;
             }
             SimNetwork.Pipe back = cluster.network().pipe(broker, client);
-            replica.produce(bytes, leaderEpoch, sent, outcome -> back.send(() -> answered(batch, copy, outcome)));
+            process.front()
+                    .produce(
+                            partition,
+                            bytes,
+                            leaderEpoch,
+                            sent,
+                            outcome -> back.send(() -> answered(batch, copy, outcome)));
         }
 
         private void answered(ProducerBatch batch, long copy, ProduceOutcome outcome) {

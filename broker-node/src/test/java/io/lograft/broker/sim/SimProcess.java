@@ -50,6 +50,7 @@ final class SimProcess implements SimThreads.Processor {
     private final LogStorages storages;
     private final ProcessWatch watch;
     private final ClusterMember member;
+    private final SimFront front;
     private final SimVoter voter;
     private final SimulatedController controller;
     private final List<ServerServiceDefinition> services;
@@ -79,6 +80,7 @@ final class SimProcess implements SimThreads.Processor {
                         (voters, stalled) -> {},
                         cause -> fatal = cause),
                 watch.interceptors());
+        front = new SimFront(cluster, this);
         voter = new SimVoter(cluster.quorum(), this);
         controller = new SimulatedController(
                 member.session(),
@@ -257,6 +259,10 @@ final class SimProcess implements SimThreads.Processor {
 
     ProcessWatch watch() {
         return watch;
+    }
+
+    SimFront front() {
+        return front;
     }
 
     SimVoter voter() {

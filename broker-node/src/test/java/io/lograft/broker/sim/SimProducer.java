@@ -108,16 +108,20 @@ final class SimProducer {
 
     private void arrive(Batch batch, int sentIn, int broker, int leaderEpoch) {
         SimProcess process = cluster.process(broker);
-        ReplicaWatch replica = process == null ? null : process.replica(partition);
-        if (replica == null || isGone) {
+        if (process == null || process.replica(partition) == null || isGone) {
             return;
         }
         SimNetwork.Pipe back = cluster.network().pipe(broker, id);
         ByteBuffer bytes = cluster.compacts()
                 ? KeyedRecord.encode(batch.producerId(), batch.baseSequence(), batch.count(), batch.payload())
                 : SimBatch.encode(batch.producerId(), batch.baseSequence(), batch.count(), batch.payload());
-        replica.produce(
-                bytes, leaderEpoch, SentSequences.NONE, outcome -> back.send(() -> answered(batch, sentIn, outcome)));
+        process.front()
+                .produce(
+                        partition,
+                        bytes,
+                        leaderEpoch,
+                        SentSequences.NONE,
+                        outcome -> back.send(() -> answered(batch, sentIn, outcome)));
     }
 
     private void answered(Batch batch, int sentIn, ProduceOutcome outcome) {

@@ -16,8 +16,21 @@ import java.util.concurrent.CompletableFuture;
 public final class ReadJudge {
     private final Leaderships leaderships;
     private final LeadershipBarrier barrier;
+    private final Question question;
 
+    /** Asks a replica for its own verdict on a place. */
+    public interface Question {
+        CompletableFuture<FetchVerdict> ask(PartitionRuntime partition, Place place);
+    }
+
+    /** Asks replicas on their loops. */
     public ReadJudge(Leaderships leaderships, LeadershipBarrier barrier) {
+        this(leaderships, barrier, ReadJudge::askOnItsLoop);
+    }
+
+    /** For a caller that shares its thread with the replicas, as in a simulation. */
+    public ReadJudge(Leaderships leaderships, LeadershipBarrier barrier, Question question) {
+        this.question = question;
         this.leaderships = leaderships;
         this.barrier = barrier;
     }
@@ -28,17 +41,18 @@ public final class ReadJudge {
      * @param clientLeaderEpoch the leader epoch that the client knows, -1 for no check
      * @param lastReadEpoch epoch of the record before the offset, -1 where the client has read none
      */
-    record Place(long offset, int clientLeaderEpoch, int lastReadEpoch) {}
+    public record Place(long offset, int clientLeaderEpoch, int lastReadEpoch) {}
 
     /** The verdict, on any thread; never exceptionally. */
     CompletableFuture<FetchVerdict> judge(PartitionRuntime partition, Place place) {
-        return ask(partition, place).thenCompose(verdict -> {
+        return question.ask(partition, place).thenCompose(verdict -> {
             boolean isForeign = hasForeignEpoch(verdict, place);
             if (!isForeign && !isAboveTheEnd(verdict, place)) {
                 return CompletableFuture.completedFuture(verdict);
             }
             return barrier.pass()
-                    .thenCompose(passed -> ask(partition, isForeign ? withoutEpoch(partition, place, verdict) : place))
+                    .thenCompose(passed ->
+                            question.ask(partition, isForeign ? withoutEpoch(partition, place, verdict) : place))
                     .thenApply(again -> confirmed(partition, place, again))
                     .exceptionally(unreachable -> refused(
                             ErrorCode.OFFSET_NOT_AVAILABLE,
@@ -76,7 +90,7 @@ public final class ReadJudge {
         return isOutdated ? refused(ErrorCode.NOT_LEADER, partition.name() + " has begun another leadership") : verdict;
     }
 
-    private static CompletableFuture<FetchVerdict> ask(PartitionRuntime partition, Place place) {
+    private static CompletableFuture<FetchVerdict> askOnItsLoop(PartitionRuntime partition, Place place) {
         CompletableFuture<FetchVerdict> verdict = new CompletableFuture<>();
         boolean isAsked = partition.judgeFetch(
                 place.offset(), place.clientLeaderEpoch(), place.lastReadEpoch(), verdict::complete);
