@@ -102,6 +102,7 @@ final class ClientArchitectureTest {
                     "io.lograft.client.core",
                     "io.lograft.client.core.fetch",
                     "io.lograft.client.core.group",
+                    "io.lograft.client.core.produce",
                     "io.lograft.model",
                     "io.lograft.wire",
                     "io.lograft.proto.v1",

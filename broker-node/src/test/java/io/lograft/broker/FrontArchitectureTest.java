@@ -87,6 +87,7 @@ final class FrontArchitectureTest {
     static final ArchRule PRODUCED_BATCHES = mayUseOnly(
             "api.produce",
             ROOT + "budget",
+            ROOT + "transaction",
             ROOT + "access",
             ROOT + "transport",
             ROOT + "api",
@@ -181,6 +182,22 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule QUORUM_SERVICES =
             mayUseOnly("api.quorum", ROOT + "service.quorum", METADATA, WIRE, MESSAGES, GRPC, PROTOBUF);
+
+    @ArchTest
+    static final ArchRule TRANSACTION_SERVICE = mayUseOnly(
+            "api.transaction",
+            ROOT + "api",
+            ROOT + "api.group",
+            ROOT + "service",
+            ROOT + "coordinator",
+            ROOT + "group",
+            ROOT + "transaction",
+            METADATA,
+            WIRE,
+            RECORD,
+            MESSAGES,
+            GRPC,
+            PROTOBUF);
 
     @ArchTest
     static final ArchRule GROUP_SERVICE = mayUseOnly(

@@ -66,6 +66,11 @@ public final class Admin {
         return groups;
     }
 
+    /** Transactional ids, and the transactions that hold readers back. */
+    public TransactionAdmin transactions() {
+        return new TransactionAdmin(session, timeoutMs);
+    }
+
     /** Events, load, settings of brokers, upgrade and backup. */
     public Operations operations() {
         return new Operations(calls);

@@ -99,7 +99,11 @@ final class AdminReplies {
 
     private static TopicDescription.Log log(LogState state) {
         return new TopicDescription.Log(
-                state.getLogStartOffset(), state.getHighWatermark(), state.getLogEndOffset(), state.getSizeBytes());
+                state.getLogStartOffset(),
+                state.getHighWatermark(),
+                state.getLogEndOffset(),
+                state.getSizeBytes(),
+                state.hasLastStableOffset() ? state.getLastStableOffset() : state.getHighWatermark());
     }
 
     static ClusterDescription cluster(DescribeClusterResponse cluster) {

@@ -6,6 +6,7 @@ import io.lograft.client.core.group.TopicSelection;
 import io.lograft.client.transport.ConsumerRuntime;
 import io.lograft.client.transport.OffsetLookup;
 import io.lograft.client.transport.Session;
+import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.Collection;
@@ -48,6 +49,7 @@ public final class Consumer implements AutoCloseable {
 
     private final Session session;
     private final long requestTimeoutMs;
+    private final Isolation isolation;
     private final ConsumerRuntime runtime;
     private final RecordFeed feed;
     private final OffsetQuestions questions;
@@ -75,6 +77,7 @@ public final class Consumer implements AutoCloseable {
 
     Consumer(Session session, String groupId, ConsumerOptions options, Duration requestTimeout, ReadMemory memory) {
         this.session = session;
+        this.isolation = options.isolation();
         this.requestTimeoutMs = requestTimeout.toMillis();
         LogEdge reset = switch (options.offsetReset()) {
             case EARLIEST -> LogEdge.EARLIEST;
@@ -83,7 +86,11 @@ public final class Consumer implements AutoCloseable {
         };
         LogEdge outOfRange = options.offsetReset() == OffsetReset.FROM_NOW_ON ? LogEdge.EARLIEST : reset;
         this.runtime = session.consumer(new ConsumerRuntime.Settings(
-                options.prefetchBytes(), options.partitionBytesMax(), outOfRange, memory::tryTake));
+                options.prefetchBytes(),
+                options.partitionBytesMax(),
+                outOfRange,
+                memory::tryTake,
+                options.isolation()));
         this.warnings = new ConsumerWarnings(session);
         this.questions = new OffsetQuestions(session, requestTimeoutMs);
         this.assigned = new AssignedPartitions(runtime, reset);
@@ -254,7 +261,7 @@ public final class Consumer implements AutoCloseable {
                 if (read.pendingPlace() == null) {
                     throw AssignedPartitions.noPosition(partition);
                 }
-                read.settleAt(questions.find(partition, read.pendingPlace()));
+                read.settleAt(questions.find(partition, read.pendingPlace(), isolation));
             }
             return read.position();
         } finally {
@@ -415,7 +422,7 @@ public final class Consumer implements AutoCloseable {
         }
     }
 
-    /** The group's committed offsets; partitions without one are left out. Asks the coordinator. */
+    /** The group's committed offsets; partitions without one are left out. Asks the coordinator, and waits for transactions that have offsets pending in them. */
     public Map<TopicPartition, OffsetAndMetadata> committed(Set<TopicPartition> partitions) {
         enter();
         try {
@@ -447,6 +454,20 @@ public final class Consumer implements AutoCloseable {
         return assigned.positions();
     }
 
+    /**
+     * Who this consumer is in its group, for {@link TransactionalProducer#sendOffsets(GroupGeneration, Map)} of these
+     * partitions. Throws {@link LograftException} with UNKNOWN_MEMBER if it has lost them, and IllegalStateException if
+     * it commits automatically.
+     */
+    public GroupGeneration groupGeneration(Collection<TopicPartition> partitions) {
+        enter();
+        try {
+            return group().generation(partitions);
+        } finally {
+            leave();
+        }
+    }
+
     private GroupParticipant group() {
         if (group == null) {
             throw new IllegalStateException("the consumer was created without a group");
@@ -459,17 +480,17 @@ public final class Consumer implements AutoCloseable {
         return questions.ends(partitions, new OffsetLookup.Earliest());
     }
 
-    /** The high watermark of each partition: the offset behind its newest committed record. */
+    /** The end of each partition: its last stable offset, or its high watermark with {@link Isolation#UNCOMMITTED}. */
     public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
-        return questions.ends(partitions, new OffsetLookup.Latest());
+        return questions.ends(partitions, new OffsetLookup.Latest(isolation));
     }
 
     /** For each partition the first record at or after a time in milliseconds; none where there is no such record. */
     public Map<TopicPartition, OffsetAndTimestamp> offsetsForTimes(Map<TopicPartition, Long> timesMs) {
-        return questions.forTimes(timesMs);
+        return questions.forTimes(timesMs, isolation);
     }
 
-    /** The newest high watermark that came with data, -1 before any did: tells how far a reader lags behind. */
+    /** The newest end, as in {@link #endOffsets}, that came with data; -1 before any did. */
     public long lastKnownHighWatermark(TopicPartition partition) {
         return runtime.highWatermark(partition);
     }

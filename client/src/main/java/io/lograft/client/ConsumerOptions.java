@@ -3,6 +3,7 @@ package io.lograft.client;
 import io.lograft.client.assign.Assignor;
 import io.lograft.client.assign.CooperativeStickyAssignor;
 import io.lograft.client.assign.RangeAssignor;
+import io.lograft.model.Isolation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -37,6 +38,7 @@ import java.util.Objects;
  *     only, partitions that stay are read on while the group rebalances
  * @param assignor "uniform" or "range", how the coordinator assigns; empty, the default: as the broker has it
  * @param clientId a name for people, shown by descriptions of the group; "java"
+ * @param isolation whether records of open and aborted transactions are read; COMMITTED, they are not
  */
 public record ConsumerOptions(
         OffsetReset offsetReset,
@@ -52,7 +54,8 @@ public record ConsumerOptions(
         GroupProtocol groupProtocol,
         List<Assignor> assignors,
         String assignor,
-        String clientId) {
+        String clientId,
+        Isolation isolation) {
     private static final Duration TIME_MAX = Duration.ofDays(20);
 
     /** Throws IllegalArgumentException for sizes that are not positive and times that are negative. */
@@ -74,6 +77,41 @@ public record ConsumerOptions(
         }
         Objects.requireNonNull(assignor, "assignor");
         Objects.requireNonNull(clientId, "clientId");
+        Objects.requireNonNull(isolation, "isolation");
+    }
+
+    /** Reads committed records only. */
+    public ConsumerOptions(
+            OffsetReset offsetReset,
+            long prefetchBytes,
+            int partitionBytesMax,
+            int pollRecordsMax,
+            boolean verifiesChecksums,
+            Duration autoCommit,
+            Duration maxPollInterval,
+            Duration sessionTimeout,
+            Duration rebalanceTimeout,
+            String groupInstanceId,
+            GroupProtocol groupProtocol,
+            List<Assignor> assignors,
+            String assignor,
+            String clientId) {
+        this(
+                offsetReset,
+                prefetchBytes,
+                partitionBytesMax,
+                pollRecordsMax,
+                verifiesChecksums,
+                autoCommit,
+                maxPollInterval,
+                sessionTimeout,
+                rebalanceTimeout,
+                groupInstanceId,
+                groupProtocol,
+                assignors,
+                assignor,
+                clientId,
+                Isolation.COMMITTED);
     }
 
     private static void check(String name, Duration time, long millisMin) {
@@ -115,6 +153,7 @@ public record ConsumerOptions(
         private List<Assignor> assignors = List.of(new RangeAssignor(), new CooperativeStickyAssignor());
         private String assignor = "";
         private String clientId = "java";
+        private Isolation isolation = Isolation.COMMITTED;
 
         private Builder() {}
 
@@ -189,6 +228,11 @@ public record ConsumerOptions(
             return this;
         }
 
+        public Builder isolation(Isolation value) {
+            isolation = value;
+            return this;
+        }
+
         public ConsumerOptions build() {
             return new ConsumerOptions(
                     offsetReset,
@@ -204,7 +248,8 @@ public record ConsumerOptions(
                     groupProtocol,
                     assignors,
                     assignor,
-                    clientId);
+                    clientId,
+                    isolation);
         }
     }
 }

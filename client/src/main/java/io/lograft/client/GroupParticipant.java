@@ -5,6 +5,7 @@ import io.lograft.client.core.Failure;
 import io.lograft.client.core.group.CommitPoint;
 import io.lograft.client.core.group.GroupOffsets;
 import io.lograft.client.core.group.GroupStep;
+import io.lograft.client.core.group.MemberPort;
 import io.lograft.client.core.group.MemberSettings;
 import io.lograft.client.core.group.PendingAssignments;
 import io.lograft.client.core.group.TopicSelection;
@@ -15,16 +16,19 @@ import io.lograft.client.transport.group.GroupRuntime;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -374,7 +378,7 @@ final class GroupParticipant {
     /** The group's committed offsets in these partitions, which exist; waits for the coordinator. */
     Map<TopicPartition, OffsetAndMetadata> committed(Set<TopicPartition> partitions) {
         Map<TopicPartition, OffsetAndMetadata> found = new HashMap<>();
-        Map<PartitionId, CommitPoint> points = progress().points();
+        Map<PartitionId, CommitPoint> points = progress(partitions).points();
         for (TopicPartition partition : partitions) {
             CommitPoint point = points.get(idOf(partition));
             if (point != null) {
@@ -384,8 +388,34 @@ final class GroupParticipant {
         return found;
     }
 
-    GroupOffsets progress() {
-        Calls.Reply<GroupOffsets> reply = runtime.committed(requestTimeoutMs).join();
+    /** Who this consumer is in its group, for a transaction that commits offsets of these partitions. */
+    GroupGeneration generation(Collection<TopicPartition> partitions) {
+        if (autoCommitNs > 0) {
+            throw new IllegalStateException(
+                    "a consumer whose offsets go into transactions needs autoCommit(Duration.ZERO)");
+        }
+        Calls.Reply<MemberPort.Committer> reply = runtime.transactionCommitter(idsOf(partitions), requestTimeoutMs)
+                .join();
+        if (reply.failure() != null) {
+            throw new LograftException(reply.failure().code(), reply.failure().message());
+        }
+        MemberPort.Committer member = reply.answer();
+        // The coordinator would take the offsets as an outsider's, without any fencing.
+        if (isSubscribed() && member.memberId().isEmpty()) {
+            throw new LograftException(
+                    ErrorCode.UNKNOWN_MEMBER, "this consumer is not a member of group '" + groupId + "' now");
+        }
+        return new GroupGeneration(groupId, member.memberId(), member.instanceId(), member.epoch());
+    }
+
+    private Set<PartitionId> idsOf(Collection<TopicPartition> partitions) {
+        return partitions.stream().map(this::idOf).filter(Objects::nonNull).collect(Collectors.toSet());
+    }
+
+    /** All offsets of the group, once no transaction has one pending in these partitions. */
+    GroupOffsets progress(Set<TopicPartition> stable) {
+        Calls.Reply<GroupOffsets> reply =
+                runtime.committed(idsOf(stable), requestTimeoutMs).join();
         if (reply.failure() != null) {
             throw new LograftException(reply.failure().code(), reply.failure().message());
         }

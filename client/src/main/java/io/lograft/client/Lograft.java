@@ -8,6 +8,7 @@ import io.lograft.client.serde.TypedProducer;
 import io.lograft.client.transport.ClientObservers;
 import io.lograft.client.transport.Session;
 import io.lograft.model.TopicPartition;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -34,11 +35,15 @@ import java.util.stream.Stream;
  * the consumers, then the connections.
  */
 public final class Lograft implements AutoCloseable {
+    private static final Duration TRANSACTION_TIMEOUT = Duration.ofMinutes(1);
+
     private final LograftOptions options;
     private final Session session;
     private final ConcurrentLinkedQueue<Producer> producers = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<NamedProducer> namedProducers = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<Consumer> consumers = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<TransactionalProducer> transactionalProducers = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<ExactlyOnceStage> stages = new ConcurrentLinkedQueue<>();
     private final Admin admin;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
@@ -114,6 +119,45 @@ public final class Lograft implements AutoCloseable {
         return new OffsetQuestions(session, options.requestTimeout().toMillis()).lastSequences(name, topic);
     }
 
+    /**
+     * A producer of transactions, which may stay open for a minute. Fences earlier producers of the id, and waits until
+     * their open transaction is aborted.
+     */
+    public TransactionalProducer transactionalProducer(String transactionalId) {
+        return transactionalProducer(transactionalId, TRANSACTION_TIMEOUT, ProducerOptions.defaults());
+    }
+
+    /** The same; a transaction that is open for longer than {@code timeout} is aborted. */
+    public TransactionalProducer transactionalProducer(
+            String transactionalId, Duration timeout, ProducerOptions producerOptions) {
+        checkOpen();
+        TransactionalProducer producer = new TransactionalProducer(
+                session,
+                transactionalId,
+                timeout,
+                producerOptions,
+                options.requestTimeout().toMillis());
+        transactionalProducers.removeIf(TransactionalProducer::isClosed);
+        transactionalProducers.add(producer);
+        return producer;
+    }
+
+    /**
+     * A stage that reads in a group, processes and writes exactly once. Each running instance needs a transactional id of
+     * its own, and should keep it across restarts.
+     */
+    public ExactlyOnceStage stage(String group, String transactionalId) {
+        TransactionalProducer producer = transactionalProducer(transactionalId);
+        ExactlyOnceStage stage = new ExactlyOnceStage(
+                consumer(
+                        group,
+                        ConsumerOptions.builder().autoCommit(Duration.ZERO).build()),
+                producer);
+        stages.removeIf(ExactlyOnceStage::isClosed);
+        stages.add(stage);
+        return stage;
+    }
+
     /** A consumer with defaults, without partitions yet. */
     public Consumer consumer() {
         return consumer(ConsumerOptions.defaults());
@@ -164,6 +208,8 @@ public final class Lograft implements AutoCloseable {
     @Override
     public void close() {
         if (isClosed.compareAndSet(false, true)) {
+            stages.forEach(ExactlyOnceStage::close);
+            transactionalProducers.forEach(TransactionalProducer::close);
             producers.forEach(Producer::close);
             namedProducers.forEach(NamedProducer::close);
             consumers.forEach(Consumer::close);

@@ -18,7 +18,7 @@ import io.lograft.model.ErrorCode;
  *
  * <p>Immutable; may be passed between threads.
  */
-public final class LograftException extends RuntimeException {
+public sealed class LograftException extends RuntimeException permits TransactionException {
     private static final long serialVersionUID = 1L;
 
     private final ErrorCode code;

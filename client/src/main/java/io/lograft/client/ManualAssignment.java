@@ -48,7 +48,7 @@ final class ManualAssignment {
         }
         Set<TopicPartition> added = new LinkedHashSet<>(partitions);
         added.removeAll(assigned.byName().keySet());
-        GroupOffsets progress = group == null || added.isEmpty() ? GroupOffsets.NONE : group.progress();
+        GroupOffsets progress = group == null || added.isEmpty() ? GroupOffsets.NONE : group.progress(added);
         added.forEach(partition -> begin(partition, progress));
     }
 

@@ -7,6 +7,7 @@ import io.lograft.client.transport.OffsetLookup;
 import io.lograft.client.transport.Session;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -76,17 +77,18 @@ final class OffsetQuestions {
         return found(ask(same(partitions, new OffsetLookup.MaxTimestamp())));
     }
 
-    Map<TopicPartition, OffsetAndTimestamp> forTimes(Map<TopicPartition, Long> timesMs) {
+    Map<TopicPartition, OffsetAndTimestamp> forTimes(Map<TopicPartition, Long> timesMs, Isolation isolation) {
         Map<TopicPartition, OffsetLookup.Question> questions = new HashMap<>();
-        timesMs.forEach((partition, timeMs) -> questions.put(partition, new OffsetLookup.AtOrAfter(timeMs)));
+        timesMs.forEach((partition, timeMs) -> questions.put(partition, new OffsetLookup.AtOrAfter(timeMs, isolation)));
         return found(lookUp(questions));
     }
 
     /** The offset of a place in the log. */
-    long find(TopicPartition partition, LogPlace place) {
+    long find(TopicPartition partition, LogPlace place, Isolation isolation) {
         checkExists(partition);
-        Calls.Reply<Long> reply =
-                session.offsets().find(partition, place, requestTimeoutMs).join();
+        Calls.Reply<Long> reply = session.offsets()
+                .find(partition, place, isolation, requestTimeoutMs)
+                .join();
         if (reply.failure() != null) {
             throw new LograftException(reply.failure().code(), reply.failure().message());
         }

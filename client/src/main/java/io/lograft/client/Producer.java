@@ -72,6 +72,11 @@ public final class Producer implements AutoCloseable {
 
     /** With a name, unless it is empty; its records bring their sequences along. */
     Producer(Session session, ProducerOptions options, String name) {
+        this(session, options, name, "");
+    }
+
+    /** With a transactional id, unless it is empty. */
+    Producer(Session session, ProducerOptions options, String name, String transactionalId) {
         options.compression().whyUnusable().ifPresent(why -> {
             throw new LograftException(ErrorCode.UNSUPPORTED_COMPRESSION, why);
         });
@@ -80,10 +85,11 @@ public final class Producer implements AutoCloseable {
         this.namedId = name.isEmpty() ? SenderConfig.NO_NAME : NamedProducerId.of(name);
         this.stops = namedId == SenderConfig.NO_NAME ? null : new NamedStops();
         this.counts = new SendCounts(session.observers());
-        this.runtime = session.producer(settings(options, name, namedId));
+        this.runtime = session.producer(settings(options, name, namedId, transactionalId));
     }
 
-    private static ProducerSettings settings(ProducerOptions options, String name, long namedId) {
+    private static ProducerSettings settings(
+            ProducerOptions options, String name, long namedId, String transactionalId) {
         boolean isAnswered = options.acks() != Acks.NONE;
         SenderConfig sender = new SenderConfig(
                 options.inFlightMax(),
@@ -108,7 +114,8 @@ public final class Producer implements AutoCloseable {
                 options.bufferBytes(),
                 options.blockTimeout().toMillis(),
                 REQUEST_TIMEOUT_MS,
-                name);
+                name,
+                transactionalId);
     }
 
     /** Sends a record; the future has its outcome, a failure as {@link LograftException}. */
@@ -191,7 +198,11 @@ public final class Producer implements AutoCloseable {
         return runtime.hasEnded();
     }
 
-    private void checkMayBlock() {
+    ProducerRuntime runtime() {
+        return runtime;
+    }
+
+    void checkMayBlock() {
         if (session.isInLoop()) {
             throw new IllegalStateException("a callback must not wait for the producer that runs it");
         }

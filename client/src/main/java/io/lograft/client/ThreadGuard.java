@@ -14,7 +14,8 @@ final class ThreadGuard {
     void enter() {
         Thread me = Thread.currentThread();
         if (!user.compareAndSet(null, me) && user.get() != me) {
-            throw new ConcurrentModificationException("a consumer is for one thread at a time");
+            throw new ConcurrentModificationException(
+                    "a consumer or a transactional producer is for one thread at a time");
         }
         depth++;
     }

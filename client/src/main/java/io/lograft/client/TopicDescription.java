@@ -94,8 +94,14 @@ public record TopicDescription(
      * @param logStart offset of the oldest record
      * @param highWatermark records below this offset are committed
      * @param logEnd offset that the next record gets
+     * @param lastStableOffset where the oldest open transaction begins, or else the high watermark
      */
-    public record Log(long logStart, long highWatermark, long logEnd, long sizeBytes) {}
+    public record Log(long logStart, long highWatermark, long logEnd, long sizeBytes, long lastStableOffset) {
+        /** Without an open transaction. */
+        public Log(long logStart, long highWatermark, long logEnd, long sizeBytes) {
+            this(logStart, highWatermark, logEnd, sizeBytes, highWatermark);
+        }
+    }
 
     /**
      * A partition's replicas are on their way to others. Until all of the target are in sync it has the former ones as

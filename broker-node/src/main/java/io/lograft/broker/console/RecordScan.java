@@ -104,7 +104,7 @@ final class RecordScan {
     private void findStarts(Consumer consumer) {
         String from = query.text("from");
         if (from.equals("end")) {
-            logs.forEach((partition, log) -> next.put(partition, log.highWatermark()));
+            logs.forEach((partition, log) -> next.put(partition, log.lastStableOffset()));
         } else if (!from.isEmpty()) {
             logs.keySet().forEach(partition -> next.put(partition, query.number("from")));
         } else if (filter.sinceMs() > 0 && !logs.isEmpty()) {
@@ -113,14 +113,14 @@ final class RecordScan {
             logs.forEach((partition, log) -> next.put(
                     partition,
                     found.get(partition) == null
-                            ? log.highWatermark()
+                            ? log.lastStableOffset()
                             : found.get(partition).offset()));
         } else if (filter.equals(RecordFilter.ALL)) {
             long used = logs.values().stream()
-                    .filter(log -> log.highWatermark() > log.logStart())
+                    .filter(log -> log.lastStableOffset() > log.logStart())
                     .count();
             long each = Math.max(1, HITS_MAX / Math.max(1, used));
-            logs.forEach((partition, log) -> next.put(partition, log.highWatermark() - each));
+            logs.forEach((partition, log) -> next.put(partition, log.lastStableOffset() - each));
         }
     }
 
@@ -158,6 +158,6 @@ final class RecordScan {
     }
 
     private long left(TopicPartition partition) {
-        return Math.max(0, logs.get(partition).highWatermark() - next.get(partition));
+        return Math.max(0, logs.get(partition).lastStableOffset() - next.get(partition));
     }
 }

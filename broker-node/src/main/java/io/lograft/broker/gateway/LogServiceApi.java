@@ -23,7 +23,10 @@ import io.lograft.proto.v1.PublishRequest;
 import io.lograft.proto.v1.PublishResponse;
 import io.lograft.proto.v1.SubscribeRequest;
 import io.lograft.proto.v1.SubscribeResponse;
+import io.lograft.proto.v1.TransactRequest;
+import io.lograft.proto.v1.TransactResponse;
 import io.lograft.wire.GrpcErrors;
+import io.lograft.wire.WireIsolation;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -89,14 +92,45 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
             refuse(response, ErrorCode.INVALID_REQUEST, fault);
             return;
         }
-        run(publishCalls, request, request.getTopic(), response, memory -> {
-            RecordGateway.Written written = gateway.write(PlainRecords.toSdk(request));
-            return PublishOneResponse.newBuilder()
-                    .setPartition(written.partition())
-                    .setOffset(written.offset())
-                    .setTimestampMs(written.timestampMs())
-                    .build();
-        });
+        run(publishCalls, request, request.getTopic(), response, memory -> write(request));
+    }
+
+    @Override
+    public void transact(TransactRequest request, StreamObserver<TransactResponse> response) {
+        String fault = TransactChecks.fault(request);
+        if (fault != null) {
+            refuse(response, ErrorCode.INVALID_REQUEST, fault);
+            return;
+        }
+        // One record is all or nothing by itself, and needs no coordinator.
+        boolean isSingle = request.getRecordsCount() == 1 && request.getCommitsCount() == 0;
+        run(
+                publishCalls,
+                request,
+                isSingle ? request.getRecords(0).getTopic() : "",
+                response,
+                memory -> isSingle ? transactSingle(request.getRecords(0)) : gateway.transact(request));
+    }
+
+    private TransactResponse transactSingle(PublishOneRequest record) {
+        try {
+            return TransactResponse.newBuilder().addRecords(write(record)).build();
+        } catch (LograftException e) {
+            // A record that timed out may be in the log, and no abort takes it back.
+            boolean isOpen = e.code().isRetriable()
+                    && e.code() != ErrorCode.UNKNOWN_TOPIC
+                    && e.code() != ErrorCode.UNKNOWN_PARTITION;
+            throw isOpen ? new LograftException(ErrorCode.OUTCOME_UNKNOWN, e.getMessage(), e) : e;
+        }
+    }
+
+    private PublishOneResponse write(PublishOneRequest request) {
+        RecordGateway.Written written = gateway.write(PlainRecords.toSdk(request));
+        return PublishOneResponse.newBuilder()
+                .setPartition(written.partition())
+                .setOffset(written.offset())
+                .setTimestampMs(written.timestampMs())
+                .build();
     }
 
     @Override
@@ -109,7 +143,8 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
         RecordGateway.Limits limits = new RecordGateway.Limits(
                 request.getMaxRecords() == 0 ? RECORDS_DEFAULT : request.getMaxRecords(),
                 RESPONSE_BYTES_MAX,
-                request.getMaxWaitMs());
+                request.getMaxWaitMs(),
+                WireIsolation.of(request.getIsolation()));
         TopicPartition partition = new TopicPartition(request.getTopic(), request.getPartition());
         run(fetchCalls, request, request.getTopic(), response, memory -> {
             RecordGateway.Read read = gateway.read(partition, request.getOffset(), limits, memory);
@@ -236,7 +271,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
         try {
             answer = work.get();
         } catch (LograftException e) {
-            refuse(response, e.code(), e.reason(), Map.of("topic", topic));
+            refuse(response, e.code(), e.reason(), topic.isEmpty() ? Map.of() : Map.of("topic", topic));
             return;
         } catch (RuntimeException e) {
             // The embedded client's fault must not end the broker, whose own state it does not touch.

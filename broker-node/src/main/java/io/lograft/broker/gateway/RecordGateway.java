@@ -3,9 +3,12 @@ package io.lograft.broker.gateway;
 import io.lograft.broker.access.Identity;
 import io.lograft.client.LograftException;
 import io.lograft.client.ProducerRecord;
+import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.LogRecord;
 import io.lograft.proto.v1.SubscribeRequest;
+import io.lograft.proto.v1.TransactRequest;
+import io.lograft.proto.v1.TransactResponse;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,10 +39,13 @@ interface RecordGateway extends AutoCloseable {
      * @param sizeBytesMax of the records together; the first one may be larger
      * @param waitMsMax how long to wait for the first record
      */
-    record Limits(int recordsMax, int sizeBytesMax, long waitMsMax) {}
+    record Limits(int recordsMax, int sizeBytesMax, long waitMsMax, Isolation isolation) {}
 
     /** Writes a record with acks=all. */
     Written write(ProducerRecord record);
+
+    /** Writes the records and commits the offsets of a checked request, all or nothing. */
+    TransactResponse transact(TransactRequest request);
 
     /** For the records of a stream; of a named producer unless the name is empty. Its sequences are the user's. */
     RecordWriter writer(String producerName, Optional<Identity> user);

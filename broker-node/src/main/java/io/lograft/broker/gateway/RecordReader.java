@@ -35,6 +35,11 @@ interface RecordReader extends AutoCloseable {
     /** The next records; waits for the first one, unless it is woken. */
     List<LogRecord> poll(long waitMs);
 
+    /** For a transactional stream: the membership under which the records of the last poll may be committed. Else empty. */
+    default String membership() {
+        return "";
+    }
+
     /** Reads nothing more from these partitions until {@link #resume}; records not polled yet come later. */
     void pause(Collection<TopicPartition> partitions);
 

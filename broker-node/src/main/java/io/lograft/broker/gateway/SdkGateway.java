@@ -16,12 +16,15 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.LogRecord;
 import io.lograft.proto.v1.SubscribeRequest;
+import io.lograft.proto.v1.TransactRequest;
+import io.lograft.proto.v1.TransactResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
@@ -49,6 +52,7 @@ final class SdkGateway implements RecordGateway {
     private final StreamBytes streamBytes = new StreamBytes(STREAM_BYTES_MAX);
     private final SharedUserClients userClients;
     private final Lazy<Connection> connection;
+    private final Transactors transactors;
     private volatile boolean isClosed;
 
     /** One producer for single records, one for those of streams, which must not hold up single ones. */
@@ -58,6 +62,8 @@ final class SdkGateway implements RecordGateway {
     SdkGateway(OwnClients clients) {
         this.userClients = new SharedUserClients(user -> clients.charged().onBehalfOf(user, REQUEST_TIMEOUT));
         this.connection = new Lazy<>(() -> connect(clients.asBroker(REQUEST_TIMEOUT)));
+        this.transactors =
+                new Transactors(id -> new Transactor(connection.value().cluster(), id, OPTIONS));
     }
 
     private static Connection connect(Lograft cluster) {
@@ -128,12 +134,19 @@ final class SdkGateway implements RecordGateway {
     }
 
     @Override
+    public TransactResponse transact(TransactRequest request) {
+        checkOpen();
+        return transactors.transact(request);
+    }
+
+    @Override
     public Read read(TopicPartition partition, long offset, Limits limits, ReadBudget.Reading memory) {
         checkOpen();
         ConsumerOptions options = ConsumerOptions.builder()
                 .offsetReset(OffsetReset.ERROR)
                 .prefetchBytes(PREFETCH_BYTES)
                 .pollRecordsMax(limits.recordsMax())
+                .isolation(limits.isolation())
                 .build();
         try (Consumer consumer = connection.value().cluster().consumerWithin(memory, Optional.empty(), options)) {
             List<TopicPartition> only = List.of(partition);
@@ -150,7 +163,13 @@ final class SdkGateway implements RecordGateway {
             }
             consumer.assign(partition);
             consumer.seek(partition, offset);
-            List<LogRecord> records = poll(consumer, limits, waitMs);
+            // Nothing but markers and aborted records may be left, and then only the client's own wait counts.
+            long clientsDeadlineNs = System.nanoTime() + limits.waitMsMax() * NANOS_PER_MS;
+            List<LogRecord> records = poll(
+                    consumer,
+                    limits,
+                    waitMs,
+                    () -> consumer.position(partition) >= end && System.nanoTime() - clientsDeadlineNs >= 0);
             if (records.isEmpty() && memory.refusal().isPresent()) {
                 throw new LograftException(ErrorCode.BUSY, memory.refusal().get());
             }
@@ -159,7 +178,7 @@ final class SdkGateway implements RecordGateway {
     }
 
     /** Waits for the first records, and takes all that came with them. */
-    private List<LogRecord> poll(Consumer consumer, Limits limits, long waitMs) {
+    private List<LogRecord> poll(Consumer consumer, Limits limits, long waitMs, BooleanSupplier isAtEnd) {
         long deadlineNs = System.nanoTime() + waitMs * NANOS_PER_MS;
         List<LogRecord> records = new ArrayList<>();
         long sizeBytes = 0;
@@ -174,7 +193,7 @@ final class SdkGateway implements RecordGateway {
                 }
                 records.add(plain);
             }
-            leftNs = deadlineNs - System.nanoTime();
+            leftNs = isAtEnd.getAsBoolean() ? 0 : deadlineNs - System.nanoTime();
         }
         return records;
     }

@@ -16,6 +16,7 @@ import io.lograft.proto.v1.Failure;
 import io.lograft.proto.v1.LogRecord;
 import io.lograft.proto.v1.SubscribeRequest;
 import io.lograft.wire.ErrorCodes;
+import io.lograft.wire.WireIsolation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -51,6 +52,8 @@ final class SdkReader implements RecordReader {
     /** Null with a group. */
     private Partitions listener;
 
+    private String membership = "";
+
     /** Takes part in nothing yet; the start message has been checked. */
     SdkReader(Lograft cluster, SubscribeRequest.Start start, ReadBudget.Reading memory, Runnable closed) {
         this.memory = memory;
@@ -77,6 +80,7 @@ final class SdkReader implements RecordReader {
                 .sessionTimeout(Duration.ofMillis(start.getSessionTimeoutMs()))
                 .rebalanceTimeout(Duration.ofMillis(releaseMs + REBALANCE_MARGIN_MS))
                 .clientId("subscribe")
+                .isolation(WireIsolation.of(start.getIsolation()))
                 .build();
     }
 
@@ -163,7 +167,32 @@ final class SdkReader implements RecordReader {
         if (listener != null) {
             announceAddedPartitions();
         }
-        return records;
+        return records.isEmpty() || !start.getTransactional() || learnMembership(records) ? records : List.of();
+    }
+
+    /** False if the member is out of its group, or cannot commit yet. The records then come again, or go to another one. */
+    private boolean learnMembership(List<LogRecord> records) {
+        Map<TopicPartition, Long> firsts = firstOffsets(records);
+        try {
+            membership = TransactChecks.membership(consumer.groupGeneration(firsts.keySet()));
+            return true;
+        } catch (LograftException e) {
+            LOG.debug("records of {} are held back: {}", firsts.keySet(), e.getMessage());
+            firsts.forEach(consumer::seek);
+            return false;
+        }
+    }
+
+    @Override
+    public String membership() {
+        return membership;
+    }
+
+    private static Map<TopicPartition, Long> firstOffsets(Collection<LogRecord> records) {
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        records.forEach(record ->
+                offsets.putIfAbsent(new TopicPartition(record.getTopic(), record.getPartition()), record.getOffset()));
+        return offsets;
     }
 
     /** The topics of the client may have got partitions, which the consumer reads, too. */
@@ -199,10 +228,7 @@ final class SdkReader implements RecordReader {
     @Override
     public void takeBack(Collection<LogRecord> dropped) {
         consumer.pause(consumer.assignment());
-        Map<TopicPartition, Long> firsts = new HashMap<>();
-        dropped.forEach(record ->
-                firsts.putIfAbsent(new TopicPartition(record.getTopic(), record.getPartition()), record.getOffset()));
-        firsts.forEach(consumer::seek);
+        firstOffsets(dropped).forEach(consumer::seek);
         memory.stopKeeping();
     }
 

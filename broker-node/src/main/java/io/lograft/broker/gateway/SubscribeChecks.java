@@ -39,6 +39,9 @@ final class SubscribeChecks {
                 || start.getReleaseTimeoutMs() != 0) {
             return "topic_pattern, session_timeout_ms and release_timeout_ms need a group";
         }
+        if (start.getTransactional()) {
+            return "transactional needs a group";
+        }
         if (start.getTopicsCount() == 0 && start.getPositionsCount() == 0) {
             return "neither topics nor positions nor a group";
         }

@@ -144,7 +144,7 @@ final class SubscribeRun implements RecordReader.Partitions {
     /** Sends as many records as the client takes, several to a message. */
     private void sendRecords() {
         while (!pending.isEmpty() && creditBytes > 0 && session.isReady()) {
-            SubscribeResponse.Builder response = SubscribeResponse.newBuilder();
+            SubscribeResponse.Builder response = SubscribeResponse.newBuilder().setMembership(reader.membership());
             long size = 0;
             while (!pending.isEmpty() && creditBytes > 0) {
                 int next = pending.peek().getSerializedSize();

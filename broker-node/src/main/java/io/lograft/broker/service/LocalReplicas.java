@@ -21,7 +21,7 @@ public final class LocalReplicas {
     public record Extent(long logStartOffset, long logEndOffset, long sizeBytes) {}
 
     /** A replica that leads; its log starts where it starts for readers. */
-    public record Leader(TopicPartition name, Extent log, long highWatermark, Traffic traffic) {}
+    public record Leader(TopicPartition name, Extent log, long highWatermark, long lastStableOffset, Traffic traffic) {}
 
     /** Where a producer stands in a replica; see {@link ProducerStatus} for the fields. */
     public record KnownProducer(
@@ -67,7 +67,8 @@ public final class LocalReplicas {
                 view.logStartOffset(),
                 partition.log().logEndOffset(),
                 partition.log().sizeBytes());
-        return Optional.of(new Leader(partition.topicPartition(), log, view.highWatermark(), partition.traffic()));
+        return Optional.of(new Leader(
+                partition.topicPartition(), log, view.highWatermark(), view.lastStableOffset(), partition.traffic()));
     }
 
     /** Completes on any thread, and never exceptionally. */

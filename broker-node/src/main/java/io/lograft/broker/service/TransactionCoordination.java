@@ -50,7 +50,20 @@ public final class TransactionCoordination {
     private final Supplier<ClusterImage> image;
 
     /** A transaction that is open in a partition. Its id is empty if no coordinator holds it, or none answered. */
-    public record OpenInPartition(ProducerStatus producer, Optional<String> transactionalId) {}
+    public record OpenInPartition(ProducerStatus producer, Optional<String> transactionalId) {
+        public ProducerEpoch producerEpoch() {
+            return new ProducerEpoch(producer.producerId(), producer.epoch());
+        }
+
+        public long firstOffset() {
+            return producer.openOffset();
+        }
+
+        /** By the wall clock. */
+        public long openedAtMs() {
+            return producer.openedMs();
+        }
+    }
 
     public TransactionCoordination(
             TransactionCoordinators coordinators,

@@ -31,6 +31,8 @@ import io.lograft.proto.v1.PublishRequest;
 import io.lograft.proto.v1.PublishResponse;
 import io.lograft.proto.v1.SubscribeRequest;
 import io.lograft.proto.v1.SubscribeResponse;
+import io.lograft.proto.v1.TransactRequest;
+import io.lograft.proto.v1.TransactResponse;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.RemoteError;
 import java.util.ArrayList;
@@ -347,6 +349,11 @@ class LogServiceApiTest {
         @Override
         public List<Long> lastSequences(String producerName, String topic, Optional<Identity> user) {
             return List.of(7L, 0L);
+        }
+
+        @Override
+        public TransactResponse transact(TransactRequest request) {
+            return TransactResponse.getDefaultInstance();
         }
 
         @Override

@@ -11,6 +11,8 @@ import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.Failure;
 import io.lograft.proto.v1.LogRecord;
 import io.lograft.proto.v1.SubscribeRequest;
+import io.lograft.proto.v1.TransactRequest;
+import io.lograft.proto.v1.TransactResponse;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +80,11 @@ public final class LogServiceFuzz {
         @Override
         public List<Long> lastSequences(String producerName, String topic, Optional<Identity> user) {
             return List.of(7L, 0L);
+        }
+
+        @Override
+        public TransactResponse transact(TransactRequest request) {
+            return TransactResponse.getDefaultInstance();
         }
 
         @Override

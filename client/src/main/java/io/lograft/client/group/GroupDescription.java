@@ -81,7 +81,7 @@ public record GroupDescription(
      * }</pre>
      *
      * @param committed offset of the next record to process; empty where nothing is committed
-     * @param logEnd the high watermark
+     * @param logEnd the last stable offset
      * @param lag records between the two that were not deleted
      * @param lagTime how long ago the next record to process was written, by the clock of the leader; zero without a
      *     lag

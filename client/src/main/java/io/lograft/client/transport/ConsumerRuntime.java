@@ -8,6 +8,7 @@ import io.lograft.client.core.fetch.PartitionReader;
 import io.lograft.client.core.fetch.ReaderEffect;
 import io.lograft.client.core.fetch.ReaderEvent;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Isolation;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -16,6 +17,7 @@ import io.lograft.proto.v1.FetchRemoval;
 import io.lograft.proto.v1.FetchedPartition;
 import io.lograft.record.BatchReader;
 import io.lograft.wire.WireBytes;
+import io.lograft.wire.WireIsolation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,7 +67,12 @@ public final class ConsumerRuntime {
      * @param maxPartitionBytes greatest size of one partition's data in one answer
      * @param outOfRange where to go from an offset that does not exist; null: report it
      */
-    public record Settings(long prefetchBytes, int maxPartitionBytes, LogEdge outOfRange, LongPredicate takeMemory) {}
+    public record Settings(
+            long prefetchBytes,
+            int maxPartitionBytes,
+            LogEdge outOfRange,
+            LongPredicate takeMemory,
+            Isolation isolation) {}
 
     /** One partition being read. */
     private static final class Lane {
@@ -351,7 +358,7 @@ public final class ConsumerRuntime {
         chunks.add(new FetchedChunk(lane.partition, lane.generation, null, -1, -1, failure));
     }
 
-    private static FetchPosition position(Lane lane, ReaderEffect.Assign assign) {
+    private FetchPosition position(Lane lane, ReaderEffect.Assign assign) {
         return FetchPosition.newBuilder()
                 .setTopicId(WireBytes.topicId(lane.topicId))
                 .setPartition(lane.partition.partition())
@@ -359,32 +366,37 @@ public final class ConsumerRuntime {
                 .setCurrentLeaderEpoch(assign.leaderEpoch())
                 .setLastReadEpoch(assign.lastReadEpoch())
                 .setNumber(assign.number())
+                .setIsolation(WireIsolation.message(settings.isolation()))
                 .build();
     }
 
     private void lookUp(Lane lane, ReaderEffect.LookUp lookUp) {
-        offsets.find(lane.partition, lookUp.place(), LOOK_UP_MS).thenAccept(reply -> {
-            if (lane.isRemoved && reply.failure() == null) {
-                // The group begins there all the same, whichever member reads the partition next.
-                lane.reportPosition(reply.answer());
-            }
-            if (isClosed || lane.reader.number() != lookUp.number()) {
-                return;
-            }
-            if (reply.failure() == null) {
-                step(lane, new ReaderEvent.Found(lookUp.number(), reply.answer()));
-                flushStreams();
-            } else {
-                ErrorCode code = reply.failure().code();
-                // A passing failure is not reported to the application.
-                if (!code.isRetriable() || code == ErrorCode.UNKNOWN_TOPIC || code == ErrorCode.UNKNOWN_PARTITION) {
-                    report(lane, reply.failure());
-                }
-                if (code.isRetriable() || code.isDenial()) {
-                    loop.schedule(() -> lookUp(lane, lookUp), code.isDenial() ? PartitionReader.DENIAL_AGAIN_MS : 1);
-                }
-            }
-        });
+        offsets.find(lane.partition, lookUp.place(), settings.isolation(), LOOK_UP_MS)
+                .thenAccept(reply -> {
+                    if (lane.isRemoved && reply.failure() == null) {
+                        // The group begins there all the same, whichever member reads the partition next.
+                        lane.reportPosition(reply.answer());
+                    }
+                    if (isClosed || lane.reader.number() != lookUp.number()) {
+                        return;
+                    }
+                    if (reply.failure() == null) {
+                        step(lane, new ReaderEvent.Found(lookUp.number(), reply.answer()));
+                        flushStreams();
+                    } else {
+                        ErrorCode code = reply.failure().code();
+                        // A passing failure is not reported to the application.
+                        if (!code.isRetriable()
+                                || code == ErrorCode.UNKNOWN_TOPIC
+                                || code == ErrorCode.UNKNOWN_PARTITION) {
+                            report(lane, reply.failure());
+                        }
+                        if (code.isRetriable() || code.isDenial()) {
+                            loop.schedule(
+                                    () -> lookUp(lane, lookUp), code.isDenial() ? PartitionReader.DENIAL_AGAIN_MS : 1);
+                        }
+                    }
+                });
     }
 
     private FetchStream stream(int broker) {

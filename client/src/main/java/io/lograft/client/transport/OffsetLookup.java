@@ -7,6 +7,7 @@ import io.lograft.client.core.fetch.LogEdge;
 import io.lograft.client.core.fetch.LogPlace;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.ListOffsetsRequest;
 import io.lograft.proto.v1.ListOffsetsResponse;
@@ -14,6 +15,7 @@ import io.lograft.proto.v1.MetadataServiceGrpc;
 import io.lograft.proto.v1.OffsetAnswer;
 import io.lograft.proto.v1.OffsetQuery;
 import io.lograft.wire.WireBytes;
+import io.lograft.wire.WireIsolation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -43,11 +45,19 @@ public final class OffsetLookup {
     /** The log start offset. */
     public record Earliest() implements Question {}
 
-    /** The high watermark. */
-    public record Latest() implements Question {}
+    /** The end for a reader: the last stable offset, or the high watermark for one of uncommitted records. */
+    public record Latest(Isolation isolation) implements Question {
+        public Latest() {
+            this(Isolation.COMMITTED);
+        }
+    }
 
     /** The first offset whose record has this timestamp or a later one. */
-    public record AtOrAfter(long timeMs) implements Question {}
+    public record AtOrAfter(long timeMs, Isolation isolation) implements Question {
+        public AtOrAfter(long timeMs) {
+            this(timeMs, Isolation.COMMITTED);
+        }
+    }
 
     /** The record with the greatest timestamp, the first of them where several have it. */
     public record MaxTimestamp() implements Question {}
@@ -88,8 +98,9 @@ public final class OffsetLookup {
     }
 
     /** The offset of a place in the log of one partition, or the failure that stood in the way. */
-    public CompletableFuture<Calls.Reply<Long>> find(TopicPartition partition, LogPlace place, long timeoutMs) {
-        Question end = place.end() == LogEdge.EARLIEST ? new Earliest() : new Latest();
+    public CompletableFuture<Calls.Reply<Long>> find(
+            TopicPartition partition, LogPlace place, Isolation isolation, long timeoutMs) {
+        Question end = place.end() == LogEdge.EARLIEST ? new Earliest() : new Latest(isolation);
         long deadlineMs = ClientLoop.nowMs() + timeoutMs;
         return offset(partition, end, timeoutMs).thenCompose(atEnd -> {
             if (atEnd.failure() != null || !place.isByTime()) {
@@ -97,7 +108,7 @@ public final class OffsetLookup {
             }
             // Asked after the end: a record written in between lies behind either answer.
             long leftMs = Math.max(1, deadlineMs - ClientLoop.nowMs());
-            return offset(partition, new AtOrAfter(place.sinceMs()), leftMs)
+            return offset(partition, new AtOrAfter(place.sinceMs(), isolation), leftMs)
                     .thenApply(byTime -> byTime.failure() == null && byTime.answer() < 0 ? atEnd : byTime);
         });
     }
@@ -203,15 +214,15 @@ public final class OffsetLookup {
                             topic.partitions().get(partition.partition()).leaderEpoch());
             Question question = open.get(partition);
             if (question instanceof AtOrAfter atOrAfter) {
-                query.setAtOrAfterMs(atOrAfter.timeMs());
+                query.setAtOrAfterMs(atOrAfter.timeMs()).setIsolation(WireIsolation.message(atOrAfter.isolation()));
             } else if (question instanceof AgeOf ageOf) {
                 query.setAgeOfOffset(ageOf.offset());
             } else if (question instanceof LastOf lastOf) {
                 query.setLastOfProducer(lastOf.producerName());
             } else if (question instanceof MaxTimestamp) {
                 query.setMaxTimestamp(true);
-            } else if (question instanceof Latest) {
-                query.setLatest(true);
+            } else if (question instanceof Latest latest) {
+                query.setLatest(true).setIsolation(WireIsolation.message(latest.isolation()));
             } else {
                 query.setEarliest(true);
             }

@@ -68,6 +68,7 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
                 .setPartition(lane.partition().partition())
                 .setCurrentLeaderEpoch(leaderEpoch)
                 .setAcks(settings.acks())
+                .setTransactionalId(settings.transactionalId())
                 .setTimeoutMs(settings.requestTimeoutMs())
                 .setRecords(UnsafeByteOperations.unsafeWrap(batch.bytes()));
         if (settings.sender().isNamed()) {

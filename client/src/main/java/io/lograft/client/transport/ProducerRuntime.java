@@ -56,6 +56,9 @@ public final class ProducerRuntime {
 
     private long nextWarningMs = Long.MIN_VALUE;
 
+    /** The identity of the present transaction; null for a producer without transactions. */
+    private ProducerIdentity transaction;
+
     /** A caller waits until each of these lanes has this many records done. */
     private record Flush(Map<PartitionLane, Long> targets, CompletableFuture<Void> done) {}
 
@@ -167,7 +170,7 @@ public final class ProducerRuntime {
             abort(lane);
             return;
         }
-        step(lane, SenderEvent.Wake.INSTANCE);
+        step(lane, transaction == null ? SenderEvent.Wake.INSTANCE : new SenderEvent.IdentityGranted(transaction));
         flushStreams();
     }
 
@@ -231,6 +234,23 @@ public final class ProducerRuntime {
     public CompletableFuture<Void> close() {
         loop.execute(this::onClose);
         return loop.orAtEnd(ended, null);
+    }
+
+    /** Records that are added from now on belong to this transaction. No earlier record may still be waiting. */
+    public void beginTransaction(ProducerIdentity identity) {
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        loop.execute(() -> {
+            transaction = identity;
+            stepAll(new SenderEvent.IdentityGranted(identity));
+            begun.complete(null);
+        });
+        // A record that is added before the senders know would leave under the former identity.
+        loop.orAtEnd(begun, null).join();
+    }
+
+    /** Fails all records that are not acknowledged yet. */
+    public void failWaiting(Failure failure) {
+        loop.execute(() -> stepAll(new SenderEvent.Aborted(failure)));
     }
 
     /** True once closing is over. */
@@ -397,7 +417,9 @@ public final class ProducerRuntime {
             done(lane, fail.batch());
             fail.batch().fail(fail.failure());
             return true;
-        } else if (effect instanceof SenderEffect.AskIdentity ask) {
+        } else if (effect instanceof SenderEffect.AskIdentity ask && transaction == null) {
+            // A lane of a transaction gets its identity when it is registered.
+
             loop.execute(() -> identities.ask(lane, ask.used()));
         } else if (effect instanceof SenderEffect.WakeAt wakeAt) {
             loop.schedule(

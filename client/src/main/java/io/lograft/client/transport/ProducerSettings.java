@@ -12,6 +12,7 @@ import io.lograft.record.Compression;
  * @param blockMs how long adding a record may wait for memory or metadata
  * @param requestTimeoutMs how long a leader may wait for its followers before it answers
  * @param name empty for a producer without one
+ * @param transactionalId empty for a producer without transactions
  */
 public record ProducerSettings(
         SenderConfig sender,
@@ -22,4 +23,5 @@ public record ProducerSettings(
         long bufferBytes,
         long blockMs,
         int requestTimeoutMs,
-        String name) {}
+        String name,
+        String transactionalId) {}

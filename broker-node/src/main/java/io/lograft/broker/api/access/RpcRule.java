@@ -72,6 +72,10 @@ final class RpcRule<Q, R> {
         return checks((call, request) -> call.demand(operation, Resource.group(group.apply(request))));
     }
 
+    RpcRule<Q, R> onTransactionalId(Operation operation, Function<Q, String> id) {
+        return checks((call, request) -> call.demand(operation, Resource.transactionalId(id.apply(request))));
+    }
+
     /** Leaves out of each answer what the caller may not see. */
     RpcRule<Q, R> shows(BiFunction<Caller, R, R> part) {
         visible = part;

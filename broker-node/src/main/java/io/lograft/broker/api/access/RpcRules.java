@@ -12,6 +12,7 @@ import io.grpc.MethodDescriptor;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.Mutations;
+import io.lograft.broker.access.Refusal;
 import io.lograft.broker.transport.RelayRegistry;
 import io.lograft.proto.v1.AddPartitionsRequest;
 import io.lograft.proto.v1.AdminServiceGrpc;
@@ -19,11 +20,13 @@ import io.lograft.proto.v1.AlterTopicRequest;
 import io.lograft.proto.v1.CommitOffsetsRequest;
 import io.lograft.proto.v1.ConsumerHeartbeatRequest;
 import io.lograft.proto.v1.ControllerServiceGrpc;
+import io.lograft.proto.v1.DescribeTransactionRequest;
 import io.lograft.proto.v1.FetchOffsetsRequest;
 import io.lograft.proto.v1.FetchServiceGrpc;
 import io.lograft.proto.v1.FindCoordinatorRequest;
 import io.lograft.proto.v1.GroupServiceGrpc;
 import io.lograft.proto.v1.HeartbeatRequest;
+import io.lograft.proto.v1.InitTransactionsRequest;
 import io.lograft.proto.v1.JoinGroupRequest;
 import io.lograft.proto.v1.LastSequencesRequest;
 import io.lograft.proto.v1.LeaveGroupRequest;
@@ -39,7 +42,9 @@ import io.lograft.proto.v1.QuorumServiceGrpc;
 import io.lograft.proto.v1.ReplicationServiceGrpc;
 import io.lograft.proto.v1.SecurityServiceGrpc;
 import io.lograft.proto.v1.SyncGroupRequest;
+import io.lograft.proto.v1.TransactRequest;
 import io.lograft.proto.v1.TransactionPeerServiceGrpc;
+import io.lograft.proto.v1.TransactionServiceGrpc;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -55,6 +60,7 @@ final class RpcRules {
         records();
         metadata();
         groups();
+        transactions();
         administration();
         operations();
         betweenBrokers();
@@ -134,6 +140,35 @@ final class RpcRules {
                 .passes(BatchChecks::describeGroups)
                 .shows(Visible::groups);
         users(GroupServiceGrpc.getDeleteGroupsMethod()).passes(BatchChecks::deleteGroups);
+    }
+
+    private static void transactions() {
+        users(TransactionServiceGrpc.getFindTransactionCoordinatorMethod()).checks(TransactionRights::find);
+        users(TransactionServiceGrpc.getInitTransactionsMethod())
+                .onTransactionalId(WRITE, InitTransactionsRequest::getTransactionalId);
+        users(TransactionServiceGrpc.getAddToTransactionMethod())
+                .onTransactionalId(WRITE, request -> request.getHandle().getTransactionalId())
+                .checks(TransactionRights::add);
+        users(TransactionServiceGrpc.getCommitInTransactionMethod())
+                .onTransactionalId(WRITE, request -> request.getHandle().getTransactionalId())
+                .checks(TransactionRights::commit);
+        users(TransactionServiceGrpc.getEndTransactionMethod())
+                .onTransactionalId(WRITE, request -> request.getHandle().getTransactionalId());
+        users(TransactionServiceGrpc.getDescribeTransactionMethod())
+                .onTransactionalId(DESCRIBE, DescribeTransactionRequest::getTransactionalId)
+                .shows(TransactionRights::described);
+        users(TransactionServiceGrpc.getListTransactionsMethod()).shows(TransactionRights::listed);
+        users(TransactionServiceGrpc.getAbortTransactionMethod())
+                .onCluster(ALTER)
+                .shows(TransactionRights::aborted);
+        users(TransactionServiceGrpc.getListOpenTransactionsMethod())
+                .checks((call, request) -> BatchChecks.refusal(call, DESCRIBE, request.getTopicId())
+                        .ifPresent(Refusal::raise))
+                .shows(TransactionRights::open);
+        users(LogServiceGrpc.getTransactMethod())
+                .onTransactionalId(WRITE, TransactRequest::getTransactionalId)
+                .checks(TransactionRights::transact)
+                .writesRecords();
     }
 
     private static void administration() {

@@ -41,6 +41,9 @@ final class StreamChecks {
         for (ProduceBatch batch : request.getBatchesList()) {
             ByteString records = batch.getRecords();
             BatchChecks.refusal(call, WRITE, batch.getTopicId())
+                    .or(() -> batch.getTransactionalId().isEmpty()
+                            ? Optional.empty()
+                            : call.caller().refusal(WRITE, Resource.transactionalId(batch.getTransactionalId())))
                     .or(() -> call.caller()
                             .refusalToWriteAs(
                                     records.substring(0, Math.min(HEAD_BYTES, records.size()))

@@ -16,6 +16,7 @@ import io.lograft.proto.v1.ListTopicsResponse;
 import io.lograft.proto.v1.MemberDescription;
 import io.lograft.proto.v1.OwnedPartition;
 import io.lograft.proto.v1.TopicDescription;
+import io.lograft.proto.v1.TopicPartitions;
 import io.lograft.proto.v1.WatchMetadataResponse;
 import io.lograft.wire.WireBytes;
 import java.util.List;
@@ -100,8 +101,16 @@ final class Visible {
                         only(member.getOwnedList(), owned -> caller.maySee(WireBytes.topicId(owned.getTopicId())));
                 member.clearOwned().addAllOwned(seen);
             }
+            group.getPendingBuilderList().forEach(pending -> {
+                List<TopicPartitions> seen = partitions(caller, pending.getPartitionsList());
+                pending.clearPartitions().addAllPartitions(seen);
+            });
         }
         return shown.build();
+    }
+
+    static List<TopicPartitions> partitions(Caller caller, List<TopicPartitions> all) {
+        return only(all, topic -> caller.maySee(WireBytes.topicId(topic.getTopicId())));
     }
 
     static DescribeAccessResponse access(Caller caller, DescribeAccessResponse all) {

@@ -1,5 +1,6 @@
 package io.lograft.broker.api.fetch;
 
+import com.google.protobuf.ByteString;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.Caller;
@@ -23,6 +24,7 @@ import io.lograft.proto.v1.FetchResponse;
 import io.lograft.proto.v1.FetchedPartition;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.WireBytes;
+import io.lograft.wire.WireIsolation;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -165,7 +167,8 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
                 request.getOffset(),
                 request.getCurrentLeaderEpoch(),
                 request.getLastReadEpoch(),
-                ReadStart.Style.STREAM);
+                ReadStart.Style.STREAM,
+                WireIsolation.of(request.getIsolation()));
         ReadCursor cursor = environment.reader().open(id, start, loop, this::wake);
         if (cursor.refusal().isPresent()) {
             tell(request, cursor.refusal().get());
@@ -262,17 +265,19 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
             if (batches.sizeBytes() == 0) {
                 return false;
             }
-            creditBytes -= batches.sizeBytes();
-            cursor.countSent(batches.sizeBytes());
-            environment.metrics().fetched(batches.sizeBytes());
+            // The client returns credit only for the bytes that it gets.
+            ByteString records = LogBytes.of(batches.aborted().emptiedIn(batches.slices()));
+            creditBytes -= records.size();
+            cursor.countSent(records.size());
+            environment.metrics().fetched(records.size());
             send(FetchedPartition.newBuilder()
                     .setTopicId(state.request().getTopicId())
                     .setPartition(state.id().partition())
                     .setNumber(state.request().getNumber())
-                    .setHighWatermark(cursor.highWatermark())
+                    .setHighWatermark(cursor.limit())
                     .setLogStartOffset(cursor.logStartOffset())
                     .setLeaderEpoch(cursor.leaderEpoch())
-                    .setRecords(LogBytes.of(batches.slices()))
+                    .setRecords(records)
                     .build());
             return true;
         }

@@ -7,7 +7,6 @@ import io.lograft.broker.group.Subscription;
 import io.lograft.broker.group.Timeouts;
 import io.lograft.broker.transport.Callers;
 import io.lograft.model.PartitionId;
-import io.lograft.model.TopicId;
 import io.lograft.proto.v1.CommitOffsetsRequest;
 import io.lograft.proto.v1.ConsumerHeartbeatRequest;
 import io.lograft.proto.v1.HeartbeatRequest;
@@ -16,12 +15,12 @@ import io.lograft.proto.v1.LeaveGroupRequest;
 import io.lograft.proto.v1.SyncGroupRequest;
 import io.lograft.proto.v1.TopicPartitions;
 import io.lograft.wire.WireBytes;
-import java.util.HashSet;
+import io.lograft.wire.WirePartitions;
 import java.util.List;
 import java.util.Set;
 
 /** Messages as requests. All throw IllegalArgumentException with the reason where a message is malformed. */
-final class GroupRequests {
+public final class GroupRequests {
     private static final int MEMBER_TEXT_MAX = 255;
     /** The coordinator itself makes ids of the client's name and 37 characters. */
     private static final int MEMBER_ID_MAX = MEMBER_TEXT_MAX + 37;
@@ -66,14 +65,9 @@ final class GroupRequests {
         }
     }
 
-    private static Set<PartitionId> partitions(List<TopicPartitions> topics) {
-        Set<PartitionId> partitions = new HashSet<>();
-        for (TopicPartitions topic : topics) {
-            TopicId id = WireBytes.topicId(topic.getTopicId());
-            for (int partition : topic.getPartitionsList()) {
-                partitions.add(new PartitionId(id, partition));
-            }
-        }
+    /** The partitions of a request, within the limit. */
+    public static Set<PartitionId> partitions(List<TopicPartitions> topics) {
+        Set<PartitionId> partitions = WirePartitions.of(topics);
         checkCount(partitions.size());
         return partitions;
     }
@@ -123,7 +117,7 @@ final class GroupRequests {
                 new GroupRequest.MemberRef(message.getMemberId(), message.getGroupInstanceId(), -1));
     }
 
-    static GroupRequest.CommitOffsets of(CommitOffsetsRequest message) {
+    public static GroupRequest.CommitOffsets of(CommitOffsetsRequest message) {
         checkCount(message.getOffsetsCount());
         return new GroupRequest.CommitOffsets(
                 message.getGroupId(),

@@ -9,7 +9,6 @@ import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
-import io.lograft.model.TopicId;
 import io.lograft.proto.v1.BrokerEndpoint;
 import io.lograft.proto.v1.CommitOffsetsResponse;
 import io.lograft.proto.v1.ConsumerHeartbeatResponse;
@@ -21,15 +20,11 @@ import io.lograft.proto.v1.JoinGroupResponse;
 import io.lograft.proto.v1.MemberDescription;
 import io.lograft.proto.v1.OwnedPartition;
 import io.lograft.proto.v1.SyncGroupResponse;
-import io.lograft.proto.v1.TopicPartitions;
 import io.lograft.wire.WireBytes;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import io.lograft.wire.WirePartitions;
 
 /** Replies as messages. */
-final class GroupResponses {
+public final class GroupResponses {
     private GroupResponses() {}
 
     static ConsumerHeartbeatResponse heartbeat(GroupReply reply) {
@@ -38,20 +33,9 @@ final class GroupResponses {
         }
         return ConsumerHeartbeatResponse.newBuilder()
                 .setMemberEpoch(assigned.memberEpoch())
-                .addAllAssignment(byTopic(assigned.assignment()))
+                .addAllAssignment(WirePartitions.messages(assigned.assignment()))
                 .setHeartbeatIntervalMs(assigned.heartbeatIntervalMs())
                 .build();
-    }
-
-    private static Iterable<TopicPartitions> byTopic(Set<PartitionId> partitions) {
-        Map<TopicId, TopicPartitions.Builder> topics = new TreeMap<>();
-        for (PartitionId partition : new TreeSet<>(partitions)) {
-            topics.computeIfAbsent(
-                            partition.topic(),
-                            id -> TopicPartitions.newBuilder().setTopicId(WireBytes.topicId(id)))
-                    .addPartitions(partition.partition());
-        }
-        return topics.values().stream().map(TopicPartitions.Builder::build).toList();
     }
 
     static JoinGroupResponse joined(GroupReply reply) {
@@ -81,7 +65,7 @@ final class GroupResponses {
         return ByteString.copyFrom(bytes.toArray());
     }
 
-    static CommitOffsetsResponse committed(GroupRequest.CommitOffsets request, GroupReply reply) {
+    public static CommitOffsetsResponse committed(GroupRequest.CommitOffsets request, GroupReply reply) {
         CommitOffsetsResponse.Builder response = CommitOffsetsResponse.newBuilder();
         int index = 0;
         for (GroupReply.CommitResult result : ((GroupReply.Committed) reply).results()) {
@@ -138,6 +122,13 @@ final class GroupResponses {
                         .setProtocolType(group.protocolType())
                         .setKind(group.kind().toString());
                 group.members().forEach(member -> description.addMembers(member(member)));
+                group.pending()
+                        .forEach(pending -> description
+                                .addPendingBuilder()
+                                .setProducerId(pending.transaction().producerId())
+                                .setProducerEpoch(pending.transaction().producerEpoch())
+                                .setSinceMs(pending.sinceMs())
+                                .addAllPartitions(WirePartitions.messages(pending.partitions())));
             }
             case GroupReply.Refused refused -> description.setFailure(Failures.of(refused.code(), refused.message()));
             default -> description.setCoordinator(coordinator);

@@ -126,11 +126,30 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
 
     @Override
     public void fetchOffsets(FetchOffsetsRequest request, StreamObserver<FetchOffsetsResponse> client) {
+        if (request.getStablePartitionsCount() > 0) {
+            serve(
+                    client,
+                    () -> new GroupRequest.FetchStableOffsets(
+                            request.getGroupId(), GroupRequests.partitions(request.getStablePartitionsList())),
+                    (asked, gone) -> coordination
+                            .fetchStableOffsets(asked, gone)
+                            .thenApply(reply -> busyIfPending(asked, reply)),
+                    (asked, reply) -> GroupResponses.offsets(reply));
+            return;
+        }
         serve(
                 client,
                 () -> new GroupRequest.FetchOffsets(request.getGroupId()),
                 coordination::fetchOffsets,
                 (asked, reply) -> GroupResponses.offsets(reply));
+    }
+
+    private static GroupReply busyIfPending(GroupRequest.FetchStableOffsets asked, GroupReply reply) {
+        return reply instanceof GroupReply.Offsets offsets
+                        && asked.partitions().stream().anyMatch(offsets.unstable()::contains)
+                ? new GroupReply.Refused(
+                        ErrorCode.BUSY, "an open transaction has offsets pending in group '" + asked.groupId() + "'")
+                : reply;
     }
 
     private <R extends GroupRequest, A> void serve(

@@ -17,6 +17,7 @@ import io.lograft.proto.v1.OffsetAnswer;
 import io.lograft.proto.v1.OffsetQuery;
 import io.lograft.proto.v1.ReplicaState;
 import io.lograft.wire.WireBytes;
+import io.lograft.wire.WireIsolation;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -52,7 +53,8 @@ public final class OffsetQueries implements PartitionOffsets {
         };
         return position == null
                 ? refused(query, "the query names no position")
-                : offsets.find(new OffsetQuestion(id, query.getCurrentLeaderEpoch(), position))
+                : offsets.find(new OffsetQuestion(
+                                id, query.getCurrentLeaderEpoch(), position, WireIsolation.of(query.getIsolation())))
                         .thenApply(finding -> message(query, finding));
     }
 
@@ -94,6 +96,7 @@ public final class OffsetQueries implements PartitionOffsets {
                 .map(leader -> LogState.newBuilder()
                         .setLogStartOffset(leader.log().logStartOffset())
                         .setHighWatermark(leader.highWatermark())
+                        .setLastStableOffset(leader.lastStableOffset())
                         .setLogEndOffset(leader.log().logEndOffset())
                         .setSizeBytes(leader.log().sizeBytes())
                         .build());

@@ -12,6 +12,7 @@ import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.transport.Flushable;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.ProduceLimits;
+import io.lograft.broker.transaction.TransactionFlow;
 import io.lograft.broker.transport.Callers;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.ErrorCode;
@@ -138,7 +139,7 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
     }
 
     private ProduceIntake.Batch batchOf(ProduceBatch request, PartitionId partition) {
-        return new ProduceIntake.Batch(
+        ProduceIntake.Batch batch = new ProduceIntake.Batch(
                 partition,
                 WireBytes.take(request.getRecords()),
                 acks(request),
@@ -146,6 +147,9 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
                 request.getCurrentLeaderEpoch(),
                 new SentSequences(request.getFirstSequence(), request.getPreviousSequence()),
                 caller.flatMap(Caller::producerUser));
+        return request.getTransactionalId().isEmpty()
+                ? batch
+                : batch.inTransaction(request.getTransactionalId(), TransactionFlow.V2);
     }
 
     private void refuse(ProduceBatch request) {

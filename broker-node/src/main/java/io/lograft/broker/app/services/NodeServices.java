@@ -19,6 +19,7 @@ import io.lograft.broker.api.produce.ProduceBacklog;
 import io.lograft.broker.api.produce.ProduceServiceApi;
 import io.lograft.broker.api.quorum.QuorumAdmin;
 import io.lograft.broker.api.storage.LogDirectoryServiceApi;
+import io.lograft.broker.api.transaction.TransactionServiceApi;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.member.ImageFacts;
 import io.lograft.broker.app.process.Resources;
@@ -128,6 +129,7 @@ public final class NodeServices {
                         new AssignmentOperations(shared.changes()),
                         new RecordDeletions(state, shared.deletions(), parts.peers()::channelTo)),
                 new LogDirectoryServiceApi(state.self(), parts.directories(), parts.peers()::channelTo),
+                new TransactionServiceApi(shared.transactions(), shared.replicas(), state, parts.facts()),
                 new GroupServiceApi(parts.coordinators(), shared.groups(), state, parts.facts())));
         services.addAll(others);
         return List.copyOf(services);

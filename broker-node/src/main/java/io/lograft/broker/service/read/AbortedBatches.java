@@ -2,6 +2,7 @@ package io.lograft.broker.service.read;
 
 import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.record.BatchHeader;
+import io.lograft.record.BatchRewriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -73,6 +74,30 @@ public final class AbortedBatches {
             }
         }
         return first;
+    }
+
+    /** The same offsets with an empty batch in place of each aborted one, for readers that do not filter. */
+    public List<ByteBuffer> emptiedIn(List<ByteBuffer> slices) {
+        if (isEmpty()) {
+            return slices;
+        }
+        List<ByteBuffer> shown = new ArrayList<>();
+        for (ByteBuffer slice : slices) {
+            int keptFrom = slice.position();
+            int position = keptFrom;
+            while (position < slice.limit()) {
+                BatchHeader batch = BatchHeader.read(slice, position);
+                if (covers(batch)) {
+                    shown.add(slice.slice(keptFrom, position - keptFrom));
+                    shown.add(BatchRewriter.filler(batch.baseOffset(), batch.lastOffset(), batch.leaderEpoch()));
+                    keptFrom = position + batch.sizeBytes();
+                }
+                position += batch.sizeBytes();
+            }
+            shown.add(slice.slice(keptFrom, position - keptFrom));
+        }
+        shown.removeIf(part -> !part.hasRemaining());
+        return shown;
     }
 
     /** The first aborted transaction of the batch's producer that ends at or after the batch; null if there is none. */

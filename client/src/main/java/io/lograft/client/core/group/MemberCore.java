@@ -7,6 +7,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -141,6 +142,29 @@ public final class MemberCore {
         }
     }
 
+    /**
+     * Tells the identity under which a transaction may commit offsets of these partitions, or a failure. Waits until the
+     * group's starts in them are committed, because such a plain commit would remove the transaction's pending offset.
+     */
+    public void transactionCommitter(
+            Set<PartitionId> partitions, long deadlineMs, BiConsumer<MemberPort.Committer, Failure> done) {
+        if (isClosed) {
+            done.accept(null, CLOSED);
+        } else if (pendingAssignments.isAnyLost(partitions)) {
+            done.accept(null, notAMember());
+        } else if (Collections.disjoint(starts.open(), partitions)) {
+            done.accept(committer(), null);
+        } else if (port.nowMs() >= deadlineMs) {
+            done.accept(
+                    null,
+                    new Failure(
+                            ErrorCode.REQUEST_TIMED_OUT,
+                            "the start position of group '" + settings.groupId() + "' is not committed yet"));
+        } else {
+            port.schedule(() -> transactionCommitter(partitions, deadlineMs, done), RetryPolicy.REQUESTS.firstMs());
+        }
+    }
+
     private Failure notAMember() {
         return new Failure(
                 ErrorCode.UNKNOWN_MEMBER,
@@ -155,24 +179,24 @@ public final class MemberCore {
                 : new MemberPort.Committer(membership.memberId(), settings.instanceId(), epoch);
     }
 
-    /** Fetches all that the group has committed; {@code done} gets the offsets or a failure. */
-    public void committed(long timeoutMs, BiConsumer<GroupOffsets, Failure> done) {
+    /** Fetches all that the group has committed, once no transaction has an offset pending in {@code stable}. */
+    public void committed(Set<PartitionId> stable, long timeoutMs, BiConsumer<GroupOffsets, Failure> done) {
         if (isClosed) {
             done.accept(null, CLOSED);
             return;
         }
         asking.put(++lastAsked, done);
-        fetchCommitted(lastAsked, port.nowMs() + timeoutMs, 0);
+        fetchCommitted(lastAsked, stable, port.nowMs() + timeoutMs, 0);
     }
 
-    private void fetchCommitted(long number, long deadlineMs, int failures) {
-        port.fetchOffsets(List.of(), CALL_MS, (offsets, failure) -> {
+    private void fetchCommitted(long number, Set<PartitionId> stable, long deadlineMs, int failures) {
+        port.fetchStableOffsets(List.of(), stable, CALL_MS, (offsets, failure) -> {
             if (isClosed) {
                 return;
             }
             long delayMs = RetryPolicy.REQUESTS.delayMs(failures + 1);
             if (failure != null && failure.code().isRetriable() && port.nowMs() + delayMs < deadlineMs) {
-                port.schedule(() -> fetchCommitted(number, deadlineMs, failures + 1), delayMs);
+                port.schedule(() -> fetchCommitted(number, stable, deadlineMs, failures + 1), delayMs);
             } else {
                 asking.remove(number).accept(offsets, failure);
             }
@@ -265,24 +289,25 @@ public final class MemberCore {
         if (isClosed || !pendingAssignments.beginFetch()) {
             return;
         }
-        port.fetchOffsets(pendingAssignments.askedTopics(), CALL_MS, (offsets, failure) -> {
-            if (failure != null) {
-                pendingAssignments.notFetched();
-                if (!isClosed) {
-                    if (!failure.code().isRetriable() && !port.hasSteps()) {
-                        port.addStep(new GroupStep.Failed(failure));
+        port.fetchStableOffsets(
+                pendingAssignments.askedTopics(), pendingAssignments.askedPartitions(), CALL_MS, (offsets, failure) -> {
+                    if (failure != null) {
+                        pendingAssignments.notFetched();
+                        if (!isClosed) {
+                            if (!failure.code().isRetriable() && !port.hasSteps()) {
+                                port.addStep(new GroupStep.Failed(failure));
+                            }
+                            port.schedule(this::fetchStarts, RetryPolicy.REQUESTS.delayMs(++fetchFailures));
+                        }
+                        return;
                     }
-                    port.schedule(this::fetchStarts, RetryPolicy.REQUESTS.delayMs(++fetchFailures));
-                }
-                return;
-            }
-            fetchFailures = 0;
-            pendingAssignments.fetched(offsets.points(), offsets.oldestMs());
-            if (!isClosed) {
-                deliver(port.view());
-                fetchStarts();
-            }
-        });
+                    fetchFailures = 0;
+                    pendingAssignments.fetched(offsets.points(), offsets.oldestMs());
+                    if (!isClosed) {
+                        deliver(port.view());
+                        fetchStarts();
+                    }
+                });
     }
 
     /** Hands partitions to the application whose name and start are known. */

@@ -6,6 +6,7 @@ import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -38,6 +39,12 @@ public interface MemberPort {
 
     /** Fetches the group's offsets; {@code needed} are the topics that the member is about to read. */
     void fetchOffsets(List<TopicId> needed, long timeoutMs, BiConsumer<GroupOffsets, Failure> done);
+
+    /** The same, but fails with BUSY while a transaction has an offset pending in one of the {@code stable} partitions. */
+    default void fetchStableOffsets(
+            List<TopicId> needed, Set<PartitionId> stable, long timeoutMs, BiConsumer<GroupOffsets, Failure> done) {
+        fetchOffsets(needed, timeoutMs, done);
+    }
 
     /** Sends a commit; the answer has the partitions that the coordinator refused. */
     void commit(

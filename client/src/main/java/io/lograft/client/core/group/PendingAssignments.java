@@ -149,4 +149,9 @@ public final class PendingAssignments {
     public List<TopicId> askedTopics() {
         return asked.stream().map(PartitionId::topic).distinct().toList();
     }
+
+    /** The partitions of the fetch that has begun. */
+    public Set<PartitionId> askedPartitions() {
+        return Set.copyOf(asked);
+    }
 }

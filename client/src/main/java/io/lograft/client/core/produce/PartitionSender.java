@@ -16,6 +16,9 @@ import java.util.List;
  * would leave a gap; then the batches behind it go on under a fresh identity. A batch that may have been written (it is
  * <em>uncertain</em>) is never sent under another identity: giving it up fails all that was sent behind it, too.
  *
+ * <p>A transaction has one identity. A batch that is given up fails all others of the partition, until the next
+ * transaction brings its identity.
+ *
  * <p>Two halves, which keep its sequences, take the place of a batch that is refused for its size.
  *
  * <p>A producer with a name brings identity and sequences along in its batches, and has one in flight. The leader
@@ -85,6 +88,7 @@ public final class PartitionSender {
             identity = granted.identity();
             isIdentityAsked = false;
             nextSequence = 0;
+            stoppedBy = null;
         } else if (event instanceof SenderEvent.TopicGone gone) {
             end(gone.failure(), effects);
         } else if (event instanceof SenderEvent.Aborted aborted) {
@@ -176,7 +180,7 @@ public final class PartitionSender {
         } else if (code.isRetriable() || !isFirst) {
             recall(leavesOutcomeOpen(code));
             backOff(nowMs, effects);
-        } else if (isSequenceError(code) && !batch.isUncertain && !config.isNamed()) {
+        } else if (isSequenceError(code) && !batch.isUncertain && !config.isNamed() && !isInTransaction()) {
             recall(false);
             renewIdentity();
         } else {
@@ -226,6 +230,10 @@ public final class PartitionSender {
         }
     }
 
+    private boolean isInTransaction() {
+        return identity != null && identity.isTransactional();
+    }
+
     private void renewIdentity() {
         usedIdentity = identity == null ? usedIdentity : identity;
         identity = null;
@@ -238,7 +246,7 @@ public final class PartitionSender {
             stop(failure, effects);
             return;
         }
-        if (batch.isUncertain && !config.isNamed()) {
+        if (isInTransaction() || (batch.isUncertain && !config.isNamed())) {
             failAll(failure, effects);
             return;
         }
@@ -281,7 +289,12 @@ public final class PartitionSender {
             effects.add(new SenderEffect.Fail(batch, failure));
         }
         unacknowledged.clear();
-        renewIdentity();
+        if (isInTransaction()) {
+            stoppedBy = failure;
+            failSource(Long.MAX_VALUE, failure, effects);
+        } else {
+            renewIdentity();
+        }
     }
 
     private void failSource(long createdBeforeMs, Failure failure, List<SenderEffect> effects) {

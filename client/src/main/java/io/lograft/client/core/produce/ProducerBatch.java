@@ -111,6 +111,10 @@ public final class ProducerBatch {
         header.putLong(BatchHeader.PRODUCER_ID_POSITION, newIdentity.producerId());
         header.putShort(BatchHeader.PRODUCER_EPOCH_POSITION, newIdentity.epoch());
         header.putInt(BatchHeader.BASE_SEQUENCE_POSITION, sequence);
+        if (newIdentity.isTransactional()) {
+            int attributes = header.getShort(BatchHeader.ATTRIBUTES_POSITION) | BatchHeader.TRANSACTIONAL_ATTRIBUTE;
+            header.putShort(BatchHeader.ATTRIBUTES_POSITION, (short) attributes);
+        }
         CRC32C crc = new CRC32C();
         crc.update(bytes, BatchHeader.ATTRIBUTES_POSITION, bytes.length - BatchHeader.ATTRIBUTES_POSITION);
         header.putInt(BatchHeader.CRC_POSITION, (int) crc.getValue());
@@ -178,7 +182,8 @@ public final class ProducerBatch {
         return NamedProducerId.isNamed(header.producerId())
                 ? namedOptions(compression, header.producerId(), outcomes[to - 1].sequence(), to - from)
                 : BatchOptions.idempotent(
-                        compression, header.producerId(), header.producerEpoch(), sequenceAt(header, from));
+                                compression, header.producerId(), header.producerEpoch(), sequenceAt(header, from))
+                        .withFlags(header.attributes() & BatchHeader.TRANSACTIONAL_ATTRIBUTE);
     }
 
     /** Sequences wrap around. */

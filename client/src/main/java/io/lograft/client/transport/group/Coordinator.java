@@ -5,15 +5,20 @@ import io.lograft.client.core.Failure;
 import io.lograft.client.transport.Calls;
 import io.lograft.client.transport.Session;
 import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.BrokerEndpoint;
 import io.lograft.proto.v1.FindCoordinatorRequest;
 import io.lograft.proto.v1.FindCoordinatorResponse;
+import io.lograft.proto.v1.FindTransactionCoordinatorRequest;
+import io.lograft.proto.v1.FindTransactionCoordinatorResponse;
 import io.lograft.proto.v1.GroupServiceGrpc;
+import io.lograft.proto.v1.TransactionServiceGrpc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
- * Calls to the coordinator of a group, wherever it is: looks for it first where that is not known, and after each
+ * Calls to the coordinator of a group or a transactional id, wherever it is: looks for it first where that is not known, and after each
  * failure by which it may have moved. Callers try again themselves. Owned by: client loop.
  */
 final class Coordinator {
@@ -21,13 +26,46 @@ final class Coordinator {
     private static final int UNKNOWN = -1;
 
     private final Session session;
-    private final String groupId;
+    private final Consumer<Consumer<Calls.Reply<Integer>>> lookUp;
     private final List<Consumer<Failure>> waiting = new ArrayList<>();
     private int brokerId = UNKNOWN;
 
-    Coordinator(Session session, String groupId) {
+    private <Q, R> Coordinator(
+            Session session, MethodDescriptor<Q, R> method, Q request, Function<R, BrokerEndpoint> found) {
         this.session = session;
-        this.groupId = groupId;
+        Calls.Question<Q, R> question = new Calls.Question<>(
+                method,
+                request,
+                answer -> found.apply(answer).getHost().isEmpty()
+                        ? new Failure(ErrorCode.COORDINATOR_NOT_AVAILABLE, "no broker is the coordinator now")
+                        : null);
+        this.lookUp = done -> session.calls()
+                .anyBroker(
+                        question,
+                        FIND_MS_MAX,
+                        reply -> done.accept(
+                                reply.failure() == null
+                                        ? new Calls.Reply<>(
+                                                found.apply(reply.answer()).getBrokerId(), null)
+                                        : Calls.Reply.failed(reply.failure())));
+    }
+
+    static Coordinator ofGroup(Session session, String groupId) {
+        return new Coordinator(
+                session,
+                GroupServiceGrpc.getFindCoordinatorMethod(),
+                FindCoordinatorRequest.newBuilder().setGroupId(groupId).build(),
+                FindCoordinatorResponse::getCoordinator);
+    }
+
+    static Coordinator ofTransactionalId(Session session, String id) {
+        return new Coordinator(
+                session,
+                TransactionServiceGrpc.getFindTransactionCoordinatorMethod(),
+                FindTransactionCoordinatorRequest.newBuilder()
+                        .setTransactionalId(id)
+                        .build(),
+                FindTransactionCoordinatorResponse::getCoordinator);
     }
 
     /** Makes a call, once the coordinator is known; {@code done} is told the outcome later, never at once. */
@@ -44,7 +82,7 @@ final class Coordinator {
             }
         });
         if (waiting.size() == 1) {
-            find();
+            lookUp.accept(reply -> session.loop().execute(() -> found(reply)));
         }
     }
 
@@ -70,19 +108,9 @@ final class Coordinator {
         };
     }
 
-    private void find() {
-        Calls.Question<FindCoordinatorRequest, FindCoordinatorResponse> question = new Calls.Question<>(
-                GroupServiceGrpc.getFindCoordinatorMethod(),
-                FindCoordinatorRequest.newBuilder().setGroupId(groupId).build(),
-                answer -> answer.hasCoordinator()
-                        ? null
-                        : new Failure(ErrorCode.COORDINATOR_NOT_AVAILABLE, "no broker coordinates '" + groupId + "'"));
-        session.calls().anyBroker(question, FIND_MS_MAX, reply -> session.loop().execute(() -> found(reply)));
-    }
-
-    private void found(Calls.Reply<FindCoordinatorResponse> reply) {
+    private void found(Calls.Reply<Integer> reply) {
         if (reply.failure() == null) {
-            brokerId = reply.answer().getCoordinator().getBrokerId();
+            brokerId = reply.answer();
         }
         List<Consumer<Failure>> asking = List.copyOf(waiting);
         waiting.clear();

@@ -22,10 +22,12 @@ import io.lograft.proto.v1.ConsumerHeartbeatRequest;
 import io.lograft.proto.v1.FetchOffsetsRequest;
 import io.lograft.proto.v1.GroupServiceGrpc;
 import io.lograft.wire.WireBytes;
+import io.lograft.wire.WirePartitions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -61,7 +63,7 @@ public final class GroupRuntime {
         this.loop = session.loop();
         this.settings = settings;
         this.onStep = onStep;
-        this.coordinator = new Coordinator(session, settings.groupId());
+        this.coordinator = Coordinator.ofGroup(session, settings.groupId());
         this.member = new MemberCore(
                 settings, settings.newMembership(UUID.randomUUID().toString()), new GrpcPort());
         this.onView = member::viewChanged;
@@ -130,10 +132,19 @@ public final class GroupRuntime {
         return loop.orAtEnd(done, ClientLoop.CLOSED);
     }
 
-    public CompletableFuture<Calls.Reply<GroupOffsets>> committed(long timeoutMs) {
+    public CompletableFuture<Calls.Reply<GroupOffsets>> committed(Set<PartitionId> stable, long timeoutMs) {
         CompletableFuture<Calls.Reply<GroupOffsets>> done = new CompletableFuture<>();
-        loop.execute(() ->
-                member.committed(timeoutMs, (offsets, failure) -> done.complete(new Calls.Reply<>(offsets, failure))));
+        loop.execute(() -> member.committed(
+                stable, timeoutMs, (offsets, failure) -> done.complete(new Calls.Reply<>(offsets, failure))));
+        return loop.orClosed(done);
+    }
+
+    public CompletableFuture<Calls.Reply<MemberPort.Committer>> transactionCommitter(
+            Set<PartitionId> partitions, long timeoutMs) {
+        CompletableFuture<Calls.Reply<MemberPort.Committer>> done = new CompletableFuture<>();
+        long deadlineMs = ClientLoop.nowMs() + timeoutMs;
+        loop.execute(() -> member.transactionCommitter(
+                partitions, deadlineMs, (committer, failure) -> done.complete(new Calls.Reply<>(committer, failure))));
         return loop.orClosed(done);
     }
 
@@ -197,7 +208,14 @@ public final class GroupRuntime {
 
         @Override
         public void fetchOffsets(List<TopicId> needed, long timeoutMs, BiConsumer<GroupOffsets, Failure> done) {
+            fetchStableOffsets(needed, Set.of(), timeoutMs, done);
+        }
+
+        @Override
+        public void fetchStableOffsets(
+                List<TopicId> needed, Set<PartitionId> stable, long timeoutMs, BiConsumer<GroupOffsets, Failure> done) {
             FetchOffsetsRequest request = FetchOffsetsRequest.newBuilder()
+                    .addAllStablePartitions(WirePartitions.messages(stable))
                     .addAllNeededTopicIds(
                             needed.stream().map(WireBytes::topicId).toList())
                     .setGroupId(settings.groupId())

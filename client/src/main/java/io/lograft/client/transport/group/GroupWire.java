@@ -18,13 +18,11 @@ import io.lograft.proto.v1.ConsumerHeartbeatResponse;
 import io.lograft.proto.v1.FetchOffsetsResponse;
 import io.lograft.proto.v1.TopicPartitions;
 import io.lograft.wire.WireBytes;
+import io.lograft.wire.WirePartitions;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 
 /** Messages of the group service from and to the core's types. */
 final class GroupWire {
@@ -43,18 +41,8 @@ final class GroupWire {
                 .setTopicPattern(send.subscription().pattern())
                 .setMaxWaitMs((int) send.maxWaitMs())
                 .setClientId(settings.clientId());
-        partitions(send.owned()).forEach(request::addOwned);
+        request.addAllOwned(WirePartitions.messages(send.owned()));
         return request.build();
-    }
-
-    private static List<TopicPartitions> partitions(Set<PartitionId> ids) {
-        Map<TopicId, TopicPartitions.Builder> byTopic = new TreeMap<>();
-        for (PartitionId id : new TreeSet<>(ids)) {
-            byTopic.computeIfAbsent(
-                            id.topic(), topic -> TopicPartitions.newBuilder().setTopicId(WireBytes.topicId(topic)))
-                    .addPartitions(id.partition());
-        }
-        return byTopic.values().stream().map(TopicPartitions.Builder::build).toList();
     }
 
     static MemberEvent.Answered answered(long number, ConsumerHeartbeatResponse answer) {

@@ -1,0 +1,99 @@
+package io.lograft.broker.gateway;
+
+import io.lograft.client.Consumer;
+import io.lograft.client.ConsumerOptions;
+import io.lograft.client.Lograft;
+import io.lograft.client.OffsetAndMetadata;
+import io.lograft.client.ProducerOptions;
+import io.lograft.client.RecordMetadata;
+import io.lograft.client.TransactionalProducer;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.TransactRequest;
+import io.lograft.proto.v1.TransactResponse;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Carries out the Transact calls of one transactional id with the SDK's producer.
+ *
+ * <p>A repeated call is recognized by its commits, which the group has reached if the first copy took effect. The group
+ * is asked after this producer has fenced all others of the id. So an earlier copy has either ended by then, or can no
+ * longer commit.
+ *
+ * <p>For one thread at a time.
+ */
+final class Transactor implements AutoCloseable {
+    private static final Duration TRANSACTION_TIMEOUT = Duration.ofSeconds(30);
+    private static final int REMEMBERED_MAX = 10_000;
+    private static final ConsumerOptions NO_COMMITS =
+            ConsumerOptions.builder().autoCommit(Duration.ZERO).build();
+
+    private final Lograft cluster;
+    private final TransactionalProducer producer;
+    /** How far the id can have brought the group. A commit beyond that is new, and saves asking the group. */
+    private final Map<TopicPartition, Long> reached = new HashMap<>();
+
+    private String group = "";
+
+    Transactor(Lograft cluster, String transactionalId, ProducerOptions options) {
+        this.cluster = cluster;
+        this.producer = cluster.transactionalProducer(transactionalId, TRANSACTION_TIMEOUT, options);
+    }
+
+    /** After an exception the transactor must be closed, which aborts the transaction. */
+    TransactResponse transact(TransactRequest request) {
+        Map<TopicPartition, OffsetAndMetadata> commits = TransactChecks.commits(request);
+        if (!commits.isEmpty() && isDuplicate(request.getGroup(), commits)) {
+            return TransactResponse.newBuilder().setDuplicate(true).build();
+        }
+        producer.begin();
+        List<CompletableFuture<RecordMetadata>> sent = request.getRecordsList().stream()
+                .map(record -> producer.send(PlainRecords.toSdk(record)))
+                .toList();
+        // The offsets are written while the records are on their way.
+        producer.sendOffsets(TransactChecks.member(request), commits);
+        producer.commit();
+        commits.forEach((partition, commit) -> reached.put(partition, commit.offset()));
+        TransactResponse.Builder response = TransactResponse.newBuilder();
+        sent.stream()
+                .map(CompletableFuture::join)
+                .forEach(written -> response.addRecordsBuilder()
+                        .setPartition(written.partition())
+                        .setOffset(written.offset())
+                        .setTimestampMs(written.timestampMs()));
+        return response.build();
+    }
+
+    private boolean isDuplicate(String groupId, Map<TopicPartition, OffsetAndMetadata> commits) {
+        if (!groupId.equals(group) || reached.size() > REMEMBERED_MAX) {
+            group = groupId;
+            reached.clear();
+        }
+        if (isAnyBeyondReached(commits)) {
+            return false;
+        }
+        try (Consumer consumer = cluster.consumer(groupId, NO_COMMITS)) {
+            Map<TopicPartition, OffsetAndMetadata> committed = consumer.committed(commits.keySet());
+            commits.keySet()
+                    .forEach(partition -> reached.put(
+                            partition,
+                            committed.containsKey(partition)
+                                    ? committed.get(partition).offset()
+                                    : -1));
+        }
+        return !isAnyBeyondReached(commits);
+    }
+
+    private boolean isAnyBeyondReached(Map<TopicPartition, OffsetAndMetadata> commits) {
+        return commits.entrySet().stream()
+                .anyMatch(commit -> commit.getValue().offset() > reached.getOrDefault(commit.getKey(), Long.MAX_VALUE));
+    }
+
+    @Override
+    public void close() {
+        producer.close();
+    }
+}

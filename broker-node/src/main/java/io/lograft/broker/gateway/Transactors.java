@@ -1,0 +1,71 @@
+package io.lograft.broker.gateway;
+
+import io.lograft.client.LograftException;
+import io.lograft.client.TransactionException;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.TransactRequest;
+import io.lograft.proto.v1.TransactResponse;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.Function;
+
+/**
+ * Keeps the producers of the transactional ids that were used last, so that a further call need not initialize its id
+ * again. Safe for use by several threads.
+ */
+final class Transactors {
+    private static final int IDLE_MAX = 64;
+
+    private final Function<String, Transactor> starter;
+    /** The least recently used first. A transactor that serves a call is not here. */
+    private final SequencedMap<String, Transactor> idle = new LinkedHashMap<>();
+
+    Transactors(Function<String, Transactor> starter) {
+        this.starter = starter;
+    }
+
+    TransactResponse transact(TransactRequest request) {
+        Transactor kept = take(request.getTransactionalId());
+        if (kept != null) {
+            try {
+                return transact(kept, request);
+            } catch (LograftException e) {
+                // The client has used the id at another broker meanwhile, or the id has expired. Nothing was committed.
+                if (e.code() != ErrorCode.PRODUCER_FENCED && e.code() != ErrorCode.UNKNOWN_TRANSACTIONAL_ID) {
+                    throw e;
+                }
+            }
+        }
+        return transact(starter.apply(request.getTransactionalId()), request);
+    }
+
+    private TransactResponse transact(Transactor transactor, TransactRequest request) {
+        TransactResponse response;
+        try {
+            response = transactor.transact(request);
+        } catch (RuntimeException e) {
+            transactor.close();
+            // The SDK's advice after the cause is about its producer, which the client does not have.
+            throw e instanceof TransactionException failed
+                    ? new LograftException(
+                            failed.code(),
+                            failed.reason().substring(0, failed.reason().lastIndexOf(';')),
+                            failed)
+                    : e;
+        }
+        keep(request.getTransactionalId(), transactor).ifPresent(Transactor::close);
+        return response;
+    }
+
+    private synchronized Transactor take(String transactionalId) {
+        return idle.remove(transactionalId);
+    }
+
+    /** Returns the one that has to make room. */
+    private synchronized Optional<Transactor> keep(String transactionalId, Transactor transactor) {
+        Transactor replaced = idle.put(transactionalId, transactor);
+        return Optional.ofNullable(
+                idle.size() > IDLE_MAX ? idle.pollFirstEntry().getValue() : replaced);
+    }
+}

@@ -1,0 +1,170 @@
+package io.lograft.client;
+
+import io.lograft.client.core.RetryPolicy;
+import io.lograft.client.core.produce.TransactionProgress;
+import io.lograft.model.TopicPartition;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads topics in a group, turns each record into any number of records, and writes those exactly once. The output of
+ * each poll is committed in one transaction with the offsets of its input.
+ *
+ * <pre>{@code
+ * try (ExactlyOnceStage stage = cluster.stage("billing", "billing-1")) {
+ *     stage.run(List.of("orders"), order -> List.of(ProducerRecord.of("invoices", order.key(), invoice(order))));
+ * }
+ * }</pre>
+ *
+ * <p>After a rebalance, a timeout or an outage the stage aborts, rewinds and processes the records again. So the function
+ * may see a record more than once, and only its result counts once. Run as many stages in a group as you like, each with a
+ * transactional id of its own.
+ *
+ * <p>One thread runs it. {@link #close} may be called from any thread.
+ */
+public final class ExactlyOnceStage implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ExactlyOnceStage.class);
+    private static final Duration POLL = Duration.ofMillis(500);
+    /** Records that fail this often in a row probably take longer than the transaction's timeout. */
+    private static final int ABORTS_MAX = 20;
+
+    private final Consumer consumer;
+    private final TransactionalProducer producer;
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    /** Held while the stage runs, so that closing waits for the present transaction. */
+    private final Object running = new Object();
+    /** The offsets of this stage's last commits. */
+    private final Map<TopicPartition, Long> committed = new HashMap<>();
+
+    /** A stage of your own parts, which it closes. The consumer needs a group and an {@code autoCommit} of zero. */
+    public ExactlyOnceStage(Consumer consumer, TransactionalProducer producer) {
+        this.consumer = consumer;
+        this.producer = producer;
+    }
+
+    /**
+     * Runs until the stage is closed or the thread is interrupted, and leaves the stage closed. Throws what the function
+     * throws, and {@link LograftException} if trying again cannot help: for example if a record is too large, or if another
+     * producer has taken over the transactional id. The next run continues after the last commit.
+     */
+    public void run(Collection<String> topics, Function<ConsumerRecord, List<ProducerRecord>> function) {
+        synchronized (running) {
+            try (consumer;
+                    producer) {
+                if (!isStopped()) {
+                    consumer.subscribe(topics);
+                }
+                int aborts = 0;
+                while (!isStopped()) {
+                    aborts = process(consumer.poll(POLL), function, aborts) ? 0 : aborts + 1;
+                }
+            } finally {
+                stopped.countDown();
+            }
+        }
+    }
+
+    /** False if the transaction was aborted, and the records come again. */
+    private boolean process(
+            List<ConsumerRecord> records, Function<ConsumerRecord, List<ProducerRecord>> function, int abortsBefore) {
+        // Positions also move without records, past markers and aborted records. Committing those brings the lag to 0.
+        Map<TopicPartition, OffsetAndMetadata> offsets = consumer.positions();
+        committed.keySet().retainAll(offsets.keySet());
+        records.forEach(record -> committed.remove(record.topicPartition()));
+        offsets.entrySet()
+                .removeIf(entry -> Objects.equals(
+                        committed.get(entry.getKey()), entry.getValue().offset()));
+        if (offsets.isEmpty()) {
+            return true;
+        }
+        try {
+            producer.begin();
+            for (ConsumerRecord record : records) {
+                for (ProducerRecord output : function.apply(record)) {
+                    var unused = producer.send(output);
+                }
+            }
+            producer.sendOffsets(consumer, offsets);
+            untilAnswered(producer::commit);
+            offsets.forEach((partition, offset) -> committed.put(partition, offset.offset()));
+            return true;
+        } catch (TransactionException e) {
+            if (e.remedy() != TransactionException.Remedy.ABORT) {
+                throw e;
+            }
+            untilAnswered(producer::abort);
+            if (!TransactionProgress.isWorthAnotherTransaction(e.code()) || abortsBefore >= ABORTS_MAX) {
+                throw e;
+            }
+            LOG.warn(
+                    "a transaction was aborted, and its {} records are processed again: {}",
+                    records.size(),
+                    e.getMessage());
+            rewind(records);
+            pause(RetryPolicy.REQUESTS.delayMs(abortsBefore + 1));
+            return false;
+        }
+    }
+
+    private void untilAnswered(Runnable end) {
+        while (true) {
+            try {
+                end.run();
+                return;
+            } catch (TransactionException e) {
+                if (e.remedy() != TransactionException.Remedy.REPEAT || isStopped() || producer.isClosed()) {
+                    throw e;
+                }
+                LOG.warn("the transaction coordinator does not answer: {}", e.getMessage());
+                pause(RetryPolicy.REQUESTS.maxMs());
+            }
+        }
+    }
+
+    /** Partitions come and go only within a poll, before it takes records, so all of these are still assigned. */
+    private void rewind(List<ConsumerRecord> records) {
+        Map<TopicPartition, Long> firsts = new HashMap<>();
+        records.forEach(record -> firsts.putIfAbsent(record.topicPartition(), record.offset()));
+        firsts.forEach(consumer::seek);
+    }
+
+    private void pause(long delayMs) {
+        try {
+            var unused = stopped.await(delayMs, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private boolean isStopped() {
+        return stopped.getCount() == 0 || Thread.currentThread().isInterrupted();
+    }
+
+    boolean isClosed() {
+        return stopped.getCount() == 0;
+    }
+
+    /** Lets the present transaction end, leaves the group, and makes {@link #run} return. The function may call it too. */
+    @Override
+    public void close() {
+        stopped.countDown();
+        if (Thread.holdsLock(running)) {
+            return;
+        }
+        consumer.wakeup();
+        synchronized (running) {
+            try (consumer) {
+                producer.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,189 @@
+package io.lograft.client;
+
+import io.grpc.MethodDescriptor;
+import io.lograft.client.core.ClusterView;
+import io.lograft.client.transport.Calls;
+import io.lograft.client.transport.Session;
+import io.lograft.client.transport.WireFailures;
+import io.lograft.client.transport.group.CoordinatorCalls;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.AbortTransactionRequest;
+import io.lograft.proto.v1.DescribeGroupsRequest;
+import io.lograft.proto.v1.DescribeGroupsResponse;
+import io.lograft.proto.v1.DescribeTransactionRequest;
+import io.lograft.proto.v1.GroupServiceGrpc;
+import io.lograft.proto.v1.ListOpenTransactionsRequest;
+import io.lograft.proto.v1.ListOpenTransactionsResponse;
+import io.lograft.proto.v1.ListTransactionsRequest;
+import io.lograft.proto.v1.ListTransactionsResponse;
+import io.lograft.proto.v1.TopicPartitions;
+import io.lograft.proto.v1.TransactionServiceGrpc;
+import io.lograft.proto.v1.TransactionStatus;
+import io.lograft.wire.WireBytes;
+import io.lograft.wire.WirePartitions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * An operator's calls about transactions.
+ *
+ * <pre>{@code
+ * TransactionAdmin transactions = cluster.admin().transactions();
+ * transactions.listOpen().forEach(open -> System.out.println(open.transactionalId() + " " + open.partitions()));
+ * transactions.abort("billing-1");
+ * }</pre>
+ *
+ * <p>May be used by many threads at once. All methods wait for the answer, and throw {@link LograftException}.
+ */
+public final class TransactionAdmin {
+    private final Session session;
+    private final long timeoutMs;
+
+    TransactionAdmin(Session session, long timeoutMs) {
+        this.session = session;
+        this.timeoutMs = timeoutMs;
+    }
+
+    /** All transactional ids that the user may see, in order. */
+    public List<TransactionDescription> list() {
+        return list(ListTransactionsRequest.getDefaultInstance());
+    }
+
+    /** The ids with a transaction that is open or being completed, in order. */
+    public List<TransactionDescription> listOpen() {
+        return list(ListTransactionsRequest.newBuilder().setOpenOnly(true).build());
+    }
+
+    private List<TransactionDescription> list(ListTransactionsRequest request) {
+        Map<String, TransactionDescription> found = new TreeMap<>();
+        Map<Integer, ListTransactionsResponse> answers = answer(session.groups()
+                .everyBroker(
+                        AdminCalls.always(TransactionServiceGrpc.getListTransactionsMethod(), request), timeoutMs));
+        ClusterView view = view();
+        answers.values()
+                .forEach(answer -> answer.getTransactionsList()
+                        .forEach(status ->
+                                found.put(status.getHandle().getTransactionalId(), description(status, view))));
+        return List.copyOf(found.values());
+    }
+
+    /** Throws with UNKNOWN_TRANSACTIONAL_ID if there is no such id. */
+    public TransactionDescription describe(String transactionalId) {
+        DescribeTransactionRequest request = DescribeTransactionRequest.newBuilder()
+                .setTransactionalId(transactionalId)
+                .build();
+        return description(
+                ask(transactionalId, TransactionServiceGrpc.getDescribeTransactionMethod(), request)
+                        .getTransaction(),
+                view());
+    }
+
+    /** Aborts the open transaction as its timeout would, and returns it as it was before. */
+    public TransactionDescription abort(String transactionalId) {
+        AbortTransactionRequest request = AbortTransactionRequest.newBuilder()
+                .setTransactionalId(transactionalId)
+                .build();
+        return description(
+                ask(transactionalId, TransactionServiceGrpc.getAbortTransactionMethod(), request)
+                        .getTransaction(),
+                view());
+    }
+
+    /** The transactions that are open in a partition, the oldest first. Asks its leader once. */
+    public List<TransactionDescription.InPartition> openIn(TopicPartition partition) {
+        OffsetQuestions questions = new OffsetQuestions(session, timeoutMs);
+        questions.checkExists(partition);
+        ClusterView.Topic topic = questions.awaitTopic(partition.topic());
+        int leader = topic.partitions().get(partition.partition()).leader();
+        if (leader < 0) {
+            throw new LograftException(ErrorCode.LEADER_NOT_AVAILABLE, "partition " + partition + " has no leader");
+        }
+        ListOpenTransactionsRequest request = ListOpenTransactionsRequest.newBuilder()
+                .setTopicId(WireBytes.topicId(topic.id()))
+                .setPartition(partition.partition())
+                .build();
+        CompletableFuture<Calls.Reply<ListOpenTransactionsResponse>> reply = new CompletableFuture<>();
+        session.loop()
+                .execute(() -> Calls.unary(
+                        session.connections().channelTo(leader),
+                        TransactionServiceGrpc.getListOpenTransactionsMethod(),
+                        request,
+                        timeoutMs,
+                        reply::complete));
+        return answer(session.loop().orClosed(reply)).getTransactionsList().stream()
+                .map(open -> new TransactionDescription.InPartition(
+                        Optional.of(open.getHandle().getTransactionalId()).filter(id -> !id.isEmpty()),
+                        open.getHandle().getProducerId(),
+                        open.getHandle().getProducerEpoch(),
+                        open.getFirstOffset(),
+                        Duration.ofMillis(open.getAgeMs())))
+                .toList();
+    }
+
+    /** The transactions that have offsets pending in a group. {@link #listOpen} has the ids of their producers. */
+    public List<TransactionDescription.InGroup> pendingIn(String groupId) {
+        Calls.Question<DescribeGroupsRequest, DescribeGroupsResponse> question = new Calls.Question<>(
+                GroupServiceGrpc.getDescribeGroupsMethod(),
+                DescribeGroupsRequest.newBuilder().addGroupIds(groupId).build(),
+                answer -> answer.getGroups(0).hasFailure()
+                        ? WireFailures.read(answer.getGroups(0).getFailure())
+                        : null);
+        ClusterView view = view();
+        return answer(session.groups().coordinator(groupId, question, timeoutMs)).getGroups(0).getPendingList().stream()
+                .map(pending -> new TransactionDescription.InGroup(
+                        pending.getProducerId(),
+                        pending.getProducerEpoch(),
+                        Instant.ofEpochMilli(pending.getSinceMs()),
+                        named(pending.getPartitionsList(), view)))
+                .toList();
+    }
+
+    private <Q, R> R ask(String transactionalId, MethodDescriptor<Q, R> method, Q request) {
+        return answer(CoordinatorCalls.ofTransactionalId(session, transactionalId)
+                .call(method, request, timeoutMs)
+                .thenApply(outcome -> new Calls.Reply<>(outcome.answer(), outcome.failure())));
+    }
+
+    private ClusterView view() {
+        return answer(session.metadata().await(view -> !view.isEmpty(), timeoutMs));
+    }
+
+    private static <R> R answer(CompletableFuture<Calls.Reply<R>> pending) {
+        Calls.Reply<R> reply = pending.join();
+        if (reply.failure() != null) {
+            throw new LograftException(reply.failure().code(), reply.failure().message());
+        }
+        return reply.answer();
+    }
+
+    private static TransactionDescription description(TransactionStatus status, ClusterView view) {
+        return new TransactionDescription(
+                status.getHandle().getTransactionalId(),
+                status.getState(),
+                status.getHandle().getProducerId(),
+                status.getHandle().getProducerEpoch(),
+                status.getCoordinatorId(),
+                Duration.ofMillis(status.getTimeoutMs()),
+                status.getStartedAtMs() < 0
+                        ? Optional.empty()
+                        : Optional.of(Instant.ofEpochMilli(status.getStartedAtMs())),
+                Instant.ofEpochMilli(status.getUpdatedAtMs()),
+                named(status.getPartitionsList(), view),
+                status.getGroupIdsList());
+    }
+
+    /** Leaves out the partitions of deleted topics. */
+    private static List<TopicPartition> named(List<TopicPartitions> partitions, ClusterView view) {
+        return WirePartitions.of(partitions).stream()
+                .flatMap(id ->
+                        view.topic(id.topic()).map(topic -> new TopicPartition(topic.name(), id.partition())).stream())
+                .sorted()
+                .toList();
+    }
+}

@@ -1,0 +1,157 @@
+package io.lograft.client.core.produce;
+
+import io.lograft.client.core.Failure;
+import io.lograft.model.ErrorCode;
+
+/**
+ * Where a transactional producer stands, and what its application must do after a failure.
+ *
+ * <pre>
+ * READY       begin                            OPEN
+ * OPEN        a record or an offset fails      FAILED
+ * OPEN        commit                           COMMITTING
+ * OPEN, FAILED   abort                         ABORTING
+ * COMMITTING  the coordinator has aborted it   FAILED
+ * COMMITTING, ABORTING   success               READY
+ * COMMITTING, ABORTING   no answer             the same; the call is repeated
+ * COMMITTING, ABORTING   any other refusal     ENDED
+ * </pre>
+ *
+ * <p>Methods return null if the caller may go on, and throw IllegalStateException for calls in a wrong order. Owned by:
+ * the producer's thread.
+ */
+public final class TransactionProgress {
+    /** What the application does next. */
+    public enum Next {
+        ABORT,
+        REPEAT,
+        GIVE_UP
+    }
+
+    public record Setback(Failure failure, Next next) {}
+
+    private enum Phase {
+        READY,
+        OPEN,
+        FAILED,
+        COMMITTING,
+        ABORTING,
+        ENDED
+    }
+
+    private Phase phase = Phase.READY;
+    private Setback setback;
+    private boolean hasWrites;
+    /** An earlier attempt to commit this transaction may have succeeded. */
+    private boolean mayBeCommitted;
+
+    public Setback begin() {
+        if (phase == Phase.OPEN) {
+            throw new IllegalStateException("a transaction is already open; commit or abort it first");
+        }
+        if (phase == Phase.READY) {
+            phase = Phase.OPEN;
+            hasWrites = false;
+            mayBeCommitted = false;
+        }
+        return setback;
+    }
+
+    /** Before a record or an offset is sent. */
+    public Setback write() {
+        checkBegun();
+        hasWrites |= phase == Phase.OPEN;
+        return setback;
+    }
+
+    /**
+     * A record or an offset has failed. Even after PRODUCER_FENCED the application aborts: a partition says the same after
+     * a timeout, and only the coordinator knows the difference.
+     */
+    public Setback writeFailed(Failure failure) {
+        return phase == Phase.OPEN ? fail(Phase.FAILED, failure, Next.ABORT) : setback;
+    }
+
+    /** Before the commit is sent; all records have their outcome. */
+    public Setback commit() {
+        checkBegun();
+        if (phase != Phase.OPEN && phase != Phase.COMMITTING) {
+            return setback;
+        }
+        phase = Phase.COMMITTING;
+        return null;
+    }
+
+    /** Before the abort is sent. Without a transaction there is nothing to do. */
+    public Setback abort() {
+        if (phase == Phase.COMMITTING || phase == Phase.ENDED) {
+            return setback;
+        }
+        phase = Phase.ABORTING;
+        return null;
+    }
+
+    /** False if the coordinator cannot know of the transaction, so that it need not hear of its end. */
+    public boolean hasWrites() {
+        return hasWrites;
+    }
+
+    /** The commit or abort has succeeded. */
+    public void ended() {
+        phase = Phase.READY;
+        setback = null;
+        hasWrites = false;
+    }
+
+    /** The commit or abort has failed; {@code wasRepeated} if this was not the first attempt. */
+    public Setback endFailed(Failure failure, boolean wasRepeated) {
+        ErrorCode code = failure.code();
+        if (phase == Phase.ABORTING) {
+            return code.isRetriable()
+                    ? fail(Phase.ABORTING, failure, Next.REPEAT)
+                    : fail(Phase.ENDED, failure, Next.GIVE_UP);
+        }
+        if (code == ErrorCode.TRANSACTION_ABORTED) {
+            // The coordinator still knows how this very transaction ended.
+            return fail(Phase.FAILED, failure, Next.ABORT);
+        }
+        mayBeCommitted |= wasRepeated || code.isRetriable() || code == ErrorCode.INTERNAL;
+        if (mayBeCommitted) {
+            Failure unknown =
+                    new Failure(ErrorCode.OUTCOME_UNKNOWN, "the transaction may have been committed (" + failure + ")");
+            return code.isRetriable()
+                    ? fail(Phase.COMMITTING, unknown, Next.REPEAT)
+                    : fail(Phase.ENDED, unknown, Next.GIVE_UP);
+        }
+        return code == ErrorCode.INVALID_TRANSACTION_STATE
+                ? fail(Phase.FAILED, failure, Next.ABORT)
+                : fail(Phase.ENDED, failure, Next.GIVE_UP);
+    }
+
+    /** True if the same records may well succeed in a new transaction, once the failed one has been aborted. */
+    public static boolean isWorthAnotherTransaction(ErrorCode code) {
+        return switch (code) {
+            case ILLEGAL_GENERATION,
+                    UNKNOWN_MEMBER,
+                    TRANSACTION_ABORTED,
+                    PRODUCER_FENCED,
+                    INVALID_TRANSACTION_STATE,
+                    UNKNOWN_TRANSACTIONAL_ID,
+                    OUT_OF_ORDER_SEQUENCE -> true;
+            case UNKNOWN_TOPIC, UNKNOWN_PARTITION -> false;
+            default -> code.isRetriable();
+        };
+    }
+
+    private void checkBegun() {
+        if (phase == Phase.READY) {
+            throw new IllegalStateException("no transaction is open; call begin() first");
+        }
+    }
+
+    private Setback fail(Phase then, Failure failure, Next next) {
+        phase = then;
+        setback = new Setback(failure, next);
+        return setback;
+    }
+}

@@ -1,0 +1,121 @@
+package io.lograft.client.transport.group;
+
+import io.lograft.client.core.Failure;
+import io.lograft.client.core.group.CommitPoint;
+import io.lograft.client.core.group.MemberPort;
+import io.lograft.client.core.produce.ProducerIdentity;
+import io.lograft.client.transport.Session;
+import io.lograft.client.transport.WireFailures;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.CommitInTransactionRequest;
+import io.lograft.proto.v1.CommitInTransactionResponse;
+import io.lograft.proto.v1.EndTransactionRequest;
+import io.lograft.proto.v1.EndTransactionResponse;
+import io.lograft.proto.v1.InitTransactionsRequest;
+import io.lograft.proto.v1.InitTransactionsResponse;
+import io.lograft.proto.v1.TransactionHandle;
+import io.lograft.proto.v1.TransactionServiceGrpc;
+import java.util.Map;
+import java.util.function.Function;
+
+/** The calls of one transactional producer to its coordinator and to those of groups. They block. For one thread at a time. */
+public final class TransactionCalls {
+    private final Session session;
+    private final String transactionalId;
+    private final long timeoutMs;
+    private final CoordinatorCalls coordinator;
+    /** The coordinator of the group that was used last; a producer rarely has several. */
+    private CoordinatorCalls groupCoordinator;
+
+    private String groupId;
+
+    public TransactionCalls(Session session, String transactionalId, long timeoutMs) {
+        this.session = session;
+        this.transactionalId = transactionalId;
+        this.timeoutMs = timeoutMs;
+        this.coordinator = CoordinatorCalls.ofTransactionalId(session, transactionalId);
+    }
+
+    /** {@code present} is null for a new producer, which fences all earlier ones. */
+    public CoordinatorCalls.Attempted<ProducerIdentity> init(int transactionTimeoutMs, ProducerIdentity present) {
+        InitTransactionsRequest.Builder request = InitTransactionsRequest.newBuilder()
+                .setTransactionalId(transactionalId)
+                .setTimeoutMs(transactionTimeoutMs);
+        if (present != null) {
+            request.setPresent(handle(present));
+        }
+        return granted(
+                coordinator
+                        .call(TransactionServiceGrpc.getInitTransactionsMethod(), request.build(), timeoutMs)
+                        .join(),
+                InitTransactionsResponse::getHandle);
+    }
+
+    /** Answers with the identity of the next transaction. */
+    public CoordinatorCalls.Attempted<ProducerIdentity> commit(ProducerIdentity identity) {
+        return end(identity, true, timeoutMs);
+    }
+
+    public CoordinatorCalls.Attempted<ProducerIdentity> abort(ProducerIdentity identity, long withinMs) {
+        return end(identity, false, withinMs);
+    }
+
+    private CoordinatorCalls.Attempted<ProducerIdentity> end(
+            ProducerIdentity identity, boolean isCommit, long withinMs) {
+        EndTransactionRequest request = EndTransactionRequest.newBuilder()
+                .setHandle(handle(identity))
+                .setCommit(isCommit)
+                .build();
+        return granted(
+                coordinator
+                        .call(TransactionServiceGrpc.getEndTransactionMethod(), request, withinMs)
+                        .join(),
+                EndTransactionResponse::getNext);
+    }
+
+    /** Returns null once all points are pending, or else a failure. */
+    public Failure commitOffsets(
+            ProducerIdentity identity,
+            String group,
+            MemberPort.Committer committer,
+            Map<PartitionId, CommitPoint> points) {
+        if (!group.equals(groupId)) {
+            groupId = group;
+            groupCoordinator = CoordinatorCalls.ofGroup(session, group);
+        }
+        CommitInTransactionRequest request = CommitInTransactionRequest.newBuilder()
+                .setHandle(handle(identity))
+                .setCommit(GroupWire.commit(group, committer, points))
+                .build();
+        CoordinatorCalls.Attempted<CommitInTransactionResponse> outcome = groupCoordinator
+                .call(TransactionServiceGrpc.getCommitInTransactionMethod(), request, timeoutMs)
+                .join();
+        return outcome.failure() != null
+                ? outcome.failure()
+                : outcome.answer().getResultsList().stream()
+                        .filter(result -> result.hasFailure())
+                        .map(result -> WireFailures.read(result.getFailure()))
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    private TransactionHandle handle(ProducerIdentity identity) {
+        return TransactionHandle.newBuilder()
+                .setTransactionalId(transactionalId)
+                .setProducerId(identity.producerId())
+                .setProducerEpoch(identity.epoch())
+                .build();
+    }
+
+    private static <R> CoordinatorCalls.Attempted<ProducerIdentity> granted(
+            CoordinatorCalls.Attempted<R> outcome, Function<R, TransactionHandle> handle) {
+        if (outcome.failure() != null) {
+            return new CoordinatorCalls.Attempted<>(null, outcome.failure(), outcome.wasRepeated());
+        }
+        TransactionHandle next = handle.apply(outcome.answer());
+        return new CoordinatorCalls.Attempted<>(
+                new ProducerIdentity(next.getProducerId(), (short) next.getProducerEpoch(), true),
+                null,
+                outcome.wasRepeated());
+    }
+}
