@@ -84,7 +84,10 @@ final class ProducerRequests {
                     turn);
         } else if (isRepeat && request.outcome() == Outcome.COMMIT) {
             // The commit succeeded before the producer was fenced. It hears so, but does not learn the new epoch.
-            turn.replyConfirmed(requestId, new Granted(asking));
+            // A V2 producer then starts its sequences again. A partition without the marker would acknowledge its
+            // next batch as a repeat, and its next commit would count as a repeat too.
+            turn.barrier();
+            turn.replyAfterMarkers(requestId, new Granted(asking), id, id.owedParticipants());
         } else if (image.isPredecessor(asking) && !wasForced(image, asking)) {
             turn.replyConfirmed(requestId, nothingToEnd(request, image));
         } else {

@@ -297,6 +297,21 @@ final class TransactionShardTest {
         }
 
         @Test
+        void aZombieHearsOfItsCommitOnlyWhenItsPartitionsFenceIt() {
+            ProducerEpoch zombie = scene.init();
+            scene.add(zombie, A);
+            scene.end(zombie, COMMIT, V2);
+            scene.sendInit(Optional.empty());
+
+            long repeat = scene.sendRenewing(fresh ->
+                    new TransactionRequest.End(ID, zombie, COMMIT, V2, TransactionRequest.NO_CONNECTION, fresh));
+            assertThat(scene.replyTo(repeat)).isNull();
+
+            scene.writeMarkers();
+            assertThat(granted(scene.replyTo(repeat))).isEqualTo(zombie);
+        }
+
+        @Test
         void aProducerThatAsksForItsNextEpochTwiceGetsTheSameOne() {
             ProducerEpoch first = scene.init();
             ProducerEpoch second = granted(scene.reinit(first));
