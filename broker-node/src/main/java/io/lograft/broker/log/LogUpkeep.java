@@ -91,6 +91,10 @@ final class LogUpkeep {
 
     boolean replace(Compaction.Replacement replacement, long nowMs) throws IOException {
         boolean isPlaced = compactions.place(replacement, contents.segments(), discarded, nowMs);
+        if (isPlaced) {
+            // The new segment has no index of aborts, so an aborted batch in memory would be read as committed.
+            contents.tail().dropBelow(replacement.old().getLast().nextOffset());
+        }
         contents.segmentsChanged();
         contents.publish();
         if (isPlaced) {

@@ -83,6 +83,13 @@ final class Tail {
         return hasAny;
     }
 
+    /** Drops the appends that begin below an offset. */
+    void dropBelow(long offset) {
+        while (from < to && slots[from].baseOffset() < offset) {
+            dropFirst();
+        }
+    }
+
     void clear() {
         room.giveBack(sizeBytes);
         slots = NO_SLOTS;

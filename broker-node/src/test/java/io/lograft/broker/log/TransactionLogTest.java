@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.log.Compactions.Seen;
 import io.lograft.broker.log.compact.OffsetMap;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.config.TailConfig;
+import io.lograft.broker.log.config.TailRoom;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.log.state.ProducerStatus;
@@ -14,6 +16,7 @@ import io.lograft.record.BatchReader;
 import io.lograft.record.TransactionMarker.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -162,6 +165,19 @@ final class TransactionLogTest {
         follower.truncateTo(5, nowMs);
         assertThat(follower.producer(A).markerNumber()).isEqualTo(4);
         assertThat(follower.producer(A).isOpen()).isTrue();
+    }
+
+    @Test
+    void anAbortedBatchThatCompactionHasRemovedIsNotReadFromMemory() throws IOException {
+        TailConfig lasting = new TailConfig(1 << 20, Duration.ofDays(1_000), new TailRoom(1 << 20));
+        harness = LogHarness.created(new FaultyFileStore(), CONFIG.withTail(lasting));
+        transact(A, 1, Outcome.ABORT, "a", "aborted");
+        transact(A, 2, Outcome.COMMIT, "b", "committed");
+        roll();
+
+        compact();
+
+        assertThat(values()).containsExactly("committed");
     }
 
     @Test
