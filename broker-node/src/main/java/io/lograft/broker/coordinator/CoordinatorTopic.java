@@ -56,6 +56,11 @@ public final class CoordinatorTopic {
         return (key.hashCode() & Integer.MAX_VALUE) % partitionCount;
     }
 
+    /** How many partitions the topic has, or will have once it is created. */
+    public int partitionCount() {
+        return in(image.get(), topic).map(found -> found.partitions().size()).orElseGet(settings::partitionCount);
+    }
+
     /** The topic in this image; empty also if a user's topic has its name. */
     static Optional<TopicImage> in(ClusterImage image, InternalTopic topic) {
         return image.topic(topic.topicName())

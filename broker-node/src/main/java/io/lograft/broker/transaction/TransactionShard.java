@@ -34,12 +34,15 @@ public final class TransactionShard {
     private static final int DUE_IN_A_TICK_MAX = 1_000;
 
     private final TransactionSettings settings;
+    private final long idBytesMax;
     private final TransactionalIds ids = new TransactionalIds();
 
     /** The time of one call. */
     public record Clocks(long nowMs, long wallMs, boolean isWallSound) {}
 
-    public TransactionShard(TransactionSettings settings) {
+    /** New ids are refused while the known ones take {@code idBytesMax} of memory. Loading takes all ids. */
+    public TransactionShard(TransactionSettings settings, long idBytesMax) {
+        this.idBytesMax = idBytesMax;
         this.settings = settings;
     }
 
@@ -89,6 +92,7 @@ public final class TransactionShard {
             case TransactionRequest.Init init ->
                 checkId(init.transactionalId())
                         .or(() -> checkTimeout(init.timeoutMs()))
+                        .or(() -> checkRoom(init.transactionalId()))
                         .ifPresentOrElse(
                                 refused -> turn.reply(requestId, refused),
                                 () -> ProducerRequests.init(requestId, init, ids.named(init.transactionalId()), turn));
@@ -111,6 +115,16 @@ public final class TransactionShard {
                         ErrorCode.INVALID_TRANSACTION_TIMEOUT,
                         "the transaction timeout is " + timeoutMs + " ms; the broker allows 1 to "
                                 + settings.timeoutMsMax() + " ms (transaction.max.timeout.ms)"));
+    }
+
+    private Optional<Refused> checkRoom(String transactionalId) {
+        return ids.sizeBytes() < idBytesMax || ids.named(transactionalId).isPresent()
+                ? Optional.empty()
+                : Optional.of(new Refused(
+                        ErrorCode.INVALID_REQUEST,
+                        "the coordinator has no memory for another transactional id, as it has "
+                                + ids.all().size()
+                                + "; lower transactional.id.expiration.ms, or give the brokers a larger heap"));
     }
 
     private void withId(

@@ -13,10 +13,20 @@ import java.util.TreeSet;
  * so that the three agree. Owned by: the shard's loop.
  */
 final class TransactionalIds {
+    /** The measured memory of an idle id, without the characters of its name. */
+    private static final int ID_BYTES = 500;
+
     private final Map<String, TransactionalId> byName = new HashMap<>();
     private final Map<Long, TransactionalId> byProducerId = new HashMap<>();
     private final NavigableSet<TransactionalId> byDeadline = new TreeSet<>(
             Comparator.<TransactionalId>comparingLong(id -> id.dueMs).thenComparing(id -> id.name));
+
+    private long sizeBytes;
+
+    /** About how much memory the ids take. */
+    long sizeBytes() {
+        return sizeBytes;
+    }
 
     Optional<TransactionalId> named(String name) {
         return Optional.ofNullable(byName.get(name));
@@ -31,7 +41,10 @@ final class TransactionalIds {
     }
 
     TransactionalId put(String name, TransactionalIdImage image) {
-        TransactionalId id = byName.computeIfAbsent(name, absent -> new TransactionalId(name, image));
+        TransactionalId id = byName.computeIfAbsent(name, absent -> {
+            sizeBytes += ID_BYTES + name.length();
+            return new TransactionalId(name, image);
+        });
         id.stored().producerIds().forEach(byProducerId::remove);
         id.store(image);
         image.producerIds().forEach(producerId -> byProducerId.put(producerId, id));
@@ -41,6 +54,7 @@ final class TransactionalIds {
     void remove(String name) {
         TransactionalId id = byName.remove(name);
         if (id != null) {
+            sizeBytes -= ID_BYTES + name.length();
             id.stored().producerIds().forEach(byProducerId::remove);
             byDeadline.remove(id);
         }

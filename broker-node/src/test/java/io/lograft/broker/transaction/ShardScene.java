@@ -32,6 +32,7 @@ final class ShardScene {
     TransactionShard shard;
     long wallMs = 1_700_000_000_000L;
     boolean isWallSound = true;
+    long idBytesMax = Long.MAX_VALUE;
 
     private final Map<Long, TransactionReply> replies = new HashMap<>();
     private long nowMs = 1_000;
@@ -56,7 +57,7 @@ final class ShardScene {
     /** Another coordinator loads the log. */
     void failOver() {
         markers.clear();
-        shard = new TransactionShard(TransactionSettings.DEFAULT);
+        shard = new TransactionShard(TransactionSettings.DEFAULT, idBytesMax);
         log.forEach(shard::replay);
         run(shard::loaded);
     }

@@ -331,6 +331,21 @@ final class TransactionShardTest {
         }
 
         @Test
+        void newIdsAreRefusedWhileTheKnownOnesFillTheirMemory() {
+            ShardScene small = new ShardScene();
+            small.idBytesMax = 2_000;
+            small.failOver();
+            var known = new TransactionRequest.Init("x".repeat(2_000), 1, Optional.empty(), OptionalLong.of(1));
+            var another = new TransactionRequest.Init("another", 1, Optional.empty(), OptionalLong.of(2));
+            assertThat(small.ask(known)).isInstanceOf(TransactionReply.Granted.class);
+            small.failOver();
+            assertThat(small.ask(another).toString()).contains("INVALID_REQUEST", "transactional.id.expiration.ms");
+            assertThat(small.ask(known)).isInstanceOf(TransactionReply.Granted.class);
+            small.pass(7 * DAY_MS);
+            assertThat(small.ask(another)).isInstanceOf(TransactionReply.Granted.class);
+        }
+
+        @Test
         void anEmptyIdAndATimeoutAboveTheLimitAreRefused() {
             assertThat(code(scene.ask(new TransactionRequest.Init("", 1, Optional.empty(), OptionalLong.of(1)))))
                     .isEqualTo(ErrorCode.INVALID_REQUEST);

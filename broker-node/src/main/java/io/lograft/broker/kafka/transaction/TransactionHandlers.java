@@ -36,6 +36,7 @@ import org.apache.kafka.common.protocol.Errors;
 public final class TransactionHandlers {
     private final KafkaCluster cluster;
     private final TransactionCoordination transactions;
+    private final TransactionRefusals refusals = new TransactionRefusals();
 
     public TransactionHandlers(KafkaCluster cluster, TransactionCoordination transactions) {
         this.cluster = cluster;
@@ -52,10 +53,16 @@ public final class TransactionHandlers {
                 ? transactions.init(request.transactionalId(), request.transactionTimeoutMs(), present)
                 : CompletableFuture.completedFuture(new TransactionReply.Refused(
                         ErrorCode.INVALID_REQUEST, "a producer id and its epoch must be sent together"));
-        call.answerWith(reply.thenApply(done -> new InitProducerIdResponseData()
-                .setErrorCode(code(call, done))
-                .setProducerId(granted(done).producerId())
-                .setProducerEpoch(granted(done).epoch())));
+        call.answerWith(reply.thenApply(done -> {
+            if (done instanceof TransactionReply.Refused refused && refused.code() == ErrorCode.INVALID_REQUEST) {
+                // The response has no message, and the code does not tell which limit was reached.
+                refusals.refused(call, refused.message());
+            }
+            return new InitProducerIdResponseData()
+                    .setErrorCode(code(call, done))
+                    .setProducerId(granted(done).producerId())
+                    .setProducerEpoch(granted(done).epoch());
+        }));
     }
 
     /** Adds all partitions or none, as clients expect. */

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.stream.Collectors;
 
 /**
  * The state of a partition's idempotent producers: epoch and last five batches of each, so that a retried batch is
@@ -35,6 +36,12 @@ import java.util.Queue;
 public final class ProducerStates {
     /** How many batches a producer may have under way and retry. */
     public static final int BATCHES_KEPT = 5;
+
+    /** Beyond this many transactional producers, idle ones expire early. Flink takes a new one for each checkpoint. */
+    static final int PRODUCERS_AIM = 100_000;
+
+    /** How long such a producer is kept in any case: far longer than a request is under way. */
+    static final long SURPLUS_KEPT_MS = 600_000;
 
     /**
      * One appended batch of a producer, or in a snapshot a producer without one: then offset and sequences are -1.
@@ -99,12 +106,17 @@ public final class ProducerStates {
     }
 
     private final Map<Long, KnownProducer> producers = new HashMap<>();
-    /** Has each producer once, so that expiry looks only at those that may be due. */
-    private final Queue<KnownProducer> expiry =
-            new PriorityQueue<>(1, Comparator.comparingLong(producer -> producer.queuedMs));
+    /** Each producer is once in one of the two queues, so that expiry looks only at those that may be due. */
+    private final Queue<KnownProducer> expiry = newQueue();
+    /** Those that began with a transaction. */
+    private final Queue<KnownProducer> transactionalExpiry = newQueue();
 
     private final UnstableTransactions unstable = new UnstableTransactions();
     private boolean hasTransactions;
+
+    private static Queue<KnownProducer> newQueue() {
+        return new PriorityQueue<>(1, Comparator.comparingLong(producer -> producer.queuedMs));
+    }
 
     /** The states from a snapshot; entries of one producer come in the order of their offsets. */
     public static ProducerStates of(List<Entry> entries) {
@@ -195,7 +207,7 @@ public final class ProducerStates {
         if (!batch.hasProducer() || batch.isControl()) {
             return;
         }
-        KnownProducer producer = touch(batch.producerId(), batch.maxTimestampMs(), nowMs);
+        KnownProducer producer = touch(batch.producerId(), batch.isTransactional(), batch.maxTimestampMs(), nowMs);
         producer.add(new Entry(
                 batch.producerId(),
                 batch.producerEpoch(),
@@ -218,7 +230,7 @@ public final class ProducerStates {
     }
 
     private Optional<AbortedTransaction> ended(TransactionMarker marker, BatchHeader batch, long nowMs) {
-        KnownProducer producer = touch(marker.producerId(), batch.maxTimestampMs(), nowMs);
+        KnownProducer producer = touch(marker.producerId(), true, batch.maxTimestampMs(), nowMs);
         hasTransactions = true;
         producer.markerNumber = marker.number();
         if (marker.producerEpoch() > producer.epoch) {
@@ -237,12 +249,12 @@ public final class ProducerStates {
                         producer.id, firstOffset, batch.baseOffset(), unstable.firstOpenOffset(batch.nextOffset())));
     }
 
-    private KnownProducer touch(long producerId, long timestampMs, long nowMs) {
+    private KnownProducer touch(long producerId, boolean isTransactional, long timestampMs, long nowMs) {
         KnownProducer producer = producers.get(producerId);
         if (producer == null) {
             producer = new KnownProducer(producerId, nowMs);
             producers.put(producerId, producer);
-            expiry.add(producer);
+            (isTransactional ? transactionalExpiry : expiry).add(producer);
         }
         producer.timestampMs = timestampMs;
         producer.appendedMs = nowMs;
@@ -282,7 +294,8 @@ public final class ProducerStates {
 
     /** Restores an entry of a snapshot; those of one producer come in the order of their offsets. */
     public void restore(Entry entry) {
-        KnownProducer producer = touch(entry.producerId(), entry.appendedMs(), entry.appendedMs());
+        KnownProducer producer =
+                touch(entry.producerId(), entry.isTransactional(), entry.appendedMs(), entry.appendedMs());
         if (entry.hasBatch()) {
             producer.add(entry);
         } else {
@@ -300,13 +313,26 @@ public final class ProducerStates {
      * in each period of expiry, not at each call.
      */
     public void expire(long beforeMs) {
-        while (!expiry.isEmpty() && expiry.element().queuedMs < beforeMs) {
-            KnownProducer producer = expiry.remove();
-            if (producer.appendedMs < beforeMs && !producer.isOpen()) {
-                producers.remove(producer.id);
+        expire(expiry, beforeMs, 0);
+        expire(transactionalExpiry, beforeMs, 0);
+    }
+
+    /**
+     * Forgets the transactional producers that have been idle longest, down to {@link #PRODUCERS_AIM}. They have no
+     * batch to retry, and their coordinator still fences them.
+     */
+    public void expireSurplus(long nowMs) {
+        expire(transactionalExpiry, nowMs - SURPLUS_KEPT_MS, PRODUCERS_AIM);
+    }
+
+    private void expire(Queue<KnownProducer> queue, long beforeMs, int keptCount) {
+        while (queue.size() > keptCount && queue.element().queuedMs < beforeMs) {
+            KnownProducer producer = queue.remove();
+            if (producer.isOpen() || producer.appendedMs > producer.queuedMs) {
+                producer.queuedMs = producer.isOpen() ? Math.max(producer.appendedMs, beforeMs) : producer.appendedMs;
+                queue.add(producer);
             } else {
-                producer.queuedMs = Math.max(producer.appendedMs, beforeMs);
-                expiry.add(producer);
+                producers.remove(producer.id);
             }
         }
     }
@@ -358,6 +384,25 @@ public final class ProducerStates {
         return entries.stream()
                 .map(entry -> entry.with(entry.appendedMs(), entry.markerNumber(), NONE))
                 .toList();
+    }
+
+    /** At most so many entries: all of each producer that is kept, and those that appended last are kept. */
+    public static List<Entry> newest(List<Entry> entries, int countMax) {
+        if (entries.size() <= countMax) {
+            return entries;
+        }
+        List<List<Entry>> byProducer = new ArrayList<>(entries.stream()
+                .collect(Collectors.groupingBy(Entry::producerId))
+                .values());
+        byProducer.sort(Comparator.comparingLong(own -> own.getLast().appendedMs()));
+        List<Entry> kept = new ArrayList<>();
+        for (List<Entry> own : byProducer.reversed()) {
+            if (kept.size() + own.size() > countMax) {
+                break;
+            }
+            kept.addAll(own);
+        }
+        return kept;
     }
 
     public boolean knows(long producerId) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.transport.FollowerStream;
@@ -17,6 +18,9 @@ import java.util.Optional;
 
 /** Executes a replica's effects on the streams to its leader and its followers. Owned by: partition loop. */
 final class PeerEffects {
+    /** 46 MB. A larger message than a follower accepts would break its stream, with all partitions on it. */
+    private static final int PRODUCER_ENTRIES_MAX = 1_000_000;
+
     private final ReplicaContext partition;
     private final PartitionLog log;
     private final Ports ports;
@@ -65,7 +69,8 @@ final class PeerEffects {
     /** A follower that starts over cannot learn these producers from the batches that it will get. */
     private ByteString producersFor(ReplicaEffect.SendFollowing following) throws IOException {
         return following.startOver() && following.truncateTo() > 0
-                ? ByteString.copyFrom(ProducerSnapshot.encode(log.producersBelow(following.truncateTo())))
+                ? ByteString.copyFrom(ProducerSnapshot.encode(
+                        ProducerStates.newest(log.producersBelow(following.truncateTo()), PRODUCER_ENTRIES_MAX)))
                 : ByteString.EMPTY;
     }
 

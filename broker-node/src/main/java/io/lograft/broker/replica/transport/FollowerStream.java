@@ -98,7 +98,7 @@ public final class FollowerStream implements Flushable {
     /** Adds the answer to a Follow. */
     public synchronized void add(Following following) {
         collected.addFollowings(following);
-        added(0);
+        added(following.getProducers().size());
     }
 
     /** Adds the refusal of a Follow. */

@@ -86,10 +86,15 @@ public final class TransactionCoordinators {
         MarkerDelivery markers = new MarkerDelivery(peers, loop, cluster);
         runtime = new CoordinatorRuntime<>(
                 TransactionCore.KIND,
-                (partition, inbox) -> new TransactionCore(new TransactionShard(settings), inbox, markers),
+                (partition, inbox) -> new TransactionCore(new TransactionShard(settings, idBytesMax()), inbox, markers),
                 local.loops(),
                 local.isClockSound(),
                 cluster.image());
+    }
+
+    /** One broker may come to lead all partitions, and their ids must then fit in half of its heap. */
+    private long idBytesMax() {
+        return Runtime.getRuntime().maxMemory() / 2 / cluster.topic().partitionCount();
     }
 
     /** The gRPC service that other brokers call. */

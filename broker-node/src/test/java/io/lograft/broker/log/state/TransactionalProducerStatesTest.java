@@ -10,6 +10,7 @@ import io.lograft.record.TransactionMarker;
 import io.lograft.record.TransactionMarker.Outcome;
 import io.lograft.testing.TestSize;
 import java.nio.ByteBuffer;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** What markers and open transactions change in the producer states. */
@@ -110,5 +111,33 @@ final class TransactionalProducerStatesTest {
             states.expire(expired);
             assertThat(states.count()).isEqualTo(count - expired);
         }
+    }
+
+    @Test
+    void beyondTheAimTheTransactionalProducersThatAreIdleLongestExpireEarly() {
+        long plain = 1_000_000;
+        states.appended(batch(plain, 0, 0, 0), 0);
+        append(0, 0, 0, 0);
+        for (int id = 1; id < ProducerStates.PRODUCERS_AIM + 2; id++) {
+            end(id, 1, 1, id);
+        }
+        end(1, 2, 2, 200_000);
+        states.expireSurplus(ProducerStates.SURPLUS_KEPT_MS);
+        assertThat(states.knows(2)).as("too recent").isTrue();
+
+        states.expireSurplus(ProducerStates.SURPLUS_KEPT_MS + 300_000);
+        assertThat(LongStream.of(plain, 0, 1, 2, 3, 4).filter(states::knows)).containsExactly(plain, 0L, 1L, 4L);
+    }
+
+    @Test
+    void aCutListOfEntriesHasTheNewestProducersWhole() {
+        append(1, 0, 0, 10);
+        append(2, 0, 0, 20);
+        append(2, 0, 1, 30);
+        append(1, 0, 1, 40);
+        assertThat(ProducerStates.newest(states.entries(), 4)).hasSize(4);
+        assertThat(ProducerStates.newest(states.entries(), 3))
+                .extracting(ProducerStates.Entry::lastOffset)
+                .containsExactly(0L, 3L);
     }
 }
