@@ -93,13 +93,15 @@ public final class Compaction {
         private final Segment written;
         private final int indexIntervalBytes;
         private final long tombstonesGoneBelow;
+        private final long markersGoneBelow;
 
-        private Replacement(Input input, List<Segment> old, Segment written, long tombstonesGoneBelow) {
+        private Replacement(Input input, List<Segment> old, Segment written, BatchCleaner cleaner) {
             this.files = input.files();
             this.indexIntervalBytes = input.config().indexIntervalBytes();
             this.old = old;
             this.written = written;
-            this.tombstonesGoneBelow = tombstonesGoneBelow;
+            this.tombstonesGoneBelow = cleaner.tombstonesGoneBelow();
+            this.markersGoneBelow = cleaner.markersGoneBelow();
         }
 
         List<Segment> old() {
@@ -108,6 +110,10 @@ public final class Compaction {
 
         long tombstonesGoneBelow() {
             return tombstonesGoneBelow;
+        }
+
+        long markersGoneBelow() {
+            return markersGoneBelow;
         }
 
         /**
@@ -283,7 +289,7 @@ public final class Compaction {
             }
             List<Segment> old = sources.stream().map(Source::segment).toList();
             written.close();
-            isKept = host.replace(new Replacement(input, old, written, cleaner.tombstonesGoneBelow()));
+            isKept = host.replace(new Replacement(input, old, written, cleaner));
             return isKept;
         } finally {
             if (!isKept) {

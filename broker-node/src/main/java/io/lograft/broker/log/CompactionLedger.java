@@ -15,6 +15,7 @@ final class CompactionLedger {
     private CompactionCheckpoint checkpoint;
     private long nextHorizonMs;
     private long truncationsBefore;
+    private long markersGoneBelow;
     /** Names given to a compacted segment are not durable yet. */
     private boolean isUnsettled;
 
@@ -47,6 +48,7 @@ final class CompactionLedger {
         }
         // The checkpoint has to record the loss of tombstones before the swap removes them.
         remember(checkpoint.withTombstonesGoneBelow(replacement.tombstonesGoneBelow()));
+        markersGoneBelow = Math.max(markersGoneBelow, replacement.markersGoneBelow());
         Segment placed = replacement.takePlace(nowMs);
         placed.lastAppendAt(old.getLast().retained().lastAppendMs());
         isUnsettled = true;
@@ -75,6 +77,10 @@ final class CompactionLedger {
 
     CompactionCheckpoint checkpoint() {
         return checkpoint;
+    }
+
+    long markersGoneBelow() {
+        return markersGoneBelow;
     }
 
     /** To be called before other segments come or go: until then a recovery may still put a compacted one in place. */

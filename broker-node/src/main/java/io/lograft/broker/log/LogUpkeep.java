@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /**
  * Takes old segments out of a log, for retention or compaction. {@link PartitionLog} states the contracts. Owned by the
@@ -21,6 +22,7 @@ final class LogUpkeep {
     private final LogStart start;
     private final FlushLedger ledger;
     private final List<Deletion> discarded = new ArrayList<>();
+    private LongSupplier markersNeededFrom = () -> Long.MAX_VALUE;
 
     LogUpkeep(LogContents contents, CompactionLedger compactions) {
         this.contents = contents;
@@ -84,9 +86,18 @@ final class LogUpkeep {
         CleanedTransactions transactions = new CleanedTransactions(
                 contents.view().aborted(contents.segments().getFirst().baseOffset(), plan.end()),
                 contents.producers().neededBelow(plan.end()),
-                compactions.checkpoint().tombstonesGoneBelow());
+                compactions.checkpoint().tombstonesGoneBelow(),
+                markersNeededFrom.getAsLong());
         return new Compaction(
                 new Compaction.Input(files, contents.config(), sources, plan, transactions, nowMs), means);
+    }
+
+    void keepMarkersFrom(LongSupplier offset) {
+        markersNeededFrom = offset;
+    }
+
+    long markersGoneBelow() {
+        return compactions.markersGoneBelow();
     }
 
     boolean replace(Compaction.Replacement replacement, long nowMs) throws IOException {

@@ -22,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 
 /**
  * The log of one partition replica, as other packages see it. The work is done by {@link LogAppender}, {@link
@@ -277,6 +278,7 @@ public final class PartitionLog {
      */
     public void expireProducers(long nowMs) {
         contents.producers().expire(nowMs - contents.config().producerExpiry().toMillis());
+        contents.producers().expireSurplus(nowMs);
     }
 
     /** The segments, the oldest first and the one that is written to last. */
@@ -329,6 +331,16 @@ public final class PartitionLog {
      */
     public void compacted(Compaction.Result result) throws IOException {
         upkeep.compacted(result);
+    }
+
+    /** Compactions ask for this offset when they begin, and remove no marker that a follower there would miss. */
+    public void keepMarkersFrom(LongSupplier offset) {
+        upkeep.keepMarkersFrom(offset);
+    }
+
+    /** As {@link CompactionCheckpoint#tombstonesGoneBelow}, for the markers removed since the log was opened. */
+    public long markersGoneBelow() {
+        return upkeep.markersGoneBelow();
     }
 
     /** How far compactions have come, and which tombstones may be gone. */

@@ -39,6 +39,7 @@ final class FollowerProgress {
     // As pushed to the follower; "sending" until the shell has confirmed it.
     private long sentOffset;
     private long tombstonesNeededFrom;
+    private long goneBelowAtFollow;
     private boolean sendPending;
     private boolean streamWritable;
     private long sendingHighWatermark = UNKNOWN;
@@ -234,6 +235,19 @@ final class FollowerProgress {
     /** The follower has no record that a tombstone below this offset deletes. */
     void needsTombstonesFrom(long offset) {
         tombstonesNeededFrom = offset;
+    }
+
+    /** Tombstones and markers below this offset were gone already when it began to follow. */
+    void beganWithGoneBelow(long offset) {
+        goneBelowAtFollow = offset;
+    }
+
+    /**
+     * True if it may have a batch whose marker was removed since. Unlike a tombstone, a marker is needed even for a
+     * batch from the compacted part: without it the transaction stays open.
+     */
+    boolean mayMissMarker(long markersGoneBelow) {
+        return sentOffset < markersGoneBelow && goneBelowAtFollow < markersGoneBelow;
     }
 
     /** True where tombstones that it would have to get are gone. */

@@ -110,6 +110,10 @@ final class FollowerRole {
             follow(nowMs, effects);
         } else {
             stop(effects);
+            if (!log.openTransactions().isEmpty()) {
+                // The new leader may have removed a marker that the last one still had.
+                refilledBelow = 0;
+            }
             leader = newLeader;
             streams.clear();
             effects.add(new ReplicaEffect.ConnectTo(leader));

@@ -139,6 +139,7 @@ final class LeaderRole {
         // A follower that starts over gets no record whose tombstone an earlier compaction has applied.
         follower.needsTombstonesFrom(
                 agreement.startOver() ? Math.max(gone, log.compactedBelow()) : Math.min(gone, event.refilledBelow()));
+        follower.beganWithGoneBelow(gone);
         effects.add(new ReplicaEffect.SendFollowing(
                 event.follower(),
                 event.streamId(),
@@ -202,6 +203,17 @@ final class LeaderRole {
         }
     }
 
+    /** The lowest offset that a connected follower has yet to get; Long.MAX_VALUE without one. */
+    long leastSentOffset() {
+        long least = Long.MAX_VALUE;
+        for (FollowerProgress follower : followers.all()) {
+            if (follower != null && follower.isFollowing()) {
+                least = Math.min(least, follower.sentOffset());
+            }
+        }
+        return least;
+    }
+
     // ---- the end of a turn
 
     void turnEnded(long nowMs, List<ReplicaEffect> effects) {
@@ -239,7 +251,7 @@ final class LeaderRole {
             follower.refuse(nowMs, ErrorCode.OFFSET_OUT_OF_RANGE, "the log starts at " + log.logStartOffset(), effects);
             return;
         }
-        if (follower.isPassedBy(log.tombstonesGoneBelow())) {
+        if (follower.isPassedBy(log.tombstonesGoneBelow()) || follower.mayMissMarker(log.markersGoneBelow())) {
             follower.refuse(
                     nowMs,
                     ErrorCode.OFFSET_OUT_OF_RANGE,

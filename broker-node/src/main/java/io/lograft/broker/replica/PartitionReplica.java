@@ -443,6 +443,11 @@ public final class PartitionReplica {
         return highWatermark.offset();
     }
 
+    /** The lowest offset that a connected follower has yet to get from here; Long.MAX_VALUE without one. */
+    public long leastSentOffset() {
+        return leader == null ? Long.MAX_VALUE : leader.leastSentOffset();
+    }
+
     /** True while this replica leads. */
     public boolean isLeader() {
         return leader != null;

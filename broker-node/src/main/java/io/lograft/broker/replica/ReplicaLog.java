@@ -46,6 +46,11 @@ public interface ReplicaLog {
         return 0;
     }
 
+    /** How far the removal of transaction markers has raised {@link #tombstonesGoneBelow} since the log was opened. */
+    default long markersGoneBelow() {
+        return 0;
+    }
+
     /** Below this each key has its last record only: what tombstones there deleted is gone, for good. */
     default long compactedBelow() {
         return 0;

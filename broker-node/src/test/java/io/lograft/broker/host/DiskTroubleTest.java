@@ -9,7 +9,10 @@ import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.PartitionConfiguration.Member;
 import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.RequiredAcks;
+import io.lograft.broker.replica.StreamKind;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ProduceWork;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
@@ -110,6 +113,49 @@ final class DiskTroubleTest {
         assertThat(first).singleElement().isInstanceOf(ProduceOutcome.Refused.class);
         assertThat(broker.hosts.failed()).containsExactly(broker.first.id);
         assertThat(broker.fatal).isEmpty();
+    }
+
+    @Test
+    void aFollowerWithABrokenInvariantIsNamedAsOfflineAndDeclinesToLead() {
+        List<String> failures = new ArrayList<>();
+        broker.replicaFailures = failures::add;
+        BrokerId other = new BrokerId(2);
+        broker.configure(ledBy(other, 10));
+        runtime(0).deliver(new ReplicaEvent.LeaderStreamOpened(other, StreamKind.IN_SYNC, 1));
+        long number = new PartitionRegistry().firstFollowNumber(id(0));
+        // The leader asks it to drop a committed record.
+        runtime(0).deliver(new ReplicaEvent.FollowingReceived(1, 10, number, 0, false, 0, null, 0));
+        broker.pass(0);
+        assertThat(failures).singleElement().asString().contains("below the high watermark");
+        assertThat(broker.replicas.note()).contains("offline replicas");
+        assertThat(broker.requests).isEmpty();
+
+        broker.configure(ledBy(SELF, 11));
+        assertThat(broker.requests).isEqualTo(failures);
+    }
+
+    private static ReplicaSpec ledBy(BrokerId leader, int epoch) {
+        ReplicaSpec first = spec(0, FlushMode.COMMIT);
+        List<Member> members = List.of(
+                new Member(SELF, HostFixture.BROKER_EPOCH, true, false, true),
+                new Member(new BrokerId(2), 1, true, false, true));
+        return new ReplicaSpec(
+                first.id(),
+                first.name(),
+                first.log(),
+                first.produce(),
+                new PartitionConfiguration(
+                        SELF,
+                        HostFixture.BROKER_EPOCH,
+                        Optional.of(leader),
+                        epoch,
+                        epoch,
+                        members,
+                        1,
+                        FlushMode.COMMIT,
+                        -1),
+                first.joining(),
+                false);
     }
 
     private void leaveRoom(long bytes) {

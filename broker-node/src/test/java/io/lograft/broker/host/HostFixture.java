@@ -22,6 +22,7 @@ import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.broker.sim.world.SimThreads;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.statemachine.Interceptor;
+import io.lograft.broker.transport.PeerChannels;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.DirectoryId;
@@ -37,9 +38,11 @@ import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** A broker's two log directories with their replicas, under virtual time. The test plays the metadata. */
@@ -60,6 +63,9 @@ final class HostFixture implements ControllerLink, ClusterProposals {
     /** The controller never answers them. */
     final List<MetadataCommand> submitted = new ArrayList<>();
 
+    Consumer<String> replicaFailures = reason -> {
+        throw new AssertionError(reason);
+    };
     ClusterImage image = ClusterImage.empty();
     PartitionRegistry registry;
     DirectoryHosts hosts;
@@ -139,7 +145,11 @@ final class HostFixture implements ControllerLink, ClusterProposals {
 
             Ports ports = new Ports(
                     new ReplicationServer(() -> "cluster", registry),
-                    new LeaderConnections(loop, null, registry, ReplicateRequest.Hello::getDefaultInstance),
+                    new LeaderConnections(
+                            loop,
+                            new PeerChannels(null, peer -> Optional.empty()),
+                            registry,
+                            ReplicateRequest.Hello::getDefaultInstance),
                     this,
                     threads.workers("flush", 2),
                     replicas.failuresOf(storage.directoryId()),
@@ -228,6 +238,6 @@ final class HostFixture implements ControllerLink, ClusterProposals {
 
     @Override
     public void replicaFailed(PartitionId partition, String reason) {
-        throw new AssertionError(reason);
+        replicaFailures.accept(reason);
     }
 }

@@ -10,6 +10,8 @@ import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.TailConfig;
 import io.lograft.broker.log.config.TailRoom;
 import io.lograft.broker.log.io.FaultyFileStore;
+import io.lograft.broker.log.move.FutureReplicas;
+import io.lograft.broker.log.move.ReplicaCopy;
 import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.log.state.ProducerStatus;
 import io.lograft.record.BatchReader;
@@ -19,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -262,5 +265,50 @@ final class TransactionLogTest {
         Compactions.run(harness.log, 60, nowMs, Compactions.MUCH_MEMORY);
         Compactions.run(harness.log, 60, nowMs + TOMBSTONE_MS, Compactions.MUCH_MEMORY);
         assertThat(markerOffsets()).startsWith(59L).hasSize(11);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Outcome.class)
+    void aMarkerStaysUntilAConnectedFollowerHasIt(Outcome outcome) throws IOException {
+        transact(A, 0, outcome, "k", "1");
+        transact(A, 1, outcome == COMMIT ? ABORT : COMMIT, "k", "2");
+        append(Compactions.batch("k", "3"));
+        roll();
+        compact();
+        harness.log.keepMarkersFrom(() -> 1);
+        nowMs += TOMBSTONE_MS;
+        compact();
+        assertThat(markerOffsets()).containsExactly(1L, 3L);
+        assertThat(harness.log.markersGoneBelow()).isZero();
+
+        harness.log.keepMarkersFrom(() -> 2);
+        append(Compactions.batch("k", "4"));
+        roll();
+        compact();
+        assertThat(markerOffsets()).containsExactly(3L);
+        assertThat(harness.log.markersGoneBelow()).isEqualTo(2);
+    }
+
+    @Test
+    void aReplicaThatMovesToAnotherDirectoryKeepsItsAbortsAndOpenTransactions() throws IOException {
+        transact(A, 0, ABORT, "k", "aborted");
+        append(Transactions.batch(B, 0, 0, "k", "aborted during the move"));
+        roll();
+        FaultyFileStore target = new FaultyFileStore();
+        ReplicaCopy copy =
+                new ReplicaCopy(new ReplicaCopy.Route(LogHarness.NAME, LogHarness.ID, store, target), bytes -> true);
+        assertThat(copy.round(Map.of(0L, harness.log.sizeBytes()))).isPositive();
+        append(Transactions.marker(B, 1, ABORT, 0));
+        transact(A, 1, COMMIT, "k", "committed");
+        append(Transactions.batch(B, 1, 0, "k", "open"));
+        harness.closeCleanly(7);
+        copy.finish(false);
+        new FutureReplicas(target).promote(LogHarness.NAME, LogHarness.ID);
+
+        harness = new LogHarness(target, CONFIG);
+        harness.open(nowMs);
+        assertThat(values()).containsExactly("committed");
+        append(Transactions.marker(B, 2, COMMIT, 1));
+        assertThat(values()).containsExactly("committed", "open");
     }
 }

@@ -121,4 +121,39 @@ final class TombstonesGoneTest {
         assertThat(f.seen(ReplicaEffect.SendFollow.class).getLast().refilledBelow())
                 .isEqualTo(5);
     }
+
+    @Test
+    void aRefillStartsAgainIfAMarkerIsRemovedAheadOfIt() {
+        SimLog log = log(0);
+        for (int i = 10; i < 100; i++) {
+            log.append(SimBatch.fromClient(-1, -1, -1, 1, "r" + i), 1);
+        }
+        log.compacted(90, 0);
+        log.markersRemoved(60);
+        ReplicaFixture f = leading(log);
+        assertThat(f.replica.leastSentOffset()).isEqualTo(Long.MAX_VALUE);
+        f.follow(2, 1, 4, HISTORY, 0);
+        f.ack(2, 1, 1, 1);
+        assertThat(f.seen(ReplicaEffect.RefuseFollow.class)).isEmpty();
+        assertThat(f.replica.leastSentOffset()).isBetween(1L, 59L);
+
+        log.markersRemoved(61);
+        f.ack(2, 1, 2, 2);
+        assertThat(f.only(ReplicaEffect.RefuseFollow.class).code()).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
+    }
+
+    @Test
+    void aRefillWithAnOpenTransactionDoesNotCountAtAnotherLeader() {
+        SimLog log = log(0);
+        ReplicaFixture f = new ReplicaFixture(log, 6);
+        f.metadata(f.configuration(2, 2, 2, Set.of(2, 3), Set.of()));
+        f.turn(new ReplicaEvent.LeaderStreamOpened(broker(2), StreamKind.CATCH_UP, STREAM));
+        f.turn(new ReplicaEvent.FollowingReceived(STREAM, 2, 1, 0, true, 9, null, 8));
+        log.openTransactionAt(0);
+
+        f.metadata(f.configuration(3, 3, 3, Set.of(2, 3), Set.of()));
+        f.turn(new ReplicaEvent.LeaderStreamOpened(broker(3), StreamKind.CATCH_UP, STREAM + 1));
+        assertThat(f.seen(ReplicaEffect.SendFollow.class).getLast().refilledBelow())
+                .isZero();
+    }
 }

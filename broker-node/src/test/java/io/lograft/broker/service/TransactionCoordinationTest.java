@@ -201,12 +201,32 @@ final class TransactionCoordinationTest {
     void aTransactionEndsOnFullDisks() {
         start();
         writeAll(0, V2);
+        commitOffset(10, V2);
         cluster.members().forEach(member -> FullDisks.fillToReserve(member.room()));
         assertThat(cluster.await(
                         write(partitions.getFirst(), batch(producer, 1, true), sent -> sent.inTransaction(ID, V2))))
                 .isEqualTo(ErrorCode.DISK_FULL);
         granted(coordinator.end(ID, producer, Outcome.ABORT, V2, NO_CONNECTION));
         assertThat(stableOffsets()).containsOnly(2L);
+        assertThat(state()).as("the group has its marker too").isEqualTo(TransactionOverview.State.COMPLETE_ABORT);
+    }
+
+    @Test
+    void compressedAndPlainBatchesKeepTheirOrderBehindAParkedOne() {
+        start();
+        List<Compression> codecs =
+                List.of(Compression.GZIP, Compression.NONE, Compression.GZIP, Compression.NONE, Compression.NONE);
+        List<CompletableFuture<ErrorCode>> writes = new ArrayList<>();
+        for (PartitionId id : partitions) {
+            for (int sequence = 0; sequence < codecs.size(); sequence++) {
+                ByteBuffer bytes = batch(producer, sequence, true, codecs.get(sequence));
+                writes.add(write(id, bytes, sent -> sent.inTransaction(ID, V2)));
+            }
+        }
+        // A batch that overtook another would be refused for its sequence.
+        assertThat(writes).extracting(cluster::await).containsOnly(ErrorCode.NONE);
+        granted(coordinator.end(ID, producer, Outcome.COMMIT, V2, NO_CONNECTION));
+        assertThat(stableOffsets()).containsOnly(6L);
     }
 
     @Test
@@ -277,11 +297,14 @@ final class TransactionCoordinationTest {
     }
 
     private ByteBuffer batch(ProducerEpoch of, int sequence, boolean isTransactional) {
+        return batch(of, sequence, isTransactional, Compression.NONE);
+    }
+
+    private ByteBuffer batch(ProducerEpoch of, int sequence, boolean isTransactional, Compression codec) {
         BatchBuilder builder = new BatchBuilder(256);
-        builder.append(cluster.wallMs(), null, new byte[] {1});
-        return ByteBuffer.wrap(
-                builder.build(BatchOptions.idempotent(Compression.NONE, of.producerId(), of.epoch(), sequence)
-                        .withFlags(isTransactional ? BatchHeader.TRANSACTIONAL_ATTRIBUTE : 0)));
+        builder.append(cluster.wallMs(), null, new byte[100]);
+        return ByteBuffer.wrap(builder.build(BatchOptions.idempotent(codec, of.producerId(), of.epoch(), sequence)
+                .withFlags(isTransactional ? BatchHeader.TRANSACTIONAL_ATTRIBUTE : 0)));
     }
 
     private GroupReply commitOffset(long offset, TransactionFlow flow) {

@@ -1,6 +1,7 @@
 package io.lograft.broker.sim;
 
 import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.log.state.ProducerStatus;
 import io.lograft.broker.log.state.SequenceCheck;
 import io.lograft.broker.replica.ReplicaLog;
 import io.lograft.model.EpochStart;
@@ -30,6 +31,8 @@ public final class SimLog implements ReplicaLog {
     private FlushMode flushMode;
     private long compactedBelow;
     private long tombstonesGoneBelow;
+    private long markersGoneBelow;
+    private List<ProducerStatus> openTransactions = List.of();
     private boolean hasLostProducers;
 
     public SimLog(FlushMode flushMode) {
@@ -105,6 +108,27 @@ public final class SimLog implements ReplicaLog {
     public void compacted(long below, long tombstonesBelow) {
         compactedBelow = below;
         tombstonesGoneBelow = tombstonesBelow;
+    }
+
+    @Override
+    public long markersGoneBelow() {
+        return markersGoneBelow;
+    }
+
+    /** As after a compaction that removed a marker. */
+    public void markersRemoved(long below) {
+        markersGoneBelow = below;
+        tombstonesGoneBelow = below;
+    }
+
+    @Override
+    public List<ProducerStatus> openTransactions() {
+        return openTransactions;
+    }
+
+    /** As if the batch at this offset had begun a transaction. */
+    public void openTransactionAt(long offset) {
+        openTransactions = List.of(new ProducerStatus(1, (short) 0, 0, 0, -1, offset, 0));
     }
 
     @Override

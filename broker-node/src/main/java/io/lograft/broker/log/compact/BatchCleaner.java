@@ -63,6 +63,7 @@ public final class BatchCleaner {
 
     private long changes;
     private long tombstonesGoneBelow;
+    private long markersGoneBelow;
     private long nextHorizonMs = Long.MAX_VALUE;
     private long gapBase = -1;
     private long gapLast;
@@ -102,12 +103,13 @@ public final class BatchCleaner {
         } else if (!isPastHorizon(header)) {
             nextHorizonMs = Math.min(nextHorizonMs, header.baseTimestampMs());
             keep(header, bytes, sink);
-        } else if (terms.transactions().goneBelowWithout(header) > terms.end()) {
-            // Followers that lack nothing would start over. The marker goes when the log has grown.
+        } else if (terms.transactions().goneBelowWithout(header) > terms.end()
+                || terms.transactions().isAwaited(header)) {
+            // Followers that lack nothing would start over, or a long refill would never end. The marker goes when the
+            // log has grown.
             keep(header, bytes, sink);
         } else {
-            tombstonesGoneBelow =
-                    Math.max(tombstonesGoneBelow, terms.transactions().goneBelowWithout(header));
+            markersGoneBelow = Math.max(markersGoneBelow, terms.transactions().goneBelowWithout(header));
             drop(header, sink);
         }
     }
@@ -234,6 +236,11 @@ public final class BatchCleaner {
 
     /** The offset that follows the last tombstone or marker that was removed for good, 0 if none was. */
     public long tombstonesGoneBelow() {
-        return tombstonesGoneBelow;
+        return Math.max(tombstonesGoneBelow, markersGoneBelow);
+    }
+
+    /** The same for markers alone. */
+    public long markersGoneBelow() {
+        return markersGoneBelow;
     }
 }

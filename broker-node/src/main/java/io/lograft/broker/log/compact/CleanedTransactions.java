@@ -20,6 +20,7 @@ import java.util.TreeMap;
 public final class CleanedTransactions {
     private final NeededBatches needed;
     private final long goneBelowBefore;
+    private final long markersNeededFrom;
     /** By producer id and first offset. */
     private final Map<Long, NavigableMap<Long, AbortedTransaction>> aborted = new HashMap<>();
     /** Last offset of the newest dirty batch of each producer that a truncation could leave without a known batch. */
@@ -32,8 +33,11 @@ public final class CleanedTransactions {
      *
      * @param aborts all that have a batch in the segments to be compacted
      * @param goneBelowBefore the log's {@link CompactionCheckpoint#tombstonesGoneBelow} so far
+     * @param markersNeededFrom the lowest offset that a connected follower has yet to get
      */
-    public CleanedTransactions(List<AbortedTransaction> aborts, NeededBatches needed, long goneBelowBefore) {
+    public CleanedTransactions(
+            List<AbortedTransaction> aborts, NeededBatches needed, long goneBelowBefore, long markersNeededFrom) {
+        this.markersNeededFrom = markersNeededFrom;
         this.needed = needed;
         this.goneBelowBefore = goneBelowBefore;
         for (AbortedTransaction each : aborts) {
@@ -80,6 +84,11 @@ public final class CleanedTransactions {
     /** Takes each marker; true if a batch of its transaction stays, or it is the last one of a known producer. */
     boolean isNeeded(TransactionMarker marker) {
         return unfinished.remove(marker.producerId()) || needed.isLast(marker);
+    }
+
+    /** True if a follower that is being filled would have to start over without this marker. */
+    boolean isAwaited(BatchHeader marker) {
+        return goneBelowWithout(marker) > markersNeededFrom;
     }
 
     /**

@@ -12,6 +12,9 @@ public interface ClusterProposals {
     /** Asks that another replica lead. */
     void requestHandOver(PartitionId partition, ReplicaEffect.RequestHandOver request);
 
-    /** A replica of this broker stopped for good: it is to be taken out of the in-sync set. */
+    /**
+     * Reports that a replica of this broker has stopped for good. The controller is not told: a leader has asked for a
+     * hand-over, and a follower has left its leader, which then proposes it out of the in-sync set.
+     */
     void replicaFailed(PartitionId partition, String reason);
 }

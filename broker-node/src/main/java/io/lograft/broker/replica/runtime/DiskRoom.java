@@ -21,9 +21,10 @@ public final class DiskRoom {
     private static final int RESUME_PART = 4;
 
     private final AtomicLong leftBytes = new AtomicLong(Long.MAX_VALUE);
-    /** What {@link #takeFromReserve} may still give. */
+    /** What {@link #takeFromHalfOfReserve} may still give. */
     private final AtomicLong spareBytes = new AtomicLong(Long.MAX_VALUE);
 
+    private volatile long quarterBytes;
     private volatile long withheldBytes;
     private volatile boolean isShort;
     /** As of the last measurement. Owned by: storage thread. */
@@ -60,6 +61,7 @@ public final class DiskRoom {
         isShort = usableBytes <= wanted;
         leftBytes.set(isShort ? 0 : usableBytes - reserve);
         spareBytes.set(usableBytes - reserveBytes(totalBytes) / 2);
+        quarterBytes = reserveBytes(totalBytes) / 4;
         boolean isNews = isShort != isToldShort;
         isToldShort = isShort;
         return isNews;
@@ -83,8 +85,19 @@ public final class DiskRoom {
     }
 
     /** Takes room from the first half of the reserve, for an append that {@link #take} has refused. */
-    boolean takeFromReserve(int bytes) {
-        return spareBytes.addAndGet(-bytes) >= 0;
+    boolean takeFromHalfOfReserve(int bytes) {
+        return takeSpare(bytes, 0);
+    }
+
+    /** The same from its first quarter. */
+    boolean takeFromQuarterOfReserve(int bytes) {
+        return takeSpare(bytes, quarterBytes);
+    }
+
+    /** A refused append takes nothing, however often it is repeated. */
+    private boolean takeSpare(int bytes, long keptBytes) {
+        long neededBytes = keptBytes + bytes;
+        return spareBytes.getAndUpdate(spare -> spare >= neededBytes ? spare - bytes : spare) >= neededBytes;
     }
 
     /** So many bytes that are free are wanted for something else, besides the reserve. */

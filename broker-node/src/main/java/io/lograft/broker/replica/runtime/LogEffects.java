@@ -26,14 +26,21 @@ final class LogEffects {
     private static final Logger LOG = LoggerFactory.getLogger(LogEffects.class);
 
     private final ReplicaContext partition;
+    private final Optional<InternalTopic> internalTopic;
     private final PartitionLog log;
     private final Ports ports;
     private final OpenRequests requests;
     private final FlushDriver flushes;
     private final Traffic traffic;
 
-    LogEffects(ReplicaContext partition, OpenRequests requests, FlushDriver flushes, Traffic traffic) {
+    LogEffects(
+            ReplicaContext partition,
+            Optional<InternalTopic> internalTopic,
+            OpenRequests requests,
+            FlushDriver flushes,
+            Traffic traffic) {
         this.partition = partition;
+        this.internalTopic = internalTopic;
         this.log = partition.log();
         this.ports = partition.ports();
         this.requests = requests;
@@ -105,14 +112,21 @@ final class LogEffects {
         }
     }
 
-    /** No marker is sent before its decision is stored, so the transaction coordinators may use some of the reserve. */
+    /**
+     * A transaction ends only once its decision is stored, and its groups have stored their offsets. So both kinds of
+     * coordinators may use some of the reserve. Groups get less, so that plain commits leave room for decisions.
+     */
     private boolean takeRoom(int sizeBytes) {
-        return ports.room().take(sizeBytes)
-                || (partition.name().topic().equals(InternalTopic.TRANSACTIONS.topicName())
-                        && ports.room().takeFromReserve(sizeBytes));
+        DiskRoom room = ports.room();
+        if (room.take(sizeBytes)) {
+            return true;
+        }
+        InternalTopic topic = internalTopic.orElse(null);
+        return (topic == InternalTopic.TRANSACTIONS && room.takeFromHalfOfReserve(sizeBytes))
+                || (topic == InternalTopic.OFFSETS && room.takeFromQuarterOfReserve(sizeBytes));
     }
 
-    /** Markers may use the disk's reserve: an open transaction stops readers, and the compaction that frees room. */
+    /** Markers may use the disk's reserve: an open transaction stops readers. */
     private static boolean areMarkers(ByteBuffer batches) {
         BatchReader reader = BatchReader.over(batches.duplicate());
         while (reader.advance()) {

@@ -54,6 +54,11 @@ public record PartitionLogPort(PartitionLog log) implements ReplicaLog {
     }
 
     @Override
+    public long markersGoneBelow() {
+        return log.markersGoneBelow();
+    }
+
+    @Override
     public long compactedBelow() {
         return log.compactionCheckpoint().cleanedTo();
     }

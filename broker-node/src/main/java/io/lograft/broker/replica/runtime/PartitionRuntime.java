@@ -81,6 +81,7 @@ public final class PartitionRuntime {
         name = spec.name().toString();
         log = core.log();
         replica = core.replica();
+        log.keepMarkersFrom(replica::leastSentOffset);
         produceCheck = new ProduceCheck(spec.produce());
         internalTopic = InternalTopic.of(spec.name().topic(), spec.isInternal());
         context = new ReplicaContext(spec.id(), spec.name(), log, turns, ports, this::on);
@@ -88,7 +89,7 @@ public final class PartitionRuntime {
         requests = new OpenRequests(context);
         flushes = new FlushDriver(context);
         deleter = new SegmentDeleter(context);
-        logEffects = new LogEffects(context, requests, flushes, traffic);
+        logEffects = new LogEffects(context, internalTopic, requests, flushes, traffic);
         peerEffects = new PeerEffects(context);
         transactionEffects = new TransactionEffects(context, requests, this::deliver);
         retention = new RetentionCheck(context, spec.log().cleanup(), turns.retention());
@@ -157,6 +158,7 @@ public final class PartitionRuntime {
     public void configure(ReplicaSpec spec) {
         context.loop().execute(() -> {
             if (isStopped) {
+                declineToLead(spec.configuration());
                 return;
             }
             peerEffects.throttle(spec.joining());
@@ -167,6 +169,15 @@ public final class PartitionRuntime {
             }
             on(new ReplicaEvent.MetadataChanged(spec.configuration()));
         });
+    }
+
+    /** The controller does not know of a failed replica, and may elect it until its leader has proposed it out. */
+    private void declineToLead(PartitionConfiguration configuration) {
+        if (configuration.isLeader()) {
+            replica.failure()
+                    .ifPresent(reason ->
+                            tellController(new ReplicaEffect.RequestHandOver(configuration.leaderEpoch(), reason)));
+        }
     }
 
     /**
@@ -323,6 +334,7 @@ public final class PartitionRuntime {
             case ReplicaEffect.RequestHandOver request -> proposals.requestHandOver(id(), request);
             case ReplicaEffect.FailReplica failure -> {
                 LOG.error("{}: this replica stops, an invariant is broken: {}", name, failure.reason());
+                hasFailed = true;
                 proposals.replicaFailed(id(), failure.reason());
                 stopNow();
             }
@@ -531,7 +543,7 @@ public final class PartitionRuntime {
         return isStopped;
     }
 
-    /** True once something was wrong with its files so that it serves nothing more. Any thread. */
+    /** True once its files have failed or an invariant is broken, so that it serves nothing more. Any thread. */
     public boolean hasFailed() {
         return hasFailed;
     }

@@ -21,6 +21,16 @@ final class DiskRoomTest {
     }
 
     @Test
+    void whatIsRefusedFromTheFirstQuarterOfTheReserveLeavesTheSecond() {
+        DiskRoom room = new DiskRoom();
+        room.measured(1_000, 20_000);
+        assertThat(room.takeFromQuarterOfReserve(250)).isTrue();
+        assertThat(room.takeFromQuarterOfReserve(1)).isFalse();
+        assertThat(room.takeFromHalfOfReserve(250)).isTrue();
+        assertThat(room.takeFromHalfOfReserve(1)).isFalse();
+    }
+
+    @Test
     void anAppendThatHasNoRoomMakesTheDiskCountAsFullUntilThereIsSome() {
         DiskRoom room = new DiskRoom();
         assertThat(room.measured(1_010, 20_000)).isFalse();
