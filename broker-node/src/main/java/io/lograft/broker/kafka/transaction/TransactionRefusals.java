@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stops transactional producers while the cluster cannot store transactions, as before {@code lograft metadata upgrade},
- * and tells the operator which clients want them. Safe for use by several threads.
+ * and tells the operator which clients were refused, for that or at a limit. Safe for use by several threads.
  */
 public final class TransactionRefusals {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionRefusals.class);
