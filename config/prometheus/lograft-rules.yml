@@ -95,3 +95,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "group {{ $labels.group }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}"
+      # Flink keeps a transaction open from one checkpoint to the next. Keep the limit above your longest checkpoint interval.
+      - alert: LograftTransactionOpenTooLong
+        expr: max by (job) (lograft_oldest_open_transaction_seconds) > 900
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "a transaction has held consumers back for {{ $value | humanizeDuration }}"

@@ -21,6 +21,8 @@ tests:
       - {series: 'up{job="lograft"}', values: 1 0+0x10 1}
       - {series: 'lograft_full_log_directories{job="lograft"}', values: 0 1+0x10 0}
       - {series: 'lograft_group_lag_seconds{job="lograft"}', values: 600 601+0x10 600}
+      - {series: 'lograft_oldest_open_transaction_seconds{job="lograft"}', values: 900 901+60x10 0}
+      - {series: 'lograft_oldest_open_transaction_seconds{job="lograft-flink"}', values: 0+60x10 0 60}
     promql_expr_test:
       - expr: &began count by (alertname) (ALERTS{alertstate="firing"} unless ALERTS offset 1m)
         eval_time: 1m
@@ -48,6 +50,7 @@ tests:
           - {labels: '{alertname="LograftClockWrong"}', value: 1}
           - {labels: '{alertname="LograftVoterMissing"}', value: 1}
           - {labels: '{alertname="LograftCertificateExpiring"}', value: 2}
+          - {labels: '{alertname="LograftTransactionOpenTooLong"}', value: 1}
       - expr: *began
         eval_time: 11m
         exp_samples:

@@ -386,6 +386,7 @@ final class FrontArchitectureTest {
             "io.lograft.access",
             ROOT + "group",
             ROOT + "log",
+            ROOT + "log.state",
             ROOT + "metrics",
             ROOT + "replica.runtime",
             METADATA);

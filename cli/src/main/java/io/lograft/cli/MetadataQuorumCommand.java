@@ -1,5 +1,7 @@
 package io.lograft.cli;
 
+import io.lograft.model.InternalTopic;
+import io.lograft.client.TopicListing;
 import io.lograft.broker.report.Json;
 import io.lograft.client.Lograft;
 import io.lograft.client.QuorumDescription;
@@ -110,7 +112,16 @@ final class MetadataQuorumCommand extends NounCommand {
         @Override
         protected Result run(CliContext context, Lograft cluster) {
             int version = cluster.admin().operations().upgradeMetadata();
-            return Result.of(Json.object("metadataVersion", version), "the metadata version is " + version);
+            return Result.of(Json.object("metadataVersion", version), "the metadata version is " + version)
+                    .then(() -> warnOfTakenNames(context, cluster));
+        }
+
+        private static void warnOfTakenNames(CliContext context, Lograft cluster) {
+            for (TopicListing topic : cluster.admin().listTopics()) {
+                InternalTopic.named(topic.name())
+                        .filter(reserved -> InternalTopic.of(topic.name(), topic.isInternal()).isEmpty())
+                        .ifPresent(reserved -> context.err().println("warning: " + reserved.nameTaken()));
+            }
         }
     }
 }

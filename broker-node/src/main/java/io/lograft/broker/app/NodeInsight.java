@@ -1,5 +1,9 @@
 package io.lograft.broker.app;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.Locale;
+import io.lograft.broker.monitoring.TransactionBacklog;
+import io.lograft.broker.transaction.TransactionEnding;
 import io.grpc.BindableService;
 import io.lograft.broker.api.offsets.OffsetQueries;
 import io.lograft.broker.api.operations.LeaderQuestions;
@@ -73,6 +77,9 @@ final class NodeInsight implements AutoCloseable {
         metrics.register(
                 Metric.UNREACHABLE_LEADERS,
                 () -> UnreachableLeaders.of(state.image()).size());
+        for (TransactionEnding ending : TransactionEnding.values()) {
+            metrics.register(Metric.ENDED_TRANSACTIONS, ending.name().toLowerCase(Locale.ROOT), () -> shared.transactionCoordinators().endedCount(ending));
+        }
     }
 
     private VoterShortage voterShortage() {
@@ -105,12 +112,13 @@ final class NodeInsight implements AutoCloseable {
     /** All metrics. Blocks while the leaders are asked for lag, five seconds at most. */
     String scrape(HttpEndpoints.Detail detail) {
         ClusterImage image = parts.session().image();
+        CompletableFuture<TransactionBacklog> backlog = TransactionBacklog.of(parts.registry().all());
         // Without a controller no leader confirms its offsets, and the scrape that tells so must not wait for them.
         List<GroupStanding> groups = parts.session().controller().isPresent()
                 ? parts.coordinators().standings(GROUPS_MS_MAX).join()
                 : List.of();
         String lags = GroupLags.metrics(groups, image, leaders);
-        return metrics.scrape() + lags + (detail == HttpEndpoints.Detail.TOPICS ? traffic.metrics(image) : "");
+        return metrics.scrape() + lags + backlog.join().metrics(clock.wallMs()) + (detail == HttpEndpoints.Detail.TOPICS ? traffic.metrics(image) : "");
     }
 
     @Override

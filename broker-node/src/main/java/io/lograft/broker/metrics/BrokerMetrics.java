@@ -36,6 +36,9 @@ public interface BrokerMetrics {
         public void uncleanElection() {}
 
         @Override
+        public void transactionResolved() {}
+
+        @Override
         public void register(Metric metric, DoubleSupplier value) {}
 
         @Override
@@ -68,6 +71,9 @@ public interface BrokerMetrics {
 
     /** This broker was made a leader from outside the in-sync and the eligible set. */
     void uncleanElection();
+
+    /** A leader ended a transaction whose marker was lost. */
+    void transactionResolved();
 
     /** Registers a gauge or a counter that is read at each scrape. */
     void register(Metric metric, DoubleSupplier value);

@@ -32,7 +32,7 @@ public final class MetricFamily {
                     .append(escaped)
                     .append('"');
         }
-        text.append("} ").append(value).append('\n');
+        text.append(labels.isEmpty() ? " " : "} ").append(value).append('\n');
     }
 
     public String text() {

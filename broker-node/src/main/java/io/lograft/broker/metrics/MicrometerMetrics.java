@@ -39,6 +39,7 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
     private final Counter deletedSegments = counter(Metric.DELETED_SEGMENTS);
     private final Counter deletedBytes = counter(Metric.DELETED_BYTES);
     private final Counter uncleanElections = counter(Metric.UNCLEAN_ELECTIONS);
+    private final Counter resolvedTransactions = counter(Metric.RESOLVED_TRANSACTIONS);
     private final Timer appendTime = timer(Metric.APPEND_TIME);
     private final Timer flushTime = timer(Metric.FLUSH_TIME);
     private final Timer commitTime = timer(Metric.COMMIT_TIME);
@@ -129,6 +130,11 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
     @Override
     public void uncleanElection() {
         uncleanElections.increment();
+    }
+
+    @Override
+    public void transactionResolved() {
+        resolvedTransactions.increment();
     }
 
     @Override

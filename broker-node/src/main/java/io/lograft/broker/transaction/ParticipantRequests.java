@@ -110,7 +110,7 @@ final class ParticipantRequests {
             Participant participant = request.participant();
             boolean isOpen = id.stored().isCurrent(request.producer()) && isInOpen(id.stored(), participant);
             if (isOpen && request.isAbortWanted()) {
-                turn.forceAbort(id);
+                turn.forceAbort(id, TransactionEnding.OPERATOR);
             }
             if (isOpen || id.owedParticipants().contains(participant)) {
                 turn.replyAfterMarkers(

@@ -14,4 +14,7 @@ public sealed interface TransactionEffect {
      * Then call {@link TransactionShard#markerWritten}.
      */
     record WriteMarker(Participant participant, TransactionDecision decision) implements TransactionEffect {}
+
+    /** Once everything that was appended before is committed, count a transaction that has ended. */
+    record Count(TransactionEnding ending) implements TransactionEffect {}
 }

@@ -152,7 +152,7 @@ public final class TransactionShard {
             return;
         }
         TransactionReply aborted = described(id);
-        turn.forceAbort(id);
+        turn.forceAbort(id, TransactionEnding.OPERATOR);
         turn.replyAfterMarkers(requestId, aborted, id, id.owedParticipants());
     }
 
@@ -178,7 +178,7 @@ public final class TransactionShard {
             id.refuseOverdue(now.nowMs(), effects);
             if (id.isPastDeadline(now.nowMs())) {
                 if (id.stored().open().isPresent()) {
-                    turn.forceAbort(id);
+                    turn.forceAbort(id, TransactionEnding.TIMEOUT);
                 } else if (now.isWallSound() && id.owedParticipants().isEmpty()) {
                     ids.remove(id.name);
                     effects.add(new TransactionEffect.Append(new TransactionRecord(id.name, Optional.empty())));

@@ -1,5 +1,6 @@
 package io.lograft.broker.transaction;
 
+import io.lograft.record.TransactionMarker.Outcome;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,11 @@ final class TransactionTurn {
 
     /** Stores a change. If it ends the open transaction, the markers follow; if it begins one, its timeout starts. */
     TransactionalId write(String name, TransactionalIdImage changed) {
+        return write(name, changed, TransactionEnding.FENCED);
+    }
+
+    /** {@code ifForced} is the cause if the change aborts the transaction without its producer. */
+    private TransactionalId write(String name, TransactionalIdImage changed, TransactionEnding ifForced) {
         boolean wasOpen = ids.named(name).flatMap(id -> id.stored().open()).isPresent();
         TransactionalId id = append(name, changed.updatedAt(now.wallMs()));
         if (changed.open().isEmpty()) {
@@ -43,6 +49,9 @@ final class TransactionTurn {
                             name, changed, ended.decision().producer()),
                     effects);
             id.owe(ended, effects);
+            TransactionEnding asked =
+                    ended.decision().outcome() == Outcome.COMMIT ? TransactionEnding.COMMIT : TransactionEnding.ABORT;
+            effects.add(new TransactionEffect.Count(ended.isForced() ? ifForced : asked));
         }
         ids.reschedule(id);
         return id;
@@ -55,9 +64,9 @@ final class TransactionTurn {
     }
 
     /** Aborts the open transaction without its producer, which may go on once it has aborted too. */
-    void forceAbort(TransactionalId id) {
+    void forceAbort(TransactionalId id, TransactionEnding cause) {
         TransactionalIdImage image = id.image();
-        write(id.name, image.forcingAbort().handedTo(image.producer().next(), Optional.of(image.producer())));
+        write(id.name, image.forcingAbort().handedTo(image.producer().next(), Optional.of(image.producer())), cause);
     }
 
     /** The monotonic time after a delay, which may be endless. */

@@ -48,7 +48,14 @@ final class MetricReference {
 
                     A group's metrics come from its coordinator, which asks the partitions' leaders at each scrape. A partition adds
                     nothing to the lag if the group has no offset in it, or if its leader does not answer within two seconds. A broker
-                    that cannot reach a controller reports no groups.""";
+                    that cannot reach a controller reports no groups. The lag ends at the last stable offset, so records behind an open
+                    transaction do not count.""";
+            case TRANSACTIONS -> """
+                    Transactions
+
+                    The gauges come from the partitions' leaders, so they also show a transaction that no coordinator knows. The age
+                    counts from the first record that a replica stored, and can start again when its broker restarts. See
+                    [Transactions](../operations/transactions.md).""";
             case DISKS -> "Disks";
             case COMPACTION -> "Compaction";
             case SECURITY -> "Security";

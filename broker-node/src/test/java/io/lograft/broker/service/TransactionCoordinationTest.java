@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.stub.ClientCalls;
+import io.lograft.broker.monitoring.TransactionBacklog;
+import io.lograft.broker.transaction.TransactionEnding;
 import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
@@ -121,6 +123,28 @@ final class TransactionCoordinationTest {
                         .get(partitions.getFirst())
                         .offset())
                 .isEqualTo(11);
+    }
+
+    @Test
+    void leadersMeasureAnOpenTransactionAndTheCoordinatorCountsItsEnd() {
+        start();
+        writeAll(0, V2);
+        cluster.pass(7_000);
+        assertThat(backlog())
+                .containsPattern("\nlograft_oldest_open_transaction_seconds 7\\.")
+                .contains("\nlograft_open_transactions 1\n", "\nlograft_held_back_records 2\n");
+
+        cluster.pass(TIMEOUT_MS);
+
+        assertThat(backlog())
+                .contains("_seconds 0.0\n", "\nlograft_open_transactions 0\n", "\nlograft_held_back_records 0\n");
+        assertThat(cluster.member(coordinatorId).coordinators().endedCount(TransactionEnding.TIMEOUT))
+                .isOne();
+    }
+
+    private String backlog() {
+        return cluster.await(TransactionBacklog.of(cluster.member(coordinatorId).registry().all()))
+                .metrics(cluster.wallMs());
     }
 
     @Test

@@ -26,6 +26,8 @@ final class ShardScene {
     final List<TransactionRecord> log = new ArrayList<>();
     /** Markers that were sent and are not written yet. */
     final List<TransactionEffect.WriteMarker> markers = new ArrayList<>();
+
+    final List<TransactionEnding> endings = new ArrayList<>();
     /** The effects of the last call. */
     final List<TransactionEffect> effects = new ArrayList<>();
 
@@ -156,6 +158,7 @@ final class ShardScene {
             switch (effect) {
                 case TransactionEffect.Append append -> log.add(append.record());
                 case TransactionEffect.WriteMarker marker -> markers.add(marker);
+                case TransactionEffect.Count count -> endings.add(count.ending());
                 case TransactionEffect.Reply reply ->
                     assertThat(replies.put(reply.requestId(), reply.reply()))
                             .as("an earlier answer")

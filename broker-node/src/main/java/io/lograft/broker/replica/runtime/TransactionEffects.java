@@ -62,6 +62,7 @@ final class TransactionEffects {
         requests.produce(ProduceWork.ofMarker(
                 end, end.decision(), partition.loop().clock().wallMs(), outcome -> {
                     if (outcome instanceof ProduceOutcome.Acknowledged) {
+                        partition.ports().metrics().transactionResolved();
                         LOG.warn(
                                 "{}: the transaction of {} at offset {} had lost its marker, and was ended with {}",
                                 partition.name(),

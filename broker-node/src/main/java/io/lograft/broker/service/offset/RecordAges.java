@@ -14,6 +14,9 @@ final class RecordAges {
     /** Batches in a row without a record at or behind the offset are looked at up to this number. */
     private static final int BATCHES_MAX = 100;
 
+    /** Where reading continues, and the timestamp of the first record there; -1 if there is none near by. */
+    private record Next(long offset, long timestampMs) {}
+
     private RecordAges() {}
 
     /** The age at an offset of a partition that is led here and committed as the verdict says. */
@@ -21,11 +24,10 @@ final class RecordAges {
         // An offset below the log start was deleted: the oldest record there is is the next one to read.
         long offset = Math.max(asked, committed.logStartOffset());
         try {
-            long timestampMs = offset < committed.highWatermark()
-                    ? timestampMs(partition, offset, committed.highWatermark())
-                    : OffsetFinding.NONE;
+            Next next = next(partition, offset, committed.highWatermark());
+            long timestampMs = next.timestampMs();
             long ageMs = timestampMs < 0 ? 0 : Math.max(0, System.currentTimeMillis() - timestampMs);
-            return OffsetFinding.Found.at(offset, timestampMs, partition.log(), committed.leaderEpoch())
+            return OffsetFinding.Found.at(next.offset(), timestampMs, partition.log(), committed.leaderEpoch())
                     .withAge(ageMs);
         } catch (IOException broken) {
             return LeaderOffsets.unreadable(partition, broken);
@@ -33,18 +35,24 @@ final class RecordAges {
     }
 
     /**
-     * The timestamp of the first record at or behind the offset, which may be in a later batch; -1 where there is none
-     * near by.
+     * The first record at or behind the offset may be in a later batch. Markers are skipped: a group that commits the
+     * offset behind the last record of a transaction would otherwise seem to wait at its marker for ever.
      */
-    private static long timestampMs(PartitionRuntime partition, long offset, long highWatermark) throws IOException {
+    private static Next next(PartitionRuntime partition, long offset, long highWatermark) throws IOException {
+        long behindMarkers = offset;
         long next = offset;
         for (int batches = 0; batches < BATCHES_MAX && next < highWatermark; batches++) {
             if (!(partition.read(next, 1, highWatermark) instanceof LogRead.Batches found)) {
-                return -1;
+                break;
             }
             for (ByteBuffer slice : found.slices()) {
                 BatchReader reader = BatchReader.over(slice);
                 while (reader.advance()) {
+                    next = reader.batch().lastOffset() + 1;
+                    if (reader.batch().header().isControl()) {
+                        behindMarkers = next;
+                        continue;
+                    }
                     List<Long> first = new ArrayList<>(1);
                     reader.batch().outline((recordOffset, timestampMs, hasKey) -> {
                         if (recordOffset >= offset) {
@@ -53,12 +61,11 @@ final class RecordAges {
                         return first.isEmpty();
                     });
                     if (!first.isEmpty()) {
-                        return first.getFirst();
+                        return new Next(behindMarkers, first.getFirst());
                     }
-                    next = reader.batch().lastOffset() + 1;
                 }
             }
         }
-        return -1;
+        return new Next(behindMarkers, OffsetFinding.NONE);
     }
 }

@@ -1,5 +1,8 @@
 package io.lograft.broker.transaction.runtime;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
+import io.lograft.broker.transaction.TransactionEnding;
 import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.lograft.broker.concurrent.EventLoop;
@@ -39,6 +42,7 @@ public final class TransactionCoordinators {
     private final CoordinatorRuntime<TransactionCore, TransactionRequest, TransactionReply> runtime;
     private final TransactionPeers peers;
     private final BindableService peerService;
+    private final Map<TransactionEnding, Long> endedCounts = new ConcurrentHashMap<>();
 
     /**
      * The cluster, as this broker reaches it.
@@ -86,7 +90,8 @@ public final class TransactionCoordinators {
         MarkerDelivery markers = new MarkerDelivery(peers, loop, cluster);
         runtime = new CoordinatorRuntime<>(
                 TransactionCore.KIND,
-                (partition, inbox) -> new TransactionCore(new TransactionShard(settings, idBytesMax()), inbox, markers),
+                (partition, inbox) ->
+                        new TransactionCore(new TransactionShard(settings, idBytesMax()), inbox, markers, this::count),
                 local.loops(),
                 local.isClockSound(),
                 cluster.image());
@@ -95,6 +100,15 @@ public final class TransactionCoordinators {
     /** One broker may come to lead all partitions, and their ids must then fit in half of its heap. */
     private long idBytesMax() {
         return Runtime.getRuntime().maxMemory() / 2 / cluster.topic().partitionCount();
+    }
+
+    private void count(TransactionEnding ending) {
+        endedCounts.merge(ending, 1L, Long::sum);
+    }
+
+    /** How many transactions have ended in this way here since the broker started. */
+    public long endedCount(TransactionEnding ending) {
+        return endedCounts.getOrDefault(ending, 0L);
     }
 
     /** The gRPC service that other brokers call. */

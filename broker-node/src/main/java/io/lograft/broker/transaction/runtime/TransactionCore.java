@@ -1,5 +1,7 @@
 package io.lograft.broker.transaction.runtime;
 
+import java.util.function.Consumer;
+import io.lograft.broker.transaction.TransactionEnding;
 import io.lograft.broker.coordinator.CoordinatorKind;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.coordinator.ShardCore;
@@ -63,11 +65,13 @@ public final class TransactionCore implements ShardCore<TransactionRequest, Tran
     private final TransactionShard shard;
     private final ShardInbox<TransactionReply> inbox;
     private final Markers markers;
+    private final Consumer<TransactionEnding> endings;
 
-    public TransactionCore(TransactionShard shard, ShardInbox<TransactionReply> inbox, Markers markers) {
+    public TransactionCore(TransactionShard shard, ShardInbox<TransactionReply> inbox, Markers markers, Consumer<TransactionEnding> endings) {
         this.shard = shard;
         this.inbox = inbox;
         this.markers = markers;
+        this.endings = endings;
     }
 
     @Override
@@ -111,6 +115,7 @@ public final class TransactionCore implements ShardCore<TransactionRequest, Tran
                 case TransactionEffect.Reply reply -> turn.reply(reply.requestId(), reply.reply());
                 case TransactionEffect.WriteMarker marker ->
                     turn.whenCommitted(() -> markers.deliver(marker, inbox::isCurrent, () -> written(marker)));
+                case TransactionEffect.Count(TransactionEnding ending) -> turn.whenCommitted(() -> endings.accept(ending));
             }
         }
     }

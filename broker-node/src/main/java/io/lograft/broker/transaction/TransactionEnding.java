@@ -1,0 +1,15 @@
+package io.lograft.broker.transaction;
+
+/** How a transaction ended at its coordinator. All but the first are aborts. */
+public enum TransactionEnding {
+    /** Its producer committed it. */
+    COMMIT,
+    /** Its producer aborted it. */
+    ABORT,
+    /** It was open for longer than its timeout. */
+    TIMEOUT,
+    /** An operator aborted it. */
+    OPERATOR,
+    /** Its epoch was replaced, usually because another producer started with the same id. */
+    FENCED
+}

@@ -1,0 +1,174 @@
+package io.lograft.cli.kafka;
+
+import static io.lograft.cli.kafka.ToolClients.await;
+
+import io.lograft.cli.CliFailure;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.AbortTransactionSpec;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeProducersOptions;
+import org.apache.kafka.clients.admin.ListTransactionsOptions;
+import org.apache.kafka.clients.admin.ProducerState;
+import org.apache.kafka.common.TopicPartition;
+
+/** {@code kafka-transactions.sh}. It shows producers as Kafka's protocol has them, so it uses Kafka's admin client. */
+final class TransactionTool {
+    private static final ToolSyntax SYNTAX = new ToolSyntax("kafka-transactions.sh")
+            .withSubcommand()
+            .values("transactional-id", "duration-filter", "transactional-id-pattern", "topic", "partition")
+            .values("broker-id", "start-offset", "producer-id", "producer-epoch", "coordinator-epoch")
+            .values("max-transaction-timeout")
+            .alias("transactionalId", "transactional-id");
+
+    private static final long HANGING_AFTER_MINUTES = 15;
+
+    private TransactionTool() {}
+
+    static Translation transactions(List<String> arguments, ToolLookups surroundings) {
+        ToolLine line = SYNTAX.parse(arguments, surroundings);
+        String action = String.join(" ", line.plain());
+        return Translation.by(
+                line,
+                switch (action) {
+                    case "list" -> list(line);
+                    case "describe" -> describe(line);
+                    case "describe-producers" -> describeProducers(line);
+                    case "abort" -> abort(line);
+                    case "find-hanging" -> findHanging(line);
+                    case "forceTerminateTransaction" -> terminate(line);
+                    default ->
+                        throw new WrongToolUsageException("kafka-transactions.sh needs list, describe,"
+                                + " describe-producers, abort, find-hanging or forceTerminateTransaction");
+                });
+    }
+
+    private static Translation.Work list(ToolLine line) {
+        line.only("list", "duration-filter", "transactional-id-pattern");
+        ListTransactionsOptions options = new ListTransactionsOptions();
+        number(line, "duration-filter", -1, Long.MAX_VALUE).ifPresent(options::filterOnDuration);
+        line.one("transactional-id-pattern").ifPresent(options::filterOnTransactionalIdPattern);
+        return (clients, out) -> out.print(TransactionShapes.listed(
+                await(clients.admin().listTransactions(options).allByBrokerId())));
+    }
+
+    private static Translation.Work describe(ToolLine line) {
+        line.only("describe", "transactional-id");
+        String id = line.needed("transactional-id");
+        return (clients, out) -> out.print(TransactionShapes.described(
+                id, await(clients.admin().describeTransactions(List.of(id)).description(id)), System.currentTimeMillis()));
+    }
+
+    private static Translation.Work describeProducers(ToolLine line) {
+        line.only("describe-producers", "topic", "partition", "broker-id");
+        TopicPartition partition = partition(line);
+        DescribeProducersOptions options = new DescribeProducersOptions();
+        index(line, "broker-id").ifPresent(options::brokerId);
+        return (clients, out) -> out.print(TransactionShapes.producers(producers(clients.admin(), partition, options)));
+    }
+
+    private static Translation.Work abort(ToolLine line) {
+        line.only("abort", "topic", "partition", "start-offset", "producer-id", "producer-epoch", "coordinator-epoch");
+        TopicPartition partition = partition(line);
+        Optional<Long> startOffset = number(line, "start-offset", 0, Long.MAX_VALUE);
+        if (startOffset.isPresent()) {
+            line.ignoreWith("start-offset", "producer-id", "producer-epoch", "coordinator-epoch");
+            return (clients, out) -> await(clients.admin()
+                    .abortTransaction(startingAt(clients.admin(), partition, startOffset.get()))
+                    .all());
+        }
+        Optional<Long> producerId = number(line, "producer-id", 0, Long.MAX_VALUE);
+        Optional<Long> epoch = number(line, "producer-epoch", 0, Short.MAX_VALUE);
+        if (producerId.isEmpty() || epoch.isEmpty()) {
+            throw new WrongToolUsageException(
+                    "kafka-transactions.sh abort needs --start-offset, or --producer-id and --producer-epoch");
+        }
+        long coordinatorEpoch = number(line, "coordinator-epoch", -1, Integer.MAX_VALUE).orElse(0L);
+        AbortTransactionSpec transaction = new AbortTransactionSpec(
+                partition, producerId.get(), epoch.get().shortValue(), (int) Math.max(0, coordinatorEpoch));
+        return (clients, out) -> {
+            checkExists(clients.admin(), partition);
+            await(clients.admin().abortTransaction(transaction).all());
+        };
+    }
+
+    private static AbortTransactionSpec startingAt(Admin admin, TopicPartition partition, long offset) {
+        return producers(admin, partition, new DescribeProducersOptions()).stream()
+                .filter(producer -> producer.currentTransactionStartOffset().orElse(-1) == offset)
+                .findFirst()
+                .map(producer -> new AbortTransactionSpec(
+                        partition,
+                        producer.producerId(),
+                        (short) producer.producerEpoch(),
+                        producer.coordinatorEpoch().orElse(0)))
+                .orElseThrow(() -> new CliFailure(
+                        "INVALID_TXN_STATE", "no open transaction starts at offset " + offset + " of " + partition));
+    }
+
+    private static Translation.Work findHanging(ToolLine line) {
+        line.only("find-hanging", "topic", "partition", "broker-id", "max-transaction-timeout");
+        if (!line.has("topic") && (line.has("partition") || !line.has("broker-id"))) {
+            throw new WrongToolUsageException("kafka-transactions.sh find-hanging needs --topic"
+                    + (line.has("partition") ? " with --partition" : " or --broker-id"));
+        }
+        long minutes = number(line, "max-transaction-timeout", 0, Integer.MAX_VALUE).orElse(HANGING_AFTER_MINUTES);
+        HangingSearch search = new HangingSearch(line.one("topic"), index(line, "partition"), index(line, "broker-id"));
+        return (clients, out) -> {
+            long nowMs = System.currentTimeMillis();
+            out.print(TransactionShapes.hanging(
+                    search.run(clients.admin(), nowMs - TimeUnit.MINUTES.toMillis(minutes)), nowMs));
+        };
+    }
+
+    /** As in Kafka this fences the producer, which {@code lograft transaction abort} does not. */
+    private static Translation.Work terminate(ToolLine line) {
+        line.only("forceTerminateTransaction", "transactional-id");
+        String id = line.needed("transactional-id");
+        return (clients, out) -> await(clients.admin().forceTerminateTransaction(id).result());
+    }
+
+    private static List<ProducerState> producers(
+            Admin admin, TopicPartition partition, DescribeProducersOptions options) {
+        checkExists(admin, partition);
+        return await(admin.describeProducers(List.of(partition), options).partitionResult(partition))
+                .activeProducers();
+    }
+
+    /** Kafka's client would look for the leader of an unknown partition until its timeout. */
+    static void checkExists(Admin admin, TopicPartition partition) {
+        String topic = partition.topic();
+        int count = await(admin.describeTopics(List.of(topic)).topicNameValues().get(topic))
+                .partitions()
+                .size();
+        if (partition.partition() >= count) {
+            throw new CliFailure(
+                    "UNKNOWN_TOPIC_OR_PARTITION", "no partition " + partition.partition() + " of topic '" + topic + "'");
+        }
+    }
+
+    private static TopicPartition partition(ToolLine line) {
+        return new TopicPartition(
+                line.needed("topic"),
+                index(line, "partition")
+                        .orElseThrow(() -> new WrongToolUsageException(line.tool() + " needs --partition")));
+    }
+
+    private static Optional<Integer> index(ToolLine line, String name) {
+        return number(line, name, 0, Integer.MAX_VALUE).map(Long::intValue);
+    }
+
+    private static Optional<Long> number(ToolLine line, String name, long min, long max) {
+        return line.one(name).map(text -> {
+            try {
+                long number = Long.parseLong(text.strip());
+                if (number < min || number > max) {
+                    throw new WrongToolUsageException("--" + name + " " + text + " is not from " + min + " to " + max);
+                }
+                return number;
+            } catch (NumberFormatException e) {
+                throw new WrongToolUsageException("--" + name + " " + text + " is not a whole number");
+            }
+        });
+    }
+}
