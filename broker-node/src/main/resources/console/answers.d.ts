@@ -45,7 +45,19 @@ type Partition = {
   isr: number[];
   logStart: number | null;
   highWatermark: number | null;
+  lastStableOffset: number | null;
   sizeBytes: number | null;
+  transaction: { transactionalId: string | null; producerId: string; firstOffset: number; ageMs: number } | null;
+};
+type Transaction = {
+  transactionalId: string;
+  state: string;
+  coordinator: number;
+  timeoutMs: number;
+  ageMs: number | null;
+  partitions: { topic: string; partition: number }[];
+  partitionCount: number;
+  groups: string[];
 };
 type Move = {
   topic: string;
@@ -95,6 +107,7 @@ type Answers = {
   };
   groups: Paged<{ group: string; state: string; memberCount: number; coordinator: number; lag: number | null }>;
   group: Paged<Progress> & { state: string; members: { memberId: string; host: string; partitionCount: number }[] };
+  transactions: Paged<Transaction>;
   "reset-plan": { moves: OffsetMove[]; offsets: string };
   reset: { former: string };
 };

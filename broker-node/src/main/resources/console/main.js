@@ -5,8 +5,11 @@ import { el } from "./elements.js";
 import { group, groups } from "./groups.js";
 import { records } from "./records.js";
 import { moves, topic, topics } from "./topics.js";
+import { transactions } from "./transactions.js";
 
-const PAGES = new Map(Object.entries({ cluster, broker, topics, topic, records, groups, group, moves, events }));
+const PAGES = new Map(
+  Object.entries({ cluster, broker, topics, topic, records, groups, group, moves, events, transactions }),
+);
 const PARENTS = new Map(Object.entries({ broker: "cluster", topic: "topics", records: "topics", group: "groups" }));
 const main = document.getElementsByTagName("main")[0];
 const tabs = [...document.getElementsByTagName("nav")[0].querySelectorAll("a")];

@@ -2,6 +2,7 @@
 import { choice, el, field, link, pager, search, settings, silence, state, table } from "./elements.js";
 import { bytes, count } from "./format.js";
 import { live } from "./requests.js";
+import { openTransaction } from "./transactions.js";
 
 /** @import { Page } from "./requests.js" */
 
@@ -46,6 +47,7 @@ export const topic = (params, left) => [
       "#Log start": (one) => count(one.logStart),
       "#High watermark": (one) => count(one.highWatermark),
       "#Size": (one) => bytes(one.sizeBytes),
+      "Open transaction": openTransaction,
     }),
     pager(answer, "topic", params),
     el("h2", {}, "Settings"),

@@ -1,5 +1,6 @@
 package io.lograft.cli;
 
+import io.lograft.model.Isolation;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.OffsetReset;
@@ -59,6 +60,13 @@ final class ConsumeCommand extends ClusterVerb {
 
     @Option(names = "--no-commit", description = "Leave the offsets of the group as they are.")
     private boolean isWithoutCommits;
+
+    @Option(
+            names = "--isolation",
+            paramLabel = "committed|uncommitted",
+            defaultValue = "committed",
+            description = "With uncommitted, also print the records of open and aborted transactions. Default: committed.")
+    private Isolation isolation;
 
     @Option(names = "--details", description = "In JSON, add timestampType and leaderEpoch to each record.")
     private boolean isDetailed;
@@ -144,11 +152,11 @@ final class ConsumeCommand extends ClusterVerb {
             if (group == null) {
                 StartOffset unlessTold = isUntilEnd ? StartOffset.BEGINNING : StartOffset.END;
                 PlainReading.Task task =
-                        new PlainReading.Task(topics, partition, from == null ? unlessTold : from, limit, isUntilEnd);
+                        new PlainReading.Task(topics, partition, from == null ? unlessTold : from, limit, isUntilEnd, isolation);
                 new PlainReading(task, printer).run(cluster);
             } else {
                 GroupReading.Task task =
-                        new GroupReading.Task(topics, limit, isUntilEnd, reset(from), !isWithoutCommits);
+                        new GroupReading.Task(topics, limit, isUntilEnd, reset(from), !isWithoutCommits, isolation);
                 new GroupReading(task, printer, context).run(cluster, group);
             }
         }

@@ -143,6 +143,11 @@ final class DescribeTopicCommand extends ClusterVerb {
                         cell(partition, TopicDescription.Log::sizeBytes),
                         ClusterJson.state(topic, partition)));
         out.print(table);
+        shown(topic).stream()
+                .filter(ClusterJson::isHeldBack)
+                .forEach(partition -> out.println("partition " + partition.number()
+                        + " has an open transaction; its last stable offset is "
+                        + cell(partition, TopicDescription.Log::lastStableOffset)));
     }
 
     private static String cell(TopicDescription.Partition partition, ToLongFunction<TopicDescription.Log> value) {

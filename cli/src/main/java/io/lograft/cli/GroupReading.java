@@ -1,5 +1,6 @@
 package io.lograft.cli;
 
+import io.lograft.model.Isolation;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.ConsumerRecord;
@@ -39,11 +40,11 @@ final class GroupReading {
     /**
      * The topics to read, and when to stop.
      *
-     * @param isUntilEnd stop at the high watermarks found at the start
+     * @param isUntilEnd stop at the ends found at the start
      * @param reset where to begin without committed offsets
      * @param commits false to leave the group's offsets as they are
      */
-    record Task(List<String> topics, long maxMessages, boolean isUntilEnd, OffsetReset reset, boolean commits) {}
+    record Task(List<String> topics, long maxMessages, boolean isUntilEnd, OffsetReset reset, boolean commits, Isolation isolation) {}
 
     private final Task task;
     private final RecordPrinter printer;
@@ -75,7 +76,7 @@ final class GroupReading {
         ConsumerOptions options = ConsumerOptions.builder()
                 .offsetReset(task.commits() ? task.reset() : OffsetReset.ERROR)
                 .autoCommit(Duration.ZERO)
-                .clientId("lograft consume")
+                .clientId("lograft consume").isolation(task.isolation())
                 .build();
         context.end()
                 .onSignal(

@@ -1,5 +1,6 @@
 package io.lograft.cli;
 
+import io.lograft.cli.transaction.TransactionCommand;
 import io.lograft.broker.report.TerminalText;
 import io.lograft.cli.group.GroupCommand;
 import io.lograft.cli.local.LocalCommand;
@@ -106,6 +107,7 @@ public final class Main implements Callable<Integer> {
         nouns.put("produce", ProduceCommand::new);
         nouns.put("consume", ConsumeCommand::new);
         nouns.put("group", GroupCommand::new);
+        nouns.put("transaction", TransactionCommand::new);
         nouns.put("partition", PartitionCommand::new);
         nouns.put("cluster", ClusterCommand::new);
         nouns.put("metadata", MetadataQuorumCommand::new);

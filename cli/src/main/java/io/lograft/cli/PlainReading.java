@@ -1,5 +1,7 @@
 package io.lograft.cli;
 
+import io.lograft.client.ConsumerOptions;
+import io.lograft.model.Isolation;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.client.Lograft;
@@ -20,9 +22,9 @@ final class PlainReading {
      * The topics to read, where to start and when to stop.
      *
      * @param partition null for all
-     * @param isUntilEnd stop at the high watermarks found at the start
+     * @param isUntilEnd stop at the ends found at the start
      */
-    record Task(List<String> topics, Integer partition, StartOffset start, long maxMessages, boolean isUntilEnd) {}
+    record Task(List<String> topics, Integer partition, StartOffset start, long maxMessages, boolean isUntilEnd, Isolation isolation) {}
 
     private final Task task;
     private final RecordPrinter printer;
@@ -36,8 +38,9 @@ final class PlainReading {
 
     /** Reads until the limit, the end, or until the output has no reader. */
     void run(Lograft cluster) {
+        ConsumerOptions options = ConsumerOptions.builder().isolation(task.isolation()).build();
         if (!task.isUntilEnd()) {
-            try (Consumer consumer = cluster.consumer()) {
+            try (Consumer consumer = cluster.consumer(options)) {
                 if (task.partition() == null) {
                     consumer.assignTopics(task.topics());
                 } else {
@@ -49,7 +52,7 @@ final class PlainReading {
             return;
         }
         Set<TopicPartition> later = new HashSet<>();
-        try (Consumer consumer = cluster.consumer()) {
+        try (Consumer consumer = cluster.consumer(options)) {
             List<TopicPartition> now = partitions(consumer);
             later.addAll(withoutLeader(cluster));
             later.retainAll(now);
@@ -58,7 +61,7 @@ final class PlainReading {
         }
         // All partitions with a leader have been printed. The others may have a leader by now; else that is the error.
         if (!later.isEmpty() && left > 0 && printer.isRead()) {
-            try (Consumer consumer = cluster.consumer()) {
+            try (Consumer consumer = cluster.consumer(options)) {
                 readToEnd(consumer, List.copyOf(later));
             }
         }

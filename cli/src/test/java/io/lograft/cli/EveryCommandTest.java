@@ -2,6 +2,7 @@ package io.lograft.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.cli.transaction.FakeTransactionalIds;
 import com.google.gson.JsonParser;
 import io.lograft.client.Lograft;
 import io.lograft.client.Producer;
@@ -46,7 +47,8 @@ class EveryCommandTest {
     enum Cluster {
         TOPICS,
         REPLICAS,
-        GROUPS
+        GROUPS,
+        TRANSACTIONS
     }
 
     /**
@@ -153,6 +155,9 @@ class EveryCommandTest {
                 new Row(Cluster.GROUPS, "group describe 客户", "group 客户: Empty"),
                 new Row(Cluster.GROUPS, "group reset-offsets 客户 --to-earliest --execute", "größe"),
                 new Row(Cluster.GROUPS, "group delete 客户", "客户"),
+                new Row(Cluster.TRANSACTIONS, "transaction list", "größe"),
+                new Row(Cluster.TRANSACTIONS, "transaction describe größe", "transactional id größe: Ongoing"),
+                new Row(Cluster.TRANSACTIONS, "transaction abort größe", "aborted the transaction of größe"),
                 new Row(Cluster.TOPICS, "local start --dir DIR/örtlich --port PORT", "is in use by another program", 1),
                 new Row(Cluster.TOPICS, "local status --dir DIR/cluster", "stopped"),
                 new Row(Cluster.TOPICS, "local stop --dir DIR/cluster", "No broker was running.\n"),
@@ -327,6 +332,9 @@ class EveryCommandTest {
     }
 
     private static FakeCluster cluster(Cluster kind) {
+        if (kind == Cluster.TRANSACTIONS) {
+            return new FakeTransactionalIds().with("größe", 0).cluster();
+        }
         if (kind == Cluster.REPLICAS) {
             FakeReplicas replicas = new FakeReplicas();
             FakeCluster cluster = replicas.cluster(3);

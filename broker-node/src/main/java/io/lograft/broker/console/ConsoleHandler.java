@@ -52,6 +52,10 @@ public final class ConsoleHandler implements AutoCloseable {
         GroupPages groups() {
             return new GroupPages(cluster.admin().groups(), caller, query);
         }
+
+        TransactionPages transactions() {
+            return new TransactionPages(cluster.admin().transactions(), query);
+        }
     }
 
     private final ConsoleAccess access;
@@ -87,6 +91,7 @@ public final class ConsoleHandler implements AutoCloseable {
                 .get("/api/records", page(searches, this::search))
                 .get("/api/groups", page(requests, visit -> visit.groups().list()))
                 .get("/api/group", page(requests, visit -> visit.groups().group()))
+                .get("/api/transactions", page(requests, visit -> visit.transactions().list()))
                 .get("/api/reset-plan", page(requests, visit -> visit.groups().resetPlan()))
                 .add(
                         "POST",

@@ -1,5 +1,9 @@
 package io.lograft.broker.console;
 
+import io.lograft.model.TopicPartition;
+import io.lograft.client.LograftException;
+import io.lograft.client.TransactionDescription;
+import io.lograft.broker.report.TransactionJson;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
@@ -66,7 +70,7 @@ record TopicPages(Admin admin, ClusterImage image, Caller caller, Query query) {
 
     Map<String, Object> topic() {
         TopicDescription topic = admin.describeTopic(query.text("topic"));
-        Map<String, Object> page = query.page(topic.partitions(), partition -> ClusterJson.partition(topic, partition));
+        Map<String, Object> page = query.page(topic.partitions(), partition -> row(topic, partition));
         page.put(
                 "settings",
                 ClusterJson.settings(
@@ -74,6 +78,27 @@ record TopicPages(Admin admin, ClusterImage image, Caller caller, Query query) {
                                 ? admin.operations().topicSettings(topic.name())
                                 : List.of()));
         return page;
+    }
+
+    private Map<String, Object> row(TopicDescription topic, TopicDescription.Partition partition) {
+        List<TransactionDescription.InPartition> open = ClusterJson.isHeldBack(partition)
+                ? openIn(new TopicPartition(topic.name(), partition.number()))
+                : List.of();
+        Map<String, Object> row = ClusterJson.partition(topic, partition);
+        row.put("transaction", open.isEmpty() ? null : TransactionJson.of(open.getFirst()));
+        return row;
+    }
+
+    /** If the leader has just changed, the row shows only the last stable offset, and the next refresh asks again. */
+    private List<TransactionDescription.InPartition> openIn(TopicPartition partition) {
+        try {
+            return admin.transactions().openIn(partition);
+        } catch (LograftException failed) {
+            if (!failed.code().isRetriable()) {
+                throw failed;
+            }
+            return List.of();
+        }
     }
 
     Map<String, Object> moves() {

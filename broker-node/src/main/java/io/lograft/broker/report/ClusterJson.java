@@ -64,6 +64,7 @@ public final class ClusterJson {
                 "eligible", partition.eligible(),
                 "logStart", log.map(TopicDescription.Log::logStart).orElse(null),
                 "highWatermark", log.map(TopicDescription.Log::highWatermark).orElse(null),
+                "lastStableOffset", log.map(TopicDescription.Log::lastStableOffset).orElse(null),
                 "logEnd", log.map(TopicDescription.Log::logEnd).orElse(null),
                 "sizeBytes", log.map(TopicDescription.Log::sizeBytes).orElse(null),
                 "lastUncleanEpoch", partition.lastUncleanEpoch() < 0 ? null : partition.lastUncleanEpoch(),
@@ -77,6 +78,11 @@ public final class ClusterJson {
                 "formerReplicas", move.formerReplicas(),
                 "targetReplicas", move.targetReplicas(),
                 "throttleBytesPerSecond", move.throttleBytesPerSecond());
+    }
+
+    /** True if the partition's leader has answered, and a transaction keeps readers from its high watermark. */
+    public static boolean isHeldBack(TopicDescription.Partition partition) {
+        return partition.log().filter(log -> log.lastStableOffset() < log.highWatermark()).isPresent();
     }
 
     /** The health of a partition, and what has happened to it. */

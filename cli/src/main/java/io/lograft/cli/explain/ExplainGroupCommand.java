@@ -1,5 +1,6 @@
 package io.lograft.cli.explain;
 
+import java.util.ArrayList;
 import io.lograft.cli.CliContext;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
@@ -48,7 +49,9 @@ public final class ExplainGroupCommand implements Callable<Integer> {
             GroupDescription before = describe(admin);
             Thread.sleep(passed.toMillis());
             GroupDescription now = admin.groups().describe(group);
-            Finding.print(context, "group " + group, GroupFindings.of(before, now, passed, starts(admin, now)));
+            List<Finding> findings = new ArrayList<>(new TransactionInquiry(admin).aboutGroup(now, passed));
+            findings.addAll(GroupFindings.of(before, now, passed, starts(admin, now)));
+            Finding.print(context, "group " + group, findings);
         }
         return 0;
     }

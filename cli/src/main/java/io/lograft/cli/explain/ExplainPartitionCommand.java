@@ -1,5 +1,6 @@
 package io.lograft.cli.explain;
 
+import java.util.ArrayList;
 import io.lograft.cli.CliContext;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
@@ -17,7 +18,8 @@ import picocli.CommandLine.Spec;
 /** {@code partition explain}. */
 @Command(
         name = "explain",
-        description = "Explain why a partition refuses records, has no leader or lacks replicas, and what to do.",
+        description = "Explain why a partition refuses records, has no leader, lacks replicas or holds readers back,"
+ + " and what to do.",
         footer = {"", "Example:", "  lograft partition explain orders:3"})
 public final class ExplainPartitionCommand implements Callable<Integer> {
     @Spec
@@ -41,10 +43,10 @@ public final class ExplainPartitionCommand implements Callable<Integer> {
                     .findFirst()
                     .orElseThrow(() -> new LograftException(
                             ErrorCode.UNKNOWN_PARTITION, "no partition " + number + " of topic '" + topic + "'"));
-            Finding.print(
-                    context,
-                    asked.toString(),
+            List<Finding> findings = new ArrayList<>(
                     PartitionFindings.of(described, partition, admin.describeCluster(), admin.describeFencing()));
+            findings.addAll(new TransactionInquiry(admin).aboutPartition(topic, partition));
+            Finding.print(context, asked.toString(), findings);
         }
         return 0;
     }

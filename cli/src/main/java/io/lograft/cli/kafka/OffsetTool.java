@@ -2,6 +2,8 @@ package io.lograft.cli.kafka;
 
 import static io.lograft.cli.kafka.Translation.step;
 
+import io.lograft.client.ConsumerOptions;
+import io.lograft.model.Isolation;
 import io.lograft.client.Consumer;
 import io.lograft.client.Lograft;
 import io.lograft.client.OffsetAndTimestamp;
@@ -118,7 +120,7 @@ final class OffsetTool {
         if (times.isEmpty()) {
             throw new WrongToolUsageException("no partition matches");
         }
-        try (Consumer consumer = cluster.consumer()) {
+        try (Consumer consumer = cluster.consumer(ConsumerOptions.builder().isolation(Isolation.UNCOMMITTED).build())) {
             Map<TopicPartition, OffsetAndTimestamp> found = timeMs == MAX_TIMESTAMP
                     ? cluster.admin().maxTimestampOffsets(times.keySet())
                     : consumer.offsetsForTimes(times);

@@ -37,7 +37,7 @@ final class RecordTools {
             .alias("whitelist", "include")
             .alias("formatter-property", "property")
             .alias("consumer-property", "command-property")
-            .ignored("there are no transactions, so both levels are the same", "isolation-level")
+            .values("isolation-level")
             .ignored("it has no effect here", "enable-systest-events", "new-consumer")
             .alias("consumer.config", "command-config")
             .refused("a record that cannot be read ends the command", "skip-message-on-error");
@@ -142,6 +142,7 @@ final class RecordTools {
                 .with("--group", group)
                 .withIf(!consumer.takeFlag("enable.auto.commit", true) && group.isPresent(), "--no-commit")
                 .withIf(format.needsDetails(), "--details")
+                .with("--isolation", isolation(line, consumer))
                 .with("--output", "json");
         List<String> created = consumer.takeFlag("allow.auto.create.topics", true) ? line.all("topic") : List.of();
         consumer.noteTheRest();
@@ -149,6 +150,19 @@ final class RecordTools {
                 line,
                 (clients, out) -> created.forEach(topic -> new MissingTopic(topic).run(clients, out)),
                 List.of(step(command, new Shape.Records(format))));
+    }
+
+    /** Unlike {@code lograft consume}, Kafka's consumer reads uncommitted records by default. */
+    private static String isolation(ToolLine line, ClientOptions consumer) {
+        Optional<String> setting = consumer.take("isolation.level");
+        String level = line.one("isolation-level").or(() -> setting).orElse("read_uncommitted");
+        return switch (level.toLowerCase(Locale.ROOT)) {
+            case "read_committed" -> "committed";
+            case "read_uncommitted" -> "uncommitted";
+            default ->
+                throw new WrongToolUsageException(
+                        "the isolation level " + level + " is neither read_committed nor read_uncommitted");
+        };
     }
 
     private static Optional<String> group(ToolLine line, ClientOptions consumer) {

@@ -1,0 +1,54 @@
+// The page about transactions, and the open transaction of a partition.
+import { choice, el, field, link, pager, search, table } from "./elements.js";
+import { count } from "./format.js";
+import { live } from "./requests.js";
+
+/** @import { Page } from "./requests.js" */
+
+const KINDS = { "": "open transactions", all: "all transactional ids" };
+
+/** @type {Page} */
+export const transactions = (params, left) => [
+  el("h1", {}, "Transactions"),
+  search("transactions", {}, field("Transactional id", "filter", params), choice("Show", "show", params, KINDS)),
+  live("transactions", params, left, (answer) => [
+    table(
+      answer.rows,
+      {
+        "Transactional id": (one) => one.transactionalId,
+        State: (one) => one.state,
+        "#Open for": (one) => seconds(one.ageMs),
+        "#Timeout": (one) => seconds(one.timeoutMs),
+        Partitions: partitions,
+        Groups: (one) => el("span", {}, ...one.groups.flatMap((group) => [link(group, "group", { group }), " "])),
+        Coordinator: (one) => `Broker ${one.coordinator}`,
+      },
+      params.filter || params.show ? "No transactional id matches." : "No transaction is open.",
+    ),
+    pager(answer, "transactions", params),
+  ]),
+];
+
+/** @param {number | null} ms */
+function seconds(ms) {
+  return ms === null ? "–" : `${count(ms / 1000)} s`;
+}
+
+/** @param {Transaction} transaction */
+function partitions({ partitions: shown, partitionCount }) {
+  const links = shown.flatMap(({ topic, partition }) => [link(`${topic}-${partition}`, "topic", { topic }), " "]);
+  return el(
+    "span",
+    {},
+    ...links,
+    partitionCount > shown.length ? `and ${count(partitionCount - shown.length)} more` : "",
+  );
+}
+
+/** Says which transaction holds the readers of a partition back. @param {Partition} partition */
+export function openTransaction({ transaction, lastStableOffset, highWatermark }) {
+  if (transaction === null) return lastStableOffset === highWatermark ? "–" : `from offset ${count(lastStableOffset)}`;
+  const id = transaction.transactionalId;
+  const name = id === null ? `Producer ${transaction.producerId}` : link(id, "transactions", { filter: id });
+  return el("span", {}, name, ` from offset ${count(transaction.firstOffset)}, for ${seconds(transaction.ageMs)}`);
+}
