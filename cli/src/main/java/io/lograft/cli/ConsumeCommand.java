@@ -1,11 +1,11 @@
 package io.lograft.cli;
 
-import io.lograft.model.Isolation;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.OffsetReset;
 import io.lograft.client.TopicListing;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Isolation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +65,8 @@ final class ConsumeCommand extends ClusterVerb {
             names = "--isolation",
             paramLabel = "committed|uncommitted",
             defaultValue = "committed",
-            description = "With uncommitted, also print the records of open and aborted transactions. Default: committed.")
+            description =
+                    "With uncommitted, also print the records of open and aborted transactions. Default: committed.")
     private Isolation isolation;
 
     @Option(names = "--details", description = "In JSON, add timestampType and leaderEpoch to each record.")
@@ -151,8 +152,8 @@ final class ConsumeCommand extends ClusterVerb {
                 context, recordFormat, isDetailed ? RecordFormat::detailedJson : RecordFormat::json, silenceMax)) {
             if (group == null) {
                 StartOffset unlessTold = isUntilEnd ? StartOffset.BEGINNING : StartOffset.END;
-                PlainReading.Task task =
-                        new PlainReading.Task(topics, partition, from == null ? unlessTold : from, limit, isUntilEnd, isolation);
+                PlainReading.Task task = new PlainReading.Task(
+                        topics, partition, from == null ? unlessTold : from, limit, isUntilEnd, isolation);
                 new PlainReading(task, printer).run(cluster);
             } else {
                 GroupReading.Task task =

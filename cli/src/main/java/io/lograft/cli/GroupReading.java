@@ -1,6 +1,5 @@
 package io.lograft.cli;
 
-import io.lograft.model.Isolation;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.ConsumerRecord;
@@ -10,6 +9,7 @@ import io.lograft.client.OffsetAndMetadata;
 import io.lograft.client.OffsetReset;
 import io.lograft.client.RebalanceListener;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.HashMap;
@@ -44,7 +44,13 @@ final class GroupReading {
      * @param reset where to begin without committed offsets
      * @param commits false to leave the group's offsets as they are
      */
-    record Task(List<String> topics, long maxMessages, boolean isUntilEnd, OffsetReset reset, boolean commits, Isolation isolation) {}
+    record Task(
+            List<String> topics,
+            long maxMessages,
+            boolean isUntilEnd,
+            OffsetReset reset,
+            boolean commits,
+            Isolation isolation) {}
 
     private final Task task;
     private final RecordPrinter printer;
@@ -76,7 +82,8 @@ final class GroupReading {
         ConsumerOptions options = ConsumerOptions.builder()
                 .offsetReset(task.commits() ? task.reset() : OffsetReset.ERROR)
                 .autoCommit(Duration.ZERO)
-                .clientId("lograft consume").isolation(task.isolation())
+                .clientId("lograft consume")
+                .isolation(task.isolation())
                 .build();
         context.end()
                 .onSignal(

@@ -1,6 +1,5 @@
 package io.lograft.cli;
 
-import io.lograft.cli.transaction.TransactionCommand;
 import io.lograft.broker.report.TerminalText;
 import io.lograft.cli.group.GroupCommand;
 import io.lograft.cli.local.LocalCommand;
@@ -10,6 +9,7 @@ import io.lograft.cli.perf.PerfCommand;
 import io.lograft.cli.quickstart.QuickstartCommand;
 import io.lograft.cli.security.SecurityCommand;
 import io.lograft.cli.storage.PartitionCommand;
+import io.lograft.cli.transaction.TransactionCommand;
 import io.lograft.client.Acks;
 import io.lograft.client.Credentials;
 import io.lograft.client.LograftException;

@@ -1,10 +1,10 @@
 package io.lograft.cli;
 
-import io.lograft.model.InternalTopic;
-import io.lograft.client.TopicListing;
 import io.lograft.broker.report.Json;
 import io.lograft.client.Lograft;
 import io.lograft.client.QuorumDescription;
+import io.lograft.client.TopicListing;
+import io.lograft.model.InternalTopic;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
@@ -119,7 +119,8 @@ final class MetadataQuorumCommand extends NounCommand {
         private static void warnOfTakenNames(CliContext context, Lograft cluster) {
             for (TopicListing topic : cluster.admin().listTopics()) {
                 InternalTopic.named(topic.name())
-                        .filter(reserved -> InternalTopic.of(topic.name(), topic.isInternal()).isEmpty())
+                        .filter(reserved -> InternalTopic.of(topic.name(), topic.isInternal())
+                                .isEmpty())
                         .ifPresent(reserved -> context.err().println("warning: " + reserved.nameTaken()));
             }
         }

@@ -1,11 +1,11 @@
 package io.lograft.cli;
 
-import io.lograft.client.ConsumerOptions;
-import io.lograft.model.Isolation;
 import io.lograft.client.Consumer;
+import io.lograft.client.ConsumerOptions;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.client.Lograft;
 import io.lograft.client.TopicDescription;
+import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +24,13 @@ final class PlainReading {
      * @param partition null for all
      * @param isUntilEnd stop at the ends found at the start
      */
-    record Task(List<String> topics, Integer partition, StartOffset start, long maxMessages, boolean isUntilEnd, Isolation isolation) {}
+    record Task(
+            List<String> topics,
+            Integer partition,
+            StartOffset start,
+            long maxMessages,
+            boolean isUntilEnd,
+            Isolation isolation) {}
 
     private final Task task;
     private final RecordPrinter printer;
@@ -38,7 +44,8 @@ final class PlainReading {
 
     /** Reads until the limit, the end, or until the output has no reader. */
     void run(Lograft cluster) {
-        ConsumerOptions options = ConsumerOptions.builder().isolation(task.isolation()).build();
+        ConsumerOptions options =
+                ConsumerOptions.builder().isolation(task.isolation()).build();
         if (!task.isUntilEnd()) {
             try (Consumer consumer = cluster.consumer(options)) {
                 if (task.partition() == null) {

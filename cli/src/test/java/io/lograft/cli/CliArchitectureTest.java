@@ -34,7 +34,8 @@ final class CliArchitectureTest {
     @ArchTest
     static final ArchRule COMMANDS_USE_THE_PUBLIC_API = classes()
             .that()
-            .resideInAnyPackage("io.lograft.cli", "io.lograft.cli.group", "io.lograft.cli.reassign", "io.lograft.cli.transaction")
+            .resideInAnyPackage(
+                    "io.lograft.cli", "io.lograft.cli.group", "io.lograft.cli.reassign", "io.lograft.cli.transaction")
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(

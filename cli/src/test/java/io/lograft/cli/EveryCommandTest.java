@@ -2,8 +2,8 @@ package io.lograft.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.cli.transaction.FakeTransactionalIds;
 import com.google.gson.JsonParser;
+import io.lograft.cli.transaction.FakeTransactionalIds;
 import io.lograft.client.Lograft;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;

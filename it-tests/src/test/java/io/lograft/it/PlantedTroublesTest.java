@@ -92,7 +92,11 @@ class PlantedTroublesTest {
                 .filteredOn(alert -> !fired.contains(alert))
                 .as("alerts that need another cluster, and fire in rules-test.yml only")
                 .containsExactlyInAnyOrder(
-                        "CertificateAboutToExpire", "CertificateExpiring", "LeaderUnreachable", "TransactionOpenTooLong", "VoterMissing");
+                        "CertificateAboutToExpire",
+                        "CertificateExpiring",
+                        "LeaderUnreachable",
+                        "TransactionOpenTooLong",
+                        "VoterMissing");
     }
 
     /**

@@ -82,7 +82,8 @@ class TransactionOperationsTest {
                         "has offsets pending in orders-0",
                         "lograft transaction abort billing-1");
         assertThat(operator.runs("consume orders --until-end")).isEqualTo("first\n");
-        assertThat(operator.runs("consume orders --until-end --isolation uncommitted")).isEqualTo("first\nsecond\n");
+        assertThat(operator.runs("consume orders --until-end --isolation uncommitted"))
+                .isEqualTo("first\nsecond\n");
         assertThat(metrics()).contains("\nlograft_open_transactions 1\n", "\nlograft_held_back_records 1\n");
     }
 
@@ -92,8 +93,10 @@ class TransactionOperationsTest {
                 .containsPattern("audit +\t1 +\t\\d+\tOngoing")
                 .doesNotContain("billing-1");
         assertThat(tool("describe --transactional-id audit")).contains("\torders-0");
-        assertThat(tool("describe-producers --topic orders --partition 0 --broker-id 1")).containsPattern("\t4 +\t\n");
-        assertThat(tool("find-hanging --broker-id 1 --max-transaction-timeout 0")).hasLineCount(1);
+        assertThat(tool("describe-producers --topic orders --partition 0 --broker-id 1"))
+                .containsPattern("\t4 +\t\n");
+        assertThat(tool("find-hanging --broker-id 1 --max-transaction-timeout 0"))
+                .hasLineCount(1);
         assertThat(tool("abort --topic orders --partition 0 --start-offset 4")).isEmpty();
         assertThat(operator.runs("transaction list --open")).doesNotContain("Ongoing");
 
@@ -104,7 +107,13 @@ class TransactionOperationsTest {
 
     private KafkaProducer<String, String> producer(String id) {
         KafkaProducer<String, String> producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", broker.kafkaBootstrap(), "transactional.id", id, "transaction.timeout.ms", 600_000),
+                Map.of(
+                        "bootstrap.servers",
+                        broker.kafkaBootstrap(),
+                        "transactional.id",
+                        id,
+                        "transaction.timeout.ms",
+                        600_000),
                 new StringSerializer(),
                 new StringSerializer());
         producers.add(producer);
@@ -123,7 +132,8 @@ class TransactionOperationsTest {
                 new StringDeserializer(),
                 new StringDeserializer())) {
             ConsumerGroupMetadata group = consumer.groupMetadata();
-            producer.sendOffsetsToTransaction(Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(offset)), group);
+            producer.sendOffsetsToTransaction(
+                    Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(offset)), group);
         }
     }
 
@@ -136,7 +146,11 @@ class TransactionOperationsTest {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         String line = "kafka-transactions.sh --bootstrap-server " + broker.kafkaBootstrap() + " " + arguments;
         int status = KafkaTools.run(
-                List.of(line.split(" ", -1)), Map.of(), ResultStream.to(out), new PrintStream(err, true, StandardCharsets.UTF_8));
-        return new Shell.Result(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8)).orFail();
+                List.of(line.split(" ", -1)),
+                Map.of(),
+                ResultStream.to(out),
+                new PrintStream(err, true, StandardCharsets.UTF_8));
+        return new Shell.Result(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8))
+                .orFail();
     }
 }

@@ -1,9 +1,5 @@
 package io.lograft.broker.app;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.Locale;
-import io.lograft.broker.monitoring.TransactionBacklog;
-import io.lograft.broker.transaction.TransactionEnding;
 import io.grpc.BindableService;
 import io.lograft.broker.api.offsets.OffsetQueries;
 import io.lograft.broker.api.operations.LeaderQuestions;
@@ -24,15 +20,19 @@ import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.monitoring.GroupLags;
 import io.lograft.broker.monitoring.Journal;
 import io.lograft.broker.monitoring.TopicTraffic;
+import io.lograft.broker.monitoring.TransactionBacklog;
 import io.lograft.broker.monitoring.UnreachableLeaders;
 import io.lograft.broker.monitoring.VoterShortage;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.transaction.TransactionEnding;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.SettingValue;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** Joins what a broker shows its operators, and follows what they change while it runs. */
@@ -78,7 +78,10 @@ final class NodeInsight implements AutoCloseable {
                 Metric.UNREACHABLE_LEADERS,
                 () -> UnreachableLeaders.of(state.image()).size());
         for (TransactionEnding ending : TransactionEnding.values()) {
-            metrics.register(Metric.ENDED_TRANSACTIONS, ending.name().toLowerCase(Locale.ROOT), () -> shared.transactionCoordinators().endedCount(ending));
+            metrics.register(
+                    Metric.ENDED_TRANSACTIONS,
+                    ending.name().toLowerCase(Locale.ROOT),
+                    () -> shared.transactionCoordinators().endedCount(ending));
         }
     }
 
@@ -112,13 +115,17 @@ final class NodeInsight implements AutoCloseable {
     /** All metrics. Blocks while the leaders are asked for lag, five seconds at most. */
     String scrape(HttpEndpoints.Detail detail) {
         ClusterImage image = parts.session().image();
-        CompletableFuture<TransactionBacklog> backlog = TransactionBacklog.of(parts.registry().all());
+        CompletableFuture<TransactionBacklog> backlog =
+                TransactionBacklog.of(parts.registry().all());
         // Without a controller no leader confirms its offsets, and the scrape that tells so must not wait for them.
         List<GroupStanding> groups = parts.session().controller().isPresent()
                 ? parts.coordinators().standings(GROUPS_MS_MAX).join()
                 : List.of();
         String lags = GroupLags.metrics(groups, image, leaders);
-        return metrics.scrape() + lags + backlog.join().metrics(clock.wallMs()) + (detail == HttpEndpoints.Detail.TOPICS ? traffic.metrics(image) : "");
+        return metrics.scrape()
+                + lags
+                + backlog.join().metrics(clock.wallMs())
+                + (detail == HttpEndpoints.Detail.TOPICS ? traffic.metrics(image) : "");
     }
 
     @Override

@@ -91,7 +91,9 @@ public final class ConsoleHandler implements AutoCloseable {
                 .get("/api/records", page(searches, this::search))
                 .get("/api/groups", page(requests, visit -> visit.groups().list()))
                 .get("/api/group", page(requests, visit -> visit.groups().group()))
-                .get("/api/transactions", page(requests, visit -> visit.transactions().list()))
+                .get(
+                        "/api/transactions",
+                        page(requests, visit -> visit.transactions().list()))
                 .get("/api/reset-plan", page(requests, visit -> visit.groups().resetPlan()))
                 .add(
                         "POST",

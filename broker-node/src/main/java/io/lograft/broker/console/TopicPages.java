@@ -1,21 +1,21 @@
 package io.lograft.broker.console;
 
-import io.lograft.model.TopicPartition;
-import io.lograft.client.LograftException;
-import io.lograft.client.TransactionDescription;
-import io.lograft.broker.report.TransactionJson;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.report.ClusterJson;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.Move;
+import io.lograft.broker.report.TransactionJson;
 import io.lograft.client.Admin;
+import io.lograft.client.LograftException;
 import io.lograft.client.Operations;
 import io.lograft.client.TopicDescription;
+import io.lograft.client.TransactionDescription;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.TopicPartition;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

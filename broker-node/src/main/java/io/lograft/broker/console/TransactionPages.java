@@ -18,7 +18,9 @@ record TransactionPages(TransactionAdmin transactions, Query query) {
                 query.text("show").equals("all") ? transactions.list() : transactions.listOpen();
         Instant now = Instant.now();
         return query.page(
-                TransactionJson.oldestFirst(all.stream().filter(one -> query.admits(one.transactionalId())).toList()),
+                TransactionJson.oldestFirst(all.stream()
+                        .filter(one -> query.admits(one.transactionalId()))
+                        .toList()),
                 one -> row(one, now));
     }
 

@@ -148,18 +148,33 @@ public enum Metric {
             "group",
             "topic"),
     GROUP_MEMBERS(Section.GROUPS, Type.GAUGE, "lograft_group_members", "The number of members.", "group"),
-    OLDEST_TRANSACTION(Section.TRANSACTIONS, Type.GAUGE, "lograft_oldest_open_transaction_seconds",
+    OLDEST_TRANSACTION(
+            Section.TRANSACTIONS,
+            Type.GAUGE,
+            "lograft_oldest_open_transaction_seconds",
             "The age of the oldest open transaction in the partitions that this broker leads, or 0."),
-    OPEN_TRANSACTIONS(Section.TRANSACTIONS, Type.GAUGE, "lograft_open_transactions",
+    OPEN_TRANSACTIONS(
+            Section.TRANSACTIONS,
+            Type.GAUGE,
+            "lograft_open_transactions",
             "Transactions that are open in partitions that this broker leads. One transaction can count at several"
                     + " brokers."),
-    HELD_BACK_RECORDS(Section.TRANSACTIONS, Type.GAUGE, "lograft_held_back_records",
+    HELD_BACK_RECORDS(
+            Section.TRANSACTIONS,
+            Type.GAUGE,
+            "lograft_held_back_records",
             "Records between the last stable offset and the high watermark, in the partitions that this broker leads."),
-    ENDED_TRANSACTIONS(Section.TRANSACTIONS, Type.COUNTER, "lograft_ended_transactions",
+    ENDED_TRANSACTIONS(
+            Section.TRANSACTIONS,
+            Type.COUNTER,
+            "lograft_ended_transactions",
             "Transactions that ended at this coordinator. The producer asks for commit and abort. The other"
                     + " outcomes are aborts too: timeout, operator, and fenced by a new producer with the same id.",
             "outcome"),
-    RESOLVED_TRANSACTIONS(Section.TRANSACTIONS, Type.COUNTER, "lograft_resolved_transactions",
+    RESOLVED_TRANSACTIONS(
+            Section.TRANSACTIONS,
+            Type.COUNTER,
+            "lograft_resolved_transactions",
             "How often this broker, as a partition's leader, ended a transaction whose marker was lost."),
     DIRECTORY_FREE_BYTES(
             Section.DISKS,

@@ -27,14 +27,17 @@ public record TransactionBacklog(long heldBackRecords, List<ProducerStatus> open
             ReadView view = replica.view();
             if (view.isLeader() && view.lastStableOffset() < view.highWatermark()) {
                 records += view.highWatermark() - Math.max(view.lastStableOffset(), view.logStartOffset());
-                answers.add(replica.openTransactions().completeOnTimeout(List.of(), ANSWER_MS_MAX, TimeUnit.MILLISECONDS));
+                answers.add(
+                        replica.openTransactions().completeOnTimeout(List.of(), ANSWER_MS_MAX, TimeUnit.MILLISECONDS));
             }
         }
         long heldBackRecords = records;
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .thenApply(all -> new TransactionBacklog(
                         heldBackRecords,
-                        answers.stream().flatMap(answer -> answer.join().stream()).toList()));
+                        answers.stream()
+                                .flatMap(answer -> answer.join().stream())
+                                .toList()));
     }
 
     /** In the text format of Prometheus. */

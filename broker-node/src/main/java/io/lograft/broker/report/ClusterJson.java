@@ -64,7 +64,8 @@ public final class ClusterJson {
                 "eligible", partition.eligible(),
                 "logStart", log.map(TopicDescription.Log::logStart).orElse(null),
                 "highWatermark", log.map(TopicDescription.Log::highWatermark).orElse(null),
-                "lastStableOffset", log.map(TopicDescription.Log::lastStableOffset).orElse(null),
+                "lastStableOffset",
+                        log.map(TopicDescription.Log::lastStableOffset).orElse(null),
                 "logEnd", log.map(TopicDescription.Log::logEnd).orElse(null),
                 "sizeBytes", log.map(TopicDescription.Log::sizeBytes).orElse(null),
                 "lastUncleanEpoch", partition.lastUncleanEpoch() < 0 ? null : partition.lastUncleanEpoch(),
@@ -82,7 +83,10 @@ public final class ClusterJson {
 
     /** True if the partition's leader has answered, and a transaction keeps readers from its high watermark. */
     public static boolean isHeldBack(TopicDescription.Partition partition) {
-        return partition.log().filter(log -> log.lastStableOffset() < log.highWatermark()).isPresent();
+        return partition
+                .log()
+                .filter(log -> log.lastStableOffset() < log.highWatermark())
+                .isPresent();
     }
 
     /** The health of a partition, and what has happened to it. */

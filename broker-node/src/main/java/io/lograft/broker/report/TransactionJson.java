@@ -15,14 +15,17 @@ public final class TransactionJson {
     /** The oldest open transaction comes first, because it holds readers back the longest. Idle ids come last. */
     public static List<TransactionDescription> oldestFirst(List<TransactionDescription> transactions) {
         return transactions.stream()
-                .sorted(Comparator.comparing((TransactionDescription one) -> one.started().orElse(Instant.MAX))
+                .sorted(Comparator.comparing(
+                                (TransactionDescription one) -> one.started().orElse(Instant.MAX))
                         .thenComparing(TransactionDescription::transactionalId))
                 .toList();
     }
 
     /** Empty if nothing is open. Never negative, although {@code now} is from another clock than the start. */
     public static Optional<Duration> age(TransactionDescription transaction, Instant now) {
-        return transaction.started().map(started -> started.isAfter(now) ? Duration.ZERO : Duration.between(started, now));
+        return transaction
+                .started()
+                .map(started -> started.isAfter(now) ? Duration.ZERO : Duration.between(started, now));
     }
 
     public static Map<String, Object> of(TransactionDescription transaction, Instant now) {

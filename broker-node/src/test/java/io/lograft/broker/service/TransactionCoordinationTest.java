@@ -8,16 +8,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.stub.ClientCalls;
-import io.lograft.broker.monitoring.TransactionBacklog;
-import io.lograft.broker.transaction.TransactionEnding;
 import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
+import io.lograft.broker.monitoring.TransactionBacklog;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.FullDisks;
 import io.lograft.broker.transaction.Participant;
 import io.lograft.broker.transaction.ProducerEpoch;
+import io.lograft.broker.transaction.TransactionEnding;
 import io.lograft.broker.transaction.TransactionFlow;
 import io.lograft.broker.transaction.TransactionOverview;
 import io.lograft.broker.transaction.TransactionReply;
@@ -143,7 +143,8 @@ final class TransactionCoordinationTest {
     }
 
     private String backlog() {
-        return cluster.await(TransactionBacklog.of(cluster.member(coordinatorId).registry().all()))
+        return cluster.await(TransactionBacklog.of(
+                        cluster.member(coordinatorId).registry().all()))
                 .metrics(cluster.wallMs());
     }
 

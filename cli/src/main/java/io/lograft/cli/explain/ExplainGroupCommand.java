@@ -1,6 +1,5 @@
 package io.lograft.cli.explain;
 
-import java.util.ArrayList;
 import io.lograft.cli.CliContext;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
@@ -9,6 +8,7 @@ import io.lograft.client.group.GroupDescription;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.lograft.cli.explain;
 
-import java.util.ArrayList;
 import io.lograft.cli.CliContext;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
@@ -8,6 +7,7 @@ import io.lograft.client.LograftException;
 import io.lograft.client.TopicDescription;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "explain",
         description = "Explain why a partition refuses records, has no leader, lacks replicas or holds readers back,"
- + " and what to do.",
+                + " and what to do.",
         footer = {"", "Example:", "  lograft partition explain orders:3"})
 public final class ExplainPartitionCommand implements Callable<Integer> {
     @Spec

@@ -52,21 +52,30 @@ final class TransactionInquiry {
         Map<Long, InPartition> byProducer = new LinkedHashMap<>();
         Map<Long, List<TopicPartition>> partitions = new HashMap<>();
         for (TopicPartition partition : heldBack(group)) {
-            openIn(partition).stream().limit(1).filter(open -> open.age().compareTo(ageMin) >= 0).forEach(open -> {
-                byProducer.putIfAbsent(open.producerId(), open);
-                partitions.computeIfAbsent(open.producerId(), first -> new ArrayList<>()).add(partition);
-            });
+            openIn(partition).stream()
+                    .limit(1)
+                    .filter(open -> open.age().compareTo(ageMin) >= 0)
+                    .forEach(open -> {
+                        byProducer.putIfAbsent(open.producerId(), open);
+                        partitions
+                                .computeIfAbsent(open.producerId(), first -> new ArrayList<>())
+                                .add(partition);
+                    });
         }
         TransactionFindings words = new TransactionFindings(Instant.now());
-        byProducer.forEach((producer, open) -> findings.add(words.ofGroup(partitions.get(producer), open, known(open))));
+        byProducer.forEach(
+                (producer, open) -> findings.add(words.ofGroup(partitions.get(producer), open, known(open))));
 
         List<InGroup> pending = ask(() -> admin.transactions().pendingIn(group.groupId())).stream()
-                .filter(offsets -> ageMin.isZero() || offsets.since().plus(ageMin).isBefore(words.now()))
+                .filter(offsets ->
+                        ageMin.isZero() || offsets.since().plus(ageMin).isBefore(words.now()))
                 .toList();
         List<TransactionDescription> open = pending.isEmpty() ? List.of() : ask(admin.transactions()::listOpen);
         pending.forEach(offsets -> findings.add(words.ofPending(
                 offsets,
-                open.stream().filter(one -> one.producerId() == offsets.producerId()).findFirst())));
+                open.stream()
+                        .filter(one -> one.producerId() == offsets.producerId())
+                        .findFirst())));
         return findings;
     }
 
@@ -93,7 +102,8 @@ final class TransactionInquiry {
 
     private Optional<TransactionDescription> known(InPartition open) {
         return open.transactionalId()
-                .flatMap(id -> ask(() -> List.of(admin.transactions().describe(id))).stream().findFirst());
+                .flatMap(id -> ask(() -> List.of(admin.transactions().describe(id))).stream()
+                        .findFirst());
     }
 
     private <T> List<T> ask(Supplier<List<T>> question) {

@@ -52,7 +52,10 @@ record HangingSearch(Optional<String> topic, Optional<Integer> partition, Option
                 .map(TransactionListing::transactionalId)
                 .toList();
         return unknownTo(
-                ids.isEmpty() ? List.of() : await(admin.describeTransactions(ids).all()).values(), suspects);
+                ids.isEmpty()
+                        ? List.of()
+                        : await(admin.describeTransactions(ids).all()).values(),
+                suspects);
     }
 
     private List<TopicPartition> partitions(Admin admin) {
@@ -61,11 +64,12 @@ record HangingSearch(Optional<String> topic, Optional<Integer> partition, Option
             TransactionTool.checkExists(admin, only);
             return List.of(only);
         }
-        Set<String> names = topic.map(Set::of).orElseGet(() -> await(admin.listTopics().names()));
+        Set<String> names =
+                topic.map(Set::of).orElseGet(() -> await(admin.listTopics().names()));
         return await(admin.describeTopics(names).allTopicNames()).values().stream()
                 .flatMap(described -> described.partitions().stream()
-                        .filter(one -> broker.isEmpty()
-                                || one.replicas().stream().anyMatch(node -> node.id() == broker.get()))
+                        .filter(one ->
+                                broker.isEmpty() || one.replicas().stream().anyMatch(node -> node.id() == broker.get()))
                         .map(one -> new TopicPartition(described.name(), one.partition())))
                 .toList();
     }
@@ -73,8 +77,9 @@ record HangingSearch(Optional<String> topic, Optional<Integer> partition, Option
     static List<Suspect> suspects(Map<TopicPartition, PartitionProducerState> partitions, long beforeMs) {
         return partitions.entrySet().stream()
                 .flatMap(entry -> entry.getValue().activeProducers().stream()
-                        .filter(producer -> producer.currentTransactionStartOffset().isPresent()
-                                && producer.lastTimestamp() < beforeMs)
+                        .filter(producer ->
+                                producer.currentTransactionStartOffset().isPresent()
+                                        && producer.lastTimestamp() < beforeMs)
                         .map(producer -> new Suspect(entry.getKey(), producer)))
                 .toList();
     }
@@ -83,8 +88,9 @@ record HangingSearch(Optional<String> topic, Optional<Integer> partition, Option
     static List<Suspect> unknownTo(Collection<TransactionDescription> known, List<Suspect> suspects) {
         return suspects.stream()
                 .filter(suspect -> known.stream()
-                        .noneMatch(transaction -> transaction.producerId() == suspect.producer().producerId()
-                                && transaction.topicPartitions().contains(suspect.partition())))
+                        .noneMatch(transaction ->
+                                transaction.producerId() == suspect.producer().producerId()
+                                        && transaction.topicPartitions().contains(suspect.partition())))
                 .sorted(Comparator.comparingLong(suspect -> suspect.producer().lastTimestamp()))
                 .toList();
     }

@@ -2,11 +2,11 @@ package io.lograft.cli.kafka;
 
 import static io.lograft.cli.kafka.Translation.step;
 
-import io.lograft.client.ConsumerOptions;
-import io.lograft.model.Isolation;
 import io.lograft.client.Consumer;
+import io.lograft.client.ConsumerOptions;
 import io.lograft.client.Lograft;
 import io.lograft.client.OffsetAndTimestamp;
+import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
 import java.io.PrintStream;
 import java.util.HashMap;
@@ -120,7 +120,8 @@ final class OffsetTool {
         if (times.isEmpty()) {
             throw new WrongToolUsageException("no partition matches");
         }
-        try (Consumer consumer = cluster.consumer(ConsumerOptions.builder().isolation(Isolation.UNCOMMITTED).build())) {
+        try (Consumer consumer = cluster.consumer(
+                ConsumerOptions.builder().isolation(Isolation.UNCOMMITTED).build())) {
             Map<TopicPartition, OffsetAndTimestamp> found = timeMs == MAX_TIMESTAMP
                     ? cluster.admin().maxTimestampOffsets(times.keySet())
                     : consumer.offsetsForTimes(times);

@@ -24,10 +24,15 @@ final class TransactionShapes {
     static String listed(Map<Integer, Collection<TransactionListing>> byCoordinator) {
         return table(
                 "TransactionalId Coordinator ProducerId TransactionState",
-                new TreeMap<>(byCoordinator).entrySet().stream()
-                        .flatMap(broker -> broker.getValue().stream()
-                                .sorted(Comparator.comparing(TransactionListing::transactionalId))
-                                .map(one -> row(one.transactionalId(), broker.getKey(), one.producerId(), one.state()))));
+                new TreeMap<>(byCoordinator)
+                        .entrySet().stream()
+                                .flatMap(broker -> broker.getValue().stream()
+                                        .sorted(Comparator.comparing(TransactionListing::transactionalId))
+                                        .map(one -> row(
+                                                one.transactionalId(),
+                                                broker.getKey(),
+                                                one.producerId(),
+                                                one.state()))));
     }
 
     static String described(String id, TransactionDescription transaction, long nowMs) {
@@ -45,7 +50,8 @@ final class TransactionShapes {
                         orNone(startMs),
                         startMs.isPresent() ? Long.toString(nowMs - startMs.getAsLong()) : NONE,
                         transaction.topicPartitions().stream()
-                                .sorted(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition))
+                                .sorted(Comparator.comparing(TopicPartition::topic)
+                                        .thenComparingInt(TopicPartition::partition))
                                 .map(TopicPartition::toString)
                                 .collect(Collectors.joining(",")))));
     }
@@ -75,7 +81,8 @@ final class TransactionShapes {
                                 one.producer().coordinatorEpoch().orElse(-1),
                                 orNone(one.producer().currentTransactionStartOffset()),
                                 one.producer().lastTimestamp(),
-                                TimeUnit.MILLISECONDS.toMinutes(nowMs - one.producer().lastTimestamp()))));
+                                TimeUnit.MILLISECONDS.toMinutes(
+                                        nowMs - one.producer().lastTimestamp()))));
     }
 
     private static String orNone(OptionalLong number) {
@@ -83,12 +90,15 @@ final class TransactionShapes {
     }
 
     private static List<String> row(Object... cells) {
-        return Stream.of(cells).map(cell -> TerminalText.escapeLine(cell.toString())).toList();
+        return Stream.of(cells)
+                .map(cell -> TerminalText.escapeLine(cell.toString()))
+                .toList();
     }
 
     /** Each cell is padded to the width of its column, and ends with a tab. */
     private static String table(String headings, Stream<List<String>> body) {
-        List<List<String>> rows = Stream.concat(Stream.of(List.of(headings.split(" ", -1))), body).toList();
+        List<List<String>> rows =
+                Stream.concat(Stream.of(List.of(headings.split(" ", -1))), body).toList();
         int[] widths = new int[rows.getFirst().size()];
         for (List<String> row : rows) {
             for (int column = 0; column < widths.length; column++) {

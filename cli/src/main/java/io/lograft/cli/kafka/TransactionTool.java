@@ -57,7 +57,9 @@ final class TransactionTool {
         line.only("describe", "transactional-id");
         String id = line.needed("transactional-id");
         return (clients, out) -> out.print(TransactionShapes.described(
-                id, await(clients.admin().describeTransactions(List.of(id)).description(id)), System.currentTimeMillis()));
+                id,
+                await(clients.admin().describeTransactions(List.of(id)).description(id)),
+                System.currentTimeMillis()));
     }
 
     private static Translation.Work describeProducers(ToolLine line) {
@@ -84,7 +86,8 @@ final class TransactionTool {
             throw new WrongToolUsageException(
                     "kafka-transactions.sh abort needs --start-offset, or --producer-id and --producer-epoch");
         }
-        long coordinatorEpoch = number(line, "coordinator-epoch", -1, Integer.MAX_VALUE).orElse(0L);
+        long coordinatorEpoch =
+                number(line, "coordinator-epoch", -1, Integer.MAX_VALUE).orElse(0L);
         AbortTransactionSpec transaction = new AbortTransactionSpec(
                 partition, producerId.get(), epoch.get().shortValue(), (int) Math.max(0, coordinatorEpoch));
         return (clients, out) -> {
@@ -112,7 +115,8 @@ final class TransactionTool {
             throw new WrongToolUsageException("kafka-transactions.sh find-hanging needs --topic"
                     + (line.has("partition") ? " with --partition" : " or --broker-id"));
         }
-        long minutes = number(line, "max-transaction-timeout", 0, Integer.MAX_VALUE).orElse(HANGING_AFTER_MINUTES);
+        long minutes =
+                number(line, "max-transaction-timeout", 0, Integer.MAX_VALUE).orElse(HANGING_AFTER_MINUTES);
         HangingSearch search = new HangingSearch(line.one("topic"), index(line, "partition"), index(line, "broker-id"));
         return (clients, out) -> {
             long nowMs = System.currentTimeMillis();
@@ -125,7 +129,8 @@ final class TransactionTool {
     private static Translation.Work terminate(ToolLine line) {
         line.only("forceTerminateTransaction", "transactional-id");
         String id = line.needed("transactional-id");
-        return (clients, out) -> await(clients.admin().forceTerminateTransaction(id).result());
+        return (clients, out) ->
+                await(clients.admin().forceTerminateTransaction(id).result());
     }
 
     private static List<ProducerState> producers(
@@ -143,7 +148,8 @@ final class TransactionTool {
                 .size();
         if (partition.partition() >= count) {
             throw new CliFailure(
-                    "UNKNOWN_TOPIC_OR_PARTITION", "no partition " + partition.partition() + " of topic '" + topic + "'");
+                    "UNKNOWN_TOPIC_OR_PARTITION",
+                    "no partition " + partition.partition() + " of topic '" + topic + "'");
         }
     }
 

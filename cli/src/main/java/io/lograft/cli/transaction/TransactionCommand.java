@@ -42,19 +42,29 @@ public final class TransactionCommand extends NounCommand {
         @Override
         protected Result run(CliContext context, Lograft cluster) {
             TransactionAdmin admin = cluster.admin().transactions();
-            List<TransactionDescription> all = TransactionJson.oldestFirst(isOpenOnly ? admin.listOpen() : admin.list());
+            List<TransactionDescription> all =
+                    TransactionJson.oldestFirst(isOpenOnly ? admin.listOpen() : admin.list());
             Instant now = Instant.now();
             Table table = new Table(
-                    "TRANSACTIONAL-ID", "STATE", "OPEN-SECONDS", "TIMEOUT-SECONDS", "PARTITIONS", "GROUPS", "COORDINATOR");
+                    "TRANSACTIONAL-ID",
+                    "STATE",
+                    "OPEN-SECONDS",
+                    "TIMEOUT-SECONDS",
+                    "PARTITIONS",
+                    "GROUPS",
+                    "COORDINATOR");
             all.forEach(one -> table.row(
                     one.transactionalId(),
                     one.state(),
-                    TransactionJson.age(one, now).map(age -> Long.toString(age.toSeconds())).orElse("-"),
+                    TransactionJson.age(one, now)
+                            .map(age -> Long.toString(age.toSeconds()))
+                            .orElse("-"),
                     one.timeout().toSeconds(),
                     one.partitions().size(),
                     one.groups().size(),
                     one.coordinator()));
-            return Result.of(all.stream().map(one -> TransactionJson.of(one, now)).toList(), table);
+            return Result.of(
+                    all.stream().map(one -> TransactionJson.of(one, now)).toList(), table);
         }
     }
 
@@ -77,13 +87,16 @@ public final class TransactionCommand extends NounCommand {
         private static void print(ResultStream out, TransactionDescription transaction, Instant now) {
             out.println("transactional id " + transaction.transactionalId() + ": " + transaction.state()
                     + ", producer " + transaction.producerId() + ", epoch " + transaction.producerEpoch()
-                    + ", timeout " + transaction.timeout().toMillis() + " ms, coordinator " + transaction.coordinator());
+                    + ", timeout " + transaction.timeout().toMillis() + " ms, coordinator "
+                    + transaction.coordinator());
             if (transaction.started().isEmpty()) {
-                out.println("no open transaction; last used at " + transaction.updated().truncatedTo(ChronoUnit.SECONDS));
+                out.println("no open transaction; last used at "
+                        + transaction.updated().truncatedTo(ChronoUnit.SECONDS));
                 return;
             }
             out.println("open since " + transaction.started().get().truncatedTo(ChronoUnit.SECONDS) + ", for "
-                    + Amount.ofSeconds(TransactionJson.age(transaction, now).orElseThrow().toSeconds()));
+                    + Amount.ofSeconds(
+                            TransactionJson.age(transaction, now).orElseThrow().toSeconds()));
             Table participants = new Table("KIND", "NAME");
             transaction.partitions().forEach(partition -> participants.row("partition", partition));
             transaction.groups().forEach(group -> participants.row("group", group));
@@ -108,8 +121,9 @@ public final class TransactionCommand extends NounCommand {
             TransactionDescription aborted = cluster.admin().transactions().abort(id);
             return Result.of(
                     Json.object("aborted", TransactionJson.of(aborted, Instant.now())),
-                    "aborted the transaction of " + id + " in " + Amount.of(aborted.partitions().size(), "partition")
-                            + " and " + Amount.of(aborted.groups().size(), "group"));
+                    "aborted the transaction of " + id + " in "
+                            + Amount.of(aborted.partitions().size(), "partition") + " and "
+                            + Amount.of(aborted.groups().size(), "group"));
         }
     }
 }

@@ -38,28 +38,34 @@ class TransactionFindingsTest {
     @Test
     void aYoungTransactionNeedsNoAction() {
         InPartition young = new InPartition(Optional.of("billing-1"), 77, 0, 42, Duration.ofSeconds(9));
-        assertThat(findings.ofPartition(young, 1, 1, known("billing-1", "Ongoing")).next()).isEmpty();
+        assertThat(findings.ofPartition(young, 1, 1, known("billing-1", "Ongoing"))
+                        .next())
+                .isEmpty();
     }
 
     @Test
     void noAbortIsAdvisedForATransactionThatHasEndedOrIsUnknown() {
-        assertThat(findings.ofGroup(ORDERS, OPEN, known("billing-1", "PrepareCommit")).next())
+        assertThat(findings.ofGroup(ORDERS, OPEN, known("billing-1", "PrepareCommit"))
+                        .next())
                 .startsWith("it has ended");
         Finding orphan = findings.ofGroup(ORDERS, new InPartition(Optional.empty(), 77, 0, 42, AGE), Optional.empty());
-        assertThat(orphan.what()).startsWith("gets no newer committed records in orders-3: the transaction of producer 77");
+        assertThat(orphan.what())
+                .startsWith("gets no newer committed records in orders-3: the transaction of producer 77");
         assertThat(orphan.next()).doesNotContain("transaction abort");
     }
 
     @Test
     void pendingOffsetsNameTheirTransaction() {
-        assertThat(findings.ofPending(new InGroup(77, 0, START, ORDERS), known("billing-1", "Ongoing")).what())
+        assertThat(findings.ofPending(new InGroup(77, 0, START, ORDERS), known("billing-1", "Ongoing"))
+                        .what())
                 .startsWith("has offsets pending in orders-3")
                 .endsWith("the transaction of 'billing-1' has held them for 7 min, since 2026-01-01T12:00:00Z");
     }
 
     @Test
     void theAdvisedCommandCanBePastedWhateverTheId() {
-        assertThat(findings.ofGroup(ORDERS, OPEN, known("-it's $HOME", "Ongoing")).next())
+        assertThat(findings.ofGroup(ORDERS, OPEN, known("-it's $HOME", "Ongoing"))
+                        .next())
                 .endsWith("lograft transaction abort -- '-it'\\''s $HOME'");
     }
 }

@@ -50,13 +50,19 @@ final class TransactionToolTest {
                 ResultStream.to(OutputStream.nullOutputStream()),
                 new PrintStream(err, true, StandardCharsets.UTF_8));
         assertThat(status).isOne();
-        assertThat(err.toString(StandardCharsets.UTF_8)).startsWith("error: USAGE: ").contains(message);
+        assertThat(err.toString(StandardCharsets.UTF_8))
+                .startsWith("error: USAGE: ")
+                .contains(message);
     }
 
     @Test
     void cellsArePaddedAndEndWithATab() {
-        assertThat(TransactionShapes.listed(Map.of(2, List.of(new TransactionListing("a\nb", 7, TransactionState.ONGOING)))).lines())
-                .containsExactly("TransactionalId\tCoordinator\tProducerId\tTransactionState\t","a\\nb           \t2          \t7         \tOngoing         \t");
+        assertThat(TransactionShapes.listed(
+                                Map.of(2, List.of(new TransactionListing("a\nb", 7, TransactionState.ONGOING))))
+                        .lines())
+                .containsExactly(
+                        "TransactionalId\tCoordinator\tProducerId\tTransactionState\t",
+                        "a\\nb           \t2          \t7         \tOngoing         \t");
     }
 
     @Test
@@ -72,7 +78,10 @@ final class TransactionToolTest {
         List<HangingSearch.Suspect> found = HangingSearch.unknownTo(
                 known, HangingSearch.suspects(Map.of(ORDERS, new PartitionProducerState(producers)), 100));
 
-        assertThat(TransactionShapes.hanging(found, 120_025).replace(" ", "").lines().skip(1))
+        assertThat(TransactionShapes.hanging(found, 120_025)
+                        .replace(" ", "")
+                        .lines()
+                        .skip(1))
                 .containsExactly("orders\t0\t2\t0\t-1\t6\t20\t2\t", "orders\t0\t3\t0\t-1\t7\t30\t1\t");
     }
 

@@ -37,7 +37,9 @@ public final class FakeTransactionalIds extends TransactionServiceGrpc.Transacti
         ids.put(
                 id,
                 TransactionStatus.newBuilder()
-                        .setHandle(TransactionHandle.newBuilder().setTransactionalId(id).setProducerId((1L << 61) + 1))
+                        .setHandle(TransactionHandle.newBuilder()
+                                .setTransactionalId(id)
+                                .setProducerId((1L << 61) + 1))
                         .setState(startedAtMs < 0 ? "CompleteAbort" : "Ongoing")
                         .setTimeoutMs(60_000)
                         .setStartedAtMs(startedAtMs)
@@ -52,7 +54,10 @@ public final class FakeTransactionalIds extends TransactionServiceGrpc.Transacti
             FindTransactionCoordinatorRequest request, StreamObserver<FindTransactionCoordinatorResponse> out) {
         String[] address = cluster.bootstrap().split(":", -1);
         out.onNext(FindTransactionCoordinatorResponse.newBuilder()
-                .setCoordinator(BrokerEndpoint.newBuilder().setBrokerId(1).setHost(address[0]).setPort(Integer.parseInt(address[1])))
+                .setCoordinator(BrokerEndpoint.newBuilder()
+                        .setBrokerId(1)
+                        .setHost(address[0])
+                        .setPort(Integer.parseInt(address[1])))
                 .build());
         out.onCompleted();
     }
@@ -68,8 +73,14 @@ public final class FakeTransactionalIds extends TransactionServiceGrpc.Transacti
     }
 
     @Override
-    public void describeTransaction(DescribeTransactionRequest request, StreamObserver<DescribeTransactionResponse> out) {
-        answer(request.getTransactionalId(), out, status -> DescribeTransactionResponse.newBuilder().setTransaction(status).build());
+    public void describeTransaction(
+            DescribeTransactionRequest request, StreamObserver<DescribeTransactionResponse> out) {
+        answer(
+                request.getTransactionalId(),
+                out,
+                status -> DescribeTransactionResponse.newBuilder()
+                        .setTransaction(status)
+                        .build());
     }
 
     @Override

@@ -39,7 +39,9 @@ class TransactionCommandTest {
     void theOldestOpenTransactionComesFirstAndIdsStayInTheirLines() {
         assertThat(run("transaction list").lines().map(line -> line.split(" ", -1)[0]))
                 .containsExactly("TRANSACTIONAL-ID", "c-old", "b\\nyoung", "d-clock-ahead", "a-idle");
-        assertThat(run("transaction list --open")).doesNotContain("a-idle").containsPattern("d-clock-ahead +Ongoing +0 +60 ");
+        assertThat(run("transaction list --open"))
+                .doesNotContain("a-idle")
+                .containsPattern("d-clock-ahead +Ongoing +0 +60 ");
     }
 
     @Test
@@ -51,7 +53,8 @@ class TransactionCommandTest {
     @Test
     void anAbortedTransactionIsNoLongerOpen() {
         assertThat(run("transaction describe c-old")).contains("open since 1970-01-01T00:00:01Z", "group  billing");
-        assertThat(run("transaction abort c-old")).isEqualTo("aborted the transaction of c-old in 0 partitions and 1 group\n");
+        assertThat(run("transaction abort c-old"))
+                .isEqualTo("aborted the transaction of c-old in 0 partitions and 1 group\n");
         assertThat(run("transaction describe c-old")).contains("no open transaction");
         assertThat(run("transaction abort none")).startsWith("error: UNKNOWN_TRANSACTIONAL_ID: ");
     }
@@ -60,6 +63,7 @@ class TransactionCommandTest {
     void theUpgradeWarnsIfAUsersTopicHasTheNameThatTransactionsNeed() {
         assertThat(run("metadata upgrade")).doesNotContain("warning");
         cluster.createTopic("__transaction_state", 1);
-        assertThat(run("metadata upgrade")).contains("warning: transactions cannot be used while a user's topic is named");
+        assertThat(run("metadata upgrade"))
+                .contains("warning: transactions cannot be used while a user's topic is named");
     }
 }

@@ -1,8 +1,5 @@
 package io.lograft.broker.transaction.runtime;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
-import io.lograft.broker.transaction.TransactionEnding;
 import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.lograft.broker.concurrent.EventLoop;
@@ -16,6 +13,7 @@ import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.transaction.Participant;
 import io.lograft.broker.transaction.ProducerEpoch;
 import io.lograft.broker.transaction.TransactionDecision;
+import io.lograft.broker.transaction.TransactionEnding;
 import io.lograft.broker.transaction.TransactionOverview;
 import io.lograft.broker.transaction.TransactionReply;
 import io.lograft.broker.transaction.TransactionRequest;
@@ -26,8 +24,10 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.record.TransactionMarker.Outcome;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;

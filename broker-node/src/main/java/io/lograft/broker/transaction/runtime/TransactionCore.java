@@ -1,7 +1,5 @@
 package io.lograft.broker.transaction.runtime;
 
-import java.util.function.Consumer;
-import io.lograft.broker.transaction.TransactionEnding;
 import io.lograft.broker.coordinator.CoordinatorKind;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.coordinator.ShardCore;
@@ -9,6 +7,7 @@ import io.lograft.broker.coordinator.ShardInbox;
 import io.lograft.broker.coordinator.ShardRecord;
 import io.lograft.broker.coordinator.ShardTurn;
 import io.lograft.broker.transaction.TransactionEffect;
+import io.lograft.broker.transaction.TransactionEnding;
 import io.lograft.broker.transaction.TransactionOverview;
 import io.lograft.broker.transaction.TransactionRecord;
 import io.lograft.broker.transaction.TransactionReply;
@@ -23,6 +22,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** A {@link TransactionShard} with its codec, as the coordinator runtime drives it. Owned by: the shard's loop. */
@@ -67,7 +67,11 @@ public final class TransactionCore implements ShardCore<TransactionRequest, Tran
     private final Markers markers;
     private final Consumer<TransactionEnding> endings;
 
-    public TransactionCore(TransactionShard shard, ShardInbox<TransactionReply> inbox, Markers markers, Consumer<TransactionEnding> endings) {
+    public TransactionCore(
+            TransactionShard shard,
+            ShardInbox<TransactionReply> inbox,
+            Markers markers,
+            Consumer<TransactionEnding> endings) {
         this.shard = shard;
         this.inbox = inbox;
         this.markers = markers;
@@ -115,7 +119,8 @@ public final class TransactionCore implements ShardCore<TransactionRequest, Tran
                 case TransactionEffect.Reply reply -> turn.reply(reply.requestId(), reply.reply());
                 case TransactionEffect.WriteMarker marker ->
                     turn.whenCommitted(() -> markers.deliver(marker, inbox::isCurrent, () -> written(marker)));
-                case TransactionEffect.Count(TransactionEnding ending) -> turn.whenCommitted(() -> endings.accept(ending));
+                case TransactionEffect.Count(TransactionEnding ending) ->
+                    turn.whenCommitted(() -> endings.accept(ending));
             }
         }
     }
