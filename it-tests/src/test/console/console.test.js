@@ -48,10 +48,10 @@ test("cluster, a broker's disks and settings", async () => {
 
 test("topics by page, size and name, and one topic", async () => {
   await follow("Topics");
-  await sees("Page 1 of 2, 59 in all");
+  await sees("Page 1 of 2, 60 in all");
   await follow("Next");
   await sees("Page 2 of 2");
-  assert.equal((await column(1)).length, 9);
+  assert.equal((await column(1)).length, 10);
   await page.getByLabel("Order").selectOption("size");
   await press("Search");
   await row(/big ok 1 2 6.0 MB \d+ [1-9]/);
@@ -107,6 +107,15 @@ test("hostile records and names stay text", async () => {
   await row("hostile-0 0 5 5");
   await open(`topic?topic=${encodeURIComponent(MARKUP)}`);
   await sees("UNKNOWN_TOPIC");
+  assert.equal(await page.locator("main img, main script").count(), 0);
+});
+
+test("open transactions, the oldest first, and at their partitions", async () => {
+  await follow("Transactions");
+  await row(/0-younger Ongoing .* spare-2-0/);
+  assert.deepEqual(await column(1), [MARKUP, "0-younger"]);
+  await follow("spare-1-0");
+  await row(`${MARKUP} from offset 0, for`);
   assert.equal(await page.locator("main img, main script").count(), 0);
 });
 

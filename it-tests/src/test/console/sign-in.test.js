@@ -31,6 +31,8 @@ test("a user signs in, sees what they may, and signs out", async () => {
   await page.screenshot({ path: "../../../target/console/signed-in.png" });
   await page.goto(`${CONSOLE}/#records?topic=hostile`);
   await sees("may not read topic:hostile");
+  await page.goto(`${CONSOLE}/#transactions?show=all`);
+  await sees("No transactional id matches.");
 
   const [cookie] = await page.context().cookies();
   assert.deepEqual([cookie.httpOnly, cookie.secure, cookie.sameSite], [true, true, "Strict"]);

@@ -7,7 +7,9 @@ import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
 import io.lograft.client.Producer;
+import io.lograft.client.ProducerOptions;
 import io.lograft.client.ProducerRecord;
+import io.lograft.client.TransactionalProducer;
 import io.lograft.client.reassign.ReassignmentOptions;
 import io.lograft.model.TopicPartition;
 import java.io.FileNotFoundException;
@@ -43,17 +45,19 @@ class ConsoleTest {
         node.run(Operator.WAIT, "npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund")
                 .orFail();
         brokers.configure(2, "console.enable=false");
-        brokers.start(directory, "offsets.topic.num.partitions=1");
+        brokers.start(directory, "offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1");
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
             fill(cluster);
+            beginTransaction(cluster, MARKUP, "spare-1");
+            beginTransaction(cluster, "0-younger", "spare-2");
             beginSlowMove(cluster);
+
+            Shell.Result browser = node.with("CONSOLE", "http://" + brokers.httpAddress(1))
+                    .with("LOGRAFT_BOOTSTRAP", brokers.bootstrap())
+                    .run(Duration.ofMinutes(5), "node", "--test-reporter=tap", "console.test.js");
+
+            assertThat(browser.orFail()).contains("# fail 0").doesNotContain("# pass 0");
         }
-
-        Shell.Result browser = node.with("CONSOLE", "http://" + brokers.httpAddress(1))
-                .with("LOGRAFT_BOOTSTRAP", brokers.bootstrap())
-                .run(Duration.ofMinutes(5), "node", "--test-reporter=tap", "console.test.js");
-
-        assertThat(browser.orFail()).contains("# fail 0").doesNotContain("# pass 0");
         assertThat(operator.runs("group describe billing")).containsPattern("orders +0 +140 ");
         assertThatThrownBy(() -> Prometheus.get("http://" + brokers.httpAddress(2)))
                 .isInstanceOf(FileNotFoundException.class);
@@ -98,6 +102,14 @@ class ConsoleTest {
         producer.flush();
         admin.groups().alter("billing", Map.of(new TopicPartition("orders", 0), 100L));
         admin.groups().alter(MARKUP + " &?#%", Map.of(new TopicPartition("hostile", 0), 0L));
+    }
+
+    /** It stays open until the cluster's client is closed. */
+    private static void beginTransaction(Lograft cluster, String id, String topic) {
+        TransactionalProducer producer =
+                cluster.transactionalProducer(id, Duration.ofMinutes(30), ProducerOptions.defaults());
+        producer.begin();
+        producer.send(ProducerRecord.of(topic, "held back")).join();
     }
 
     private static void beginSlowMove(Lograft cluster) {

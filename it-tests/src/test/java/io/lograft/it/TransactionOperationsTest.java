@@ -68,6 +68,9 @@ class TransactionOperationsTest {
         assertThat(metrics())
                 .containsPattern("lograft_ended_transactions_total.outcome=.operator.. 2")
                 .containsPattern("lograft_ended_transactions_total.outcome=.fenced.. 1");
+
+        operator.runs("perf produce load --create -p 1 --records 20 --transactional-id load --transaction-ms 1");
+        assertThat(operator.runs("transaction list")).containsPattern("load +(Prepare|Complete)Commit");
     }
 
     private void isShownEverywhere() throws Exception {

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.BiConsumer;
 
 /** The tools that write and read records: the console producer and consumer, and the two that measure. Pure. */
@@ -49,11 +50,8 @@ final class RecordTools {
             .ignored("the figures are printed at the end", "print-metrics", "reporting-interval")
             .alias("producer.config", "command-config")
             .refused("each line of a file is a record", "payload-delimiter", "payload-monotonic")
-            .refused(
-                    "this tool does not write in transactions",
-                    "transactional-id",
-                    "transaction-duration-ms",
-                    "transaction-id")
+            .values("transactional-id", "transaction-duration-ms")
+            .alias("transaction-id", "transactional-id")
             .refused("records are sent as they are due", "warmup-records");
 
     private static final ToolSyntax CONSUMER_PERFORMANCE = new ToolSyntax("kafka-consumer-perf-test.sh")
@@ -221,11 +219,21 @@ final class RecordTools {
                 .with("--size", line.one("record-size"))
                 .with("--file", line.one("payload-file"))
                 .withIf(rate > 0, "--rate", line.one("throughput").orElse(""))
-                .with("--batch-bytes", producer.take("batch.size"));
+                .with("--batch-bytes", producer.take("batch.size"))
+                .with("--transactional-id", transactionalId(line, producer))
+                .with("--transaction-ms", line.one("transaction-duration-ms"));
         producer.addProducerOptions(command);
         producer.noteTheRest();
         return new Translation(
                 line, new MissingTopic(line.needed("topic")), List.of(step(command, PerformanceShapes::produced)));
+    }
+
+    /** As in Kafka, a duration alone turns transactions on, with an id that fences no other run. */
+    private static Optional<String> transactionalId(ToolLine line, ClientOptions producer) {
+        Optional<String> setting = producer.take("transactional.id").filter(id -> !id.isEmpty());
+        return line.one("transactional-id")
+                .or(() -> setting)
+                .or(() -> line.one("transaction-duration-ms").map(ms -> "performance-producer-" + UUID.randomUUID()));
     }
 
     static Translation measureConsumer(List<String> arguments, ToolLookups surroundings) {

@@ -13,6 +13,7 @@ import io.lograft.model.Amount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalDouble;
@@ -37,6 +38,7 @@ import picocli.CommandLine.Spec;
         footer = {"", "Example:", "  lograft perf produce load --create --records 1000000 --size 200"})
 final class PerfProduceCommand implements Callable<Integer> {
     private static final long RECORDS_DEFAULT = 1_000_000;
+    private static final int TRANSACTION_MS_DEFAULT = 3_000;
 
     @Spec
     private CommandSpec spec;
@@ -78,6 +80,15 @@ final class PerfProduceCommand implements Callable<Integer> {
     @Option(names = "--named", description = "Write as a named producer, which gives each record a sequence.")
     private boolean isNamed;
 
+    @Option(names = "--transactional-id", paramLabel = "ID", description = "Write in transactions, with this id.")
+    private String transactionalId;
+
+    @Option(
+            names = "--transaction-ms",
+            paramLabel = "MS",
+            description = "With --transactional-id, commit after this time. Default: 3000.")
+    private Integer transactionMs;
+
     @Mixin
     private WriteOptions writeOptions;
 
@@ -92,7 +103,7 @@ final class PerfProduceCommand implements Callable<Integer> {
             TopicGuarantees settings = writeOptions.prepare(cluster.admin(), topic);
             BrokerCpu brokerCpu = cpuOptions.open(cluster.admin());
             ProducerOptions options = writeOptions.producer(spec);
-            try (RecordSink sink = isNamed ? RecordSink.named(cluster, options) : RecordSink.plain(cluster, options);
+            try (RecordSink sink = sink(cluster, options);
                     RecordSource source = source()) {
                 AckTally warmUp = warmUp(sink, source, context);
                 if (warmUp.failedCount() > 0) {
@@ -128,6 +139,21 @@ final class PerfProduceCommand implements Callable<Integer> {
         if (isNamed && writeOptions.acks() != Acks.ALL) {
             throw new ParameterException(spec.commandLine(), "--named needs --acks all");
         }
+        if (transactionalId != null && (isNamed || writeOptions.acks() != Acks.ALL)) {
+            throw new ParameterException(spec.commandLine(), "--transactional-id needs --acks all, and no --named");
+        }
+        if (transactionMs != null && (transactionalId == null || transactionMs <= 0)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--transaction-ms must be positive, and needs --transactional-id");
+        }
+    }
+
+    private RecordSink sink(Lograft cluster, ProducerOptions options) {
+        if (transactionalId != null) {
+            Duration length = Duration.ofMillis(transactionMs == null ? TRANSACTION_MS_DEFAULT : transactionMs);
+            return new TransactionalSink(cluster, transactionalId, length, options);
+        }
+        return isNamed ? RecordSink.named(cluster, options) : RecordSink.plain(cluster, options);
     }
 
     private RecordSource source() throws IOException {

@@ -167,6 +167,8 @@ class TranslationTest {
                         + "| partition reassign status --file p.json",
                 "kafka-reassign-partitions --reassignment-json-file p.json --cancel"
                         + "| partition reassign cancel --file p.json",
+                "kafka-producer-perf-test --topic t --num-records 5 --transaction-duration-ms 100 --producer-props transactional.id=x"
+                        + "| perf produce t --records 5 --transactional-id x --transaction-ms 100",
                 "kafka-reassign-partitions --list | partition reassign status",
                 "kafka-get-offsets --broker-list localhost:9092 --topic orders --time -1"
                         + "| --bootstrap localhost:9092 topic describe orders",
