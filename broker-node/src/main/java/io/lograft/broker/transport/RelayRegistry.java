@@ -1,5 +1,6 @@
 package io.lograft.broker.transport;
 
+import io.lograft.proto.v1.TransactionServiceGrpc;
 import io.grpc.Channel;
 import io.grpc.HandlerRegistry;
 import io.grpc.MethodDescriptor;
@@ -48,6 +49,7 @@ public final class RelayRegistry extends HandlerRegistry {
                     MetadataServiceGrpc.getServiceDescriptor(),
                     AdminServiceGrpc.getServiceDescriptor(),
                     GroupServiceGrpc.getServiceDescriptor(),
+                    TransactionServiceGrpc.getServiceDescriptor(),
                     LogServiceGrpc.getServiceDescriptor())
             .flatMap(service -> service.getMethods().stream())
             .collect(Collectors.toUnmodifiableMap(MethodDescriptor::getFullMethodName, Method::of));

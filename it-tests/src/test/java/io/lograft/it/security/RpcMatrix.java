@@ -45,7 +45,7 @@ abstract class RpcMatrix {
     private static final List<Matrix.Row> ROWS = Matrix.Row.of("""
             Check | anybody
             ServerReflectionInfo | | list_services: ""
-            Watch AllocateProducerId DescribeCluster
+            Watch AllocateProducerId DescribeCluster ListTransactions
             Produce | write matrix | batches { topic_id: ID }
             AppendAtOffset | write matrix, alter matrix | topic_id: ID
             Fetch | read matrix | assign { topic_id: ID offset: -1 } credit_bytes: 100
@@ -69,6 +69,15 @@ abstract class RpcMatrix {
             ListGroups | describe cluster | | matrix-group
             DescribeGroups | describe group:g | group_ids: "g"
             DeleteGroups | delete group:g | group_ids: "g"
+            Produce | write matrix, write transactional-id:t | batches { topic_id: ID transactional_id: "t" }
+            FindTransactionCoordinator DescribeTransaction | describe transactional-id:t | transactional_id: "t"
+            InitTransactions | write transactional-id:t | transactional_id: "t"
+            AddToTransaction | write transactional-id:t, write matrix, read group:g | handle { transactional_id: "t" producer_id: -1 } partitions { topic_id: ID } group_ids: "g"
+            CommitInTransaction | write transactional-id:t, read group:g, read matrix | handle { transactional_id: "t" producer_id: -1 } commit { group_id: "g" offsets { topic_id: ID } }
+            EndTransaction | write transactional-id:t | handle { transactional_id: "t" producer_id: -1 }
+            Transact | write transactional-id:t, write matrix, read group:g, read absent | transactional_id: "t" records { topic: "matrix" } group: "g" commits { topic: "absent" }
+            AbortTransaction | alter cluster
+            ListOpenTransactions | describe matrix | topic_id: ID
             CreateTopics | create absent | topics { name: "absent" } validate_only: true
             CreateTopics | create cluster | topics { name: "absent" } validate_only: true
             DeleteTopics | delete absent | names: "absent"
@@ -87,7 +96,7 @@ abstract class RpcMatrix {
             Session Submit Barrier FindController Probe DescribeVoter ChangeVoters PrepareVoter Replicate Consult | brokers
             """);
     private static final Pattern RELAYED =
-            Pattern.compile("lograft.v1.(Produce|Fetch|Metadata|Admin|Group|Log)Service");
+            Pattern.compile("lograft.v1.(Produce|Fetch|Metadata|Admin|Group|Transaction|Log)Service");
 
     private final SecureCluster cluster = SecureClusterTest.cluster();
     private final List<ManagedChannel> channels = new ArrayList<>();

@@ -55,6 +55,36 @@ class PartitionSenderTest {
     }
 
     @Test
+    void aFailedBatchOfATransactionFailsTheRestAndKeepsTheIdentity() {
+        on(new SenderEvent.LeaderIs(1, 0));
+        on(new SenderEvent.IdentityGranted(new ProducerIdentity(7, (short) 0, true)));
+        ProducerBatch first = sent(add("a")).get(0);
+        add("b");
+
+        assertThat(refuse(first, ErrorCode.OUT_OF_ORDER_SEQUENCE)).allMatch(SenderEffect.Fail.class::isInstance);
+        assertThat(add("c")).allMatch(SenderEffect.Fail.class::isInstance);
+        assertThat(outcomes)
+                .containsExactly("a OUT_OF_ORDER_SEQUENCE", "b OUT_OF_ORDER_SEQUENCE", "c OUT_OF_ORDER_SEQUENCE");
+
+        on(new SenderEvent.IdentityGranted(new ProducerIdentity(7, (short) 1, true)));
+        assertThat(sequence(sent(add("d")).get(0))).isZero();
+    }
+
+    @Test
+    void theHalvesOfABatchStayInItsTransaction() {
+        on(new SenderEvent.LeaderIs(1, 0));
+        on(new SenderEvent.IdentityGranted(new ProducerIdentity(7, (short) 0, true)));
+        append("a");
+
+        List<ProducerBatch> halves = sent(refuse(sent(add("b")).get(0), ErrorCode.RECORD_TOO_LARGE));
+
+        assertThat(halves)
+                .hasSize(2)
+                .allMatch(half ->
+                        BatchHeader.read(ByteBuffer.wrap(half.bytes()), 0).isTransactional());
+    }
+
+    @Test
     void anOpenBatchLingersOnlySoLong() {
         start();
         add("a");
