@@ -1,6 +1,5 @@
 package io.lograft.broker.transport;
 
-import io.lograft.proto.v1.TransactionServiceGrpc;
 import io.grpc.Channel;
 import io.grpc.HandlerRegistry;
 import io.grpc.MethodDescriptor;
@@ -15,6 +14,7 @@ import io.lograft.proto.v1.GroupServiceGrpc;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.MetadataServiceGrpc;
 import io.lograft.proto.v1.ProduceServiceGrpc;
+import io.lograft.proto.v1.TransactionServiceGrpc;
 import io.lograft.wire.GrpcErrors;
 import java.io.IOException;
 import java.io.InputStream;
