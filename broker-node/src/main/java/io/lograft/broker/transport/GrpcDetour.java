@@ -22,9 +22,9 @@ final class GrpcDetour extends ChannelInboundHandlerAdapter {
     /** The extension by which the first message of TLS asks for HTTP/2 and nothing else. */
     private static final byte[] ASKS_FOR_HTTP_2 = {0, 16, 0, 5, 0, 3, 2, 'h', '2'};
 
-    private final Carrier toGrpc;
+    private final TcpProxy toGrpc;
 
-    GrpcDetour(Carrier toGrpc) {
+    GrpcDetour(TcpProxy toGrpc) {
         this.toGrpc = toGrpc;
     }
 

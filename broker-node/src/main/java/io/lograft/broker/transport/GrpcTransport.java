@@ -68,7 +68,7 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
     private final UnaryOperator<NettyChannelBuilder> dialling;
     private final Doors doors;
     private final Duration lookInterval;
-    private final Origins origins = new Origins();
+    private final ProxiedAddresses proxiedAddresses = new ProxiedAddresses();
     private final EventLoopGroup eventLoops;
     private final ChannelFactory<ServerChannel> serverSockets;
     private final ChannelFactory<Channel> sockets;
@@ -180,11 +180,11 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
      * For the head of a new connection to such a server: carries it to this port where it is a gRPC client's.
      */
     public ChannelHandler detour(InetSocketAddress grpc) {
-        return new GrpcDetour(new Carrier(origins, grpc));
+        return new GrpcDetour(new TcpProxy(proxiedAddresses, grpc));
     }
 
-    public Origins origins() {
-        return origins;
+    public ProxiedAddresses proxiedAddresses() {
+        return proxiedAddresses;
     }
 
     /**

@@ -20,7 +20,7 @@ import io.lograft.broker.access.login.Logins;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.Lazy;
 import io.lograft.broker.transport.CallBudgets;
-import io.lograft.broker.transport.Origins;
+import io.lograft.broker.transport.ProxiedAddresses;
 import io.lograft.broker.transport.Seat;
 import io.lograft.model.ErrorCode;
 import io.lograft.wire.CallHeaders;
@@ -51,7 +51,7 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
     private final Gatekeeper gatekeeper;
     private final Logins logins;
     private final Optional<BrokerCertificates> certificates;
-    private final Origins origins;
+    private final ProxiedAddresses proxiedAddresses;
     private final IntPredicate mayUsePlaintext;
     private final EventLoop timers;
     private final Set<GatedCall<?, ?>> open = ConcurrentHashMap.newKeySet();
@@ -64,13 +64,13 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
     public GrpcGate(
             Logins logins,
             Optional<BrokerCertificates> certificates,
-            Origins origins,
+            ProxiedAddresses proxiedAddresses,
             IntPredicate mayUsePlaintext,
             EventLoop timers) {
         this.gatekeeper = logins.gatekeeper();
         this.logins = logins;
         this.certificates = certificates;
-        this.origins = origins;
+        this.proxiedAddresses = proxiedAddresses;
         this.mayUsePlaintext = mayUsePlaintext;
         this.timers = timers;
         if (gatekeeper.mode() != SecurityMode.OPEN) {
@@ -81,7 +81,7 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
     @Override
     public Attributes transportReady(Attributes connection) {
         String host =
-                origins.hostOf((InetSocketAddress) connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), (InetSocketAddress)
+                proxiedAddresses.hostOf((InetSocketAddress) connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), (InetSocketAddress)
                         connection.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR));
         SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
         Lazy<Identity> certified = new Lazy<>(() -> session == null

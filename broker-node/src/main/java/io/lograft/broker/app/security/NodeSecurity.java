@@ -183,7 +183,7 @@ public final class NodeSecurity implements AutoCloseable {
         return new GrpcGate(
                 logins,
                 certificates,
-                transport.origins(),
+                transport.proxiedAddresses(),
                 broker -> mode != SecurityMode.REQUIRED || plaintextPeers.admits(broker),
                 loop);
     }

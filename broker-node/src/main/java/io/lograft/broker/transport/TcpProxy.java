@@ -14,17 +14,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Carries a connection byte by byte from a Kafka listener to the gRPC port, from its first bytes on. Each side is read while
- * the other takes more, so the slower one sets the pace. Last in the pipeline of one connection. Owned by: its network
- * loop.
+ * Carries a connection byte by byte from a Kafka listener to the gRPC port, from its first bytes on. gRPC's server cannot
+ * take over a connection that another server has accepted. Each side is read while the other takes more, so the slower one
+ * sets the pace. Last in the pipeline of one connection. Owned by: its network loop.
  */
-final class Carrier extends ChannelInboundHandlerAdapter {
-    private final Origins origins;
+final class TcpProxy extends ChannelInboundHandlerAdapter {
+    private final ProxiedAddresses proxiedAddresses;
     private final InetSocketAddress target;
     private final List<Object> early = new ArrayList<>();
 
-    Carrier(Origins origins, InetSocketAddress target) {
-        this.origins = origins;
+    TcpProxy(ProxiedAddresses proxiedAddresses, InetSocketAddress target) {
+        this.proxiedAddresses = proxiedAddresses;
         this.target = target;
     }
 
@@ -53,7 +53,7 @@ final class Carrier extends ChannelInboundHandlerAdapter {
             client.close();
             return;
         }
-        origins.add(client, carrying);
+        proxiedAddresses.add(client, carrying);
         client.pipeline().replace(this, null, new Pipe(carrying));
         client.config().setAutoRead(true);
         early.forEach(carrying::writeAndFlush);

@@ -9,11 +9,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The addresses of the gRPC clients that a {@link Carrier} brings from a Kafka listener. Without it they would all seem to
+ * The addresses of the gRPC clients that a {@link TcpProxy} brings from a Kafka listener. Without it they would all seem to
  * be at loopback, and pass rules for that host. Safe for use by several threads.
  */
-public final class Origins {
-    /** gRPC may still read a connection, and ask about it, after its carrier has closed it. */
+public final class ProxiedAddresses {
+    /** gRPC may still read a connection, and ask about it, after its proxy has closed it. */
     private static final long KEPT_SECONDS = 60;
 
     private final Map<List<SocketAddress>, InetSocketAddress> carried = new ConcurrentHashMap<>();
