@@ -76,7 +76,8 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
                 .map(place -> new RelayWindow(
                         place.relayed(),
                         place.seat().tenant(),
-                        place.seat().doors().budgets().refusals()));
+                        place.seat().doors().budgets().refusals(),
+ task -> place.seat().channel().eventLoop().schedule(task, RelayWindow.GRACE_MS, TimeUnit.MILLISECONDS)));
     }
 
     @Override

@@ -8,25 +8,49 @@ import io.lograft.broker.budget.Tenant;
 import io.lograft.client.transport.Http2Tuning;
 import io.lograft.model.ErrorCode;
 import io.lograft.wire.GrpcErrors;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /**
  * The memory of one relayed stream whose client does not read. The other broker goes on sending until HTTP/2's window is
  * full. gRPC does not tell how much has come, so the whole window counts. Safe for use by several threads.
  */
 final class RelayWindow {
+    /** Every large message makes its stream wait for a moment, also if the client reads at once. */
+    static final long GRACE_MS = 1_000;
+
     private final Pool.Lease lease;
     private final Tenant tenant;
     private final LimitCounts refusals;
+    private final Executor afterGrace;
     private boolean isHeld;
+    private long waitsEnded;
 
-    RelayWindow(Pool.Lease lease, Tenant tenant, LimitCounts refusals) {
+    /** {@code afterGrace} runs each task {@link #GRACE_MS} later. */
+    RelayWindow(Pool.Lease lease, Tenant tenant, LimitCounts refusals, Executor afterGrace) {
         this.lease = lease;
         this.tenant = tenant;
         this.refusals = refusals;
+        this.afterGrace = afterGrace;
     }
 
-    /** False if the tenant has no room for another stream that waits. */
-    synchronized boolean tryHold() {
+    /** The stream begins to wait. It is refused if it still waits after the grace, and its tenant has no room for it. */
+    synchronized void hold(Consumer<StatusRuntimeException> refuse) {
+        long wait = waitsEnded;
+        if (!isCovered(wait)) {
+            afterGrace.execute(() -> {
+                if (!isCovered(wait)) {
+                    refuse.accept(refusal());
+                }
+            });
+        }
+    }
+
+    /** True if this wait is over, or has room now. */
+    private synchronized boolean isCovered(long wait) {
+        if (wait != waitsEnded) {
+            return true;
+        }
         isHeld = isHeld || lease.tryTake(Http2Tuning.FLOW_CONTROL_WINDOW_BYTES);
         return isHeld;
     }
@@ -34,10 +58,11 @@ final class RelayWindow {
     synchronized void release() {
         lease.release(isHeld ? Http2Tuning.FLOW_CONTROL_WINDOW_BYTES : 0);
         isHeld = false;
+        waitsEnded++;
     }
 
     /** Counts a refusal, and returns the end of its call. */
-    StatusRuntimeException refusal() {
+    private StatusRuntimeException refusal() {
         return GrpcErrors.exception(
                 ErrorCode.BUSY,
                 refusals.refuse(Limit.RELAYED_RESPONSES, tenant + " leaves too many relayed streams unread"));

@@ -98,24 +98,27 @@ final class RelayedCall {
     }
 
     private final class TargetListener extends ClientCall.Listener<byte[]> {
-        private StatusRuntimeException refusal;
+        private volatile StatusRuntimeException refusal;
 
         @Override
         public void onMessage(byte[] message) {
             client.sendMessage(message);
             if (fromTarget.passed(this::isClientReady)) {
                 target.request(1);
-            } else if (refusal != null) {
-                // Frees what the other broker has sent. The client gets the refusal from onClose.
-                target.cancel("the client of the relayed call does not read", null);
             }
+        }
+
+        /** Frees what the other broker has sent. The client gets the refusal from onClose. */
+        private void refuse(StatusRuntimeException why) {
+            refusal = why;
+            target.cancel("the client of the relayed call does not read", null);
         }
 
         /** Takes the window under the throttle's lock, so that the event that releases it cannot come first. */
         private boolean isClientReady() {
             boolean isReady = client.isReady();
-            if (!isReady && window.isPresent() && !window.get().tryHold()) {
-                refusal = window.get().refusal();
+            if (!isReady && window.isPresent()) {
+                window.get().hold(this::refuse);
             }
             return isReady;
         }

@@ -205,6 +205,7 @@ final class DoorsTest {
         toFirst.onMessage(response);
         assertThat(budgets.relayedResponses().held()).isEqualTo(1 << 20);
         toSecond.onMessage(response);
+        assertThat(events.take()).isEqualTo("cancelled at the other broker");
         second.requests.request(1);
         assertEnded(second, ErrorCode.BUSY, "(limit relayed-responses)");
 
@@ -284,6 +285,7 @@ final class DoorsTest {
                 @Override
                 public void cancel(String message, Throwable cause) {
                     listener.onClose(Status.CANCELLED, new Metadata());
+                    events.add("cancelled at the other broker");
                 }
 
                 @Override
