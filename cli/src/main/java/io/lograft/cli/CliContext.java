@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -23,7 +22,7 @@ import picocli.CommandLine.Model.CommandSpec;
  * @param given credentials that count instead of those in {@code security}
  * @param environment the process's environment variables
  * @param format how to print
- * @param printer shows results in that format, or in that of one of Kafka's tools
+ * @param tool what one of Kafka's tools prints instead
  * @param out results
  * @param err progress, notes and errors
  * @param end for commands that have to finish something when a signal ends the process
@@ -34,7 +33,7 @@ public record CliContext(
         Optional<Credentials> given,
         Map<String, String> environment,
         OutputFormat format,
-        Consumer<Result> printer,
+        ToolFormat tool,
         ResultStream out,
         PrintStream err,
         GracefulExit end) {
@@ -119,7 +118,7 @@ public record CliContext(
 
     /** Shows a result in the form that was asked for. */
     public void print(Result result) {
-        printer.accept(result);
+        tool.results().ifPresentOrElse(printer -> printer.accept(result), () -> format.print(result, out));
         result.afterwards().run();
     }
 }

@@ -26,7 +26,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -91,7 +90,7 @@ public final class Main implements Callable<Integer> {
     private final PrintStream err;
     private final GracefulExit end;
     private Optional<Credentials> credentials = Optional.empty();
-    private Optional<Consumer<Result>> printer = Optional.empty();
+    private ToolFormat tool = ToolFormat.NONE;
 
     Main(Map<String, String> environment, ResultStream out, PrintStream err, GracefulExit end) {
         this.environment = environment;
@@ -136,19 +135,18 @@ public final class Main implements Callable<Integer> {
      * The same for Kafka's tools.
      *
      * @param credentials count instead of a directory's
-     * @param printer takes the results, which are not printed then
      */
     public static int run(
             String[] args,
             Map<String, String> environment,
             Credentials credentials,
-            Optional<Consumer<Result>> printer,
-            OutputStream out,
+            ToolFormat tool,
+            ResultStream out,
             PrintStream err) {
         try (GracefulExit end = new GracefulExit()) {
-            Main main = new Main(environment, ResultStream.to(out), new TextStream(err), end);
+            Main main = new Main(environment, out, new TextStream(err), end);
             main.credentials = Optional.of(credentials);
-            main.printer = printer;
+            main.tool = tool;
             return main.execute(args);
         }
     }
@@ -261,7 +259,7 @@ public final class Main implements Callable<Integer> {
                 credentials,
                 environment,
                 format,
-                printer.orElse(result -> format.print(result, out)),
+                tool,
                 out,
                 err,
                 end);

@@ -50,23 +50,31 @@ final class RecordPrinter implements AutoCloseable {
 
     /** False once the output has no reader. Throws {@link CliFailure} where they cannot be written. */
     boolean print(List<ConsumerRecord> records) {
-        for (ConsumerRecord record : records) {
-            if (context.isJson()) {
-                lines.writeBytes(Json.write(json.apply(record)).getBytes(StandardCharsets.UTF_8));
-                lines.write('\n');
-            } else {
-                format.print(record, lines);
-            }
-        }
-        context.out().write(lines.toByteArray(), 0, lines.size());
-        lines.reset();
         isRead = false; // also if this throws: unwritten records must not be committed
+        try {
+            records.forEach(this::add);
+        } finally {
+            // A record that the format refuses must not hide those before it.
+            context.out().write(lines.toByteArray(), 0, lines.size());
+            lines.reset();
+        }
         isRead = context.out().deliver();
         if (!records.isEmpty()) {
             // Silence counts from here: the reader of the output may have taken long.
             lastRecordNs = System.nanoTime();
         }
         return isRead;
+    }
+
+    private void add(ConsumerRecord record) {
+        if (context.tool().records().isPresent()) {
+            lines.writeBytes(context.tool().records().get().apply(record));
+        } else if (context.isJson()) {
+            lines.writeBytes(Json.write(json.apply(record)).getBytes(StandardCharsets.UTF_8));
+            lines.write('\n');
+        } else {
+            format.print(record, lines);
+        }
     }
 
     /** False if the last printed records reached no reader. */

@@ -77,6 +77,7 @@ final class CliArchitectureTest {
                     "io.lograft.client",
                     "io.lograft.client.group",
                     "io.lograft.model",
+                    "io.lograft.record",
                     "org.apache.kafka..",
                     "com.google.gson",
                     "javax.net.ssl",

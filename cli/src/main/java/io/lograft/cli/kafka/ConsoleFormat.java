@@ -1,14 +1,12 @@
 package io.lograft.cli.kafka;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import io.lograft.cli.CliFailure;
+import io.lograft.client.ConsumerRecord;
+import io.lograft.record.RecordHeader;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Base64;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -108,41 +106,31 @@ final class ConsoleFormat {
         header = Reading.of(properties.getOrDefault("headers.deserializer", "StringDeserializer"));
     }
 
-    /** True if it prints fields that only {@code consume --details} gives. */
-    boolean needsDetails() {
-        return isAsked("print.timestamp", false) || isAsked("print.epoch", false);
-    }
-
-    /** The text of a record that {@code consume --output json} has printed. */
-    byte[] print(String json) {
-        JsonObject record = JsonParser.parseString(json).getAsJsonObject();
+    byte[] print(ConsumerRecord record) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         if (isAsked("print.timestamp", false)) {
-            add(
-                    out,
-                    utf8(record.get("timestampType").getAsString() + ":"
-                            + record.get("timestampMs").getAsLong()));
+            add(out, utf8((record.isLogAppendTime() ? "LogAppendTime:" : "CreateTime:") + record.timestampMs()));
         }
         if (isAsked("print.partition", false)) {
-            add(out, utf8("Partition:" + record.get("partition").getAsInt()));
+            add(out, utf8("Partition:" + record.partition()));
         }
         if (isAsked("print.offset", false)) {
-            add(out, utf8("Offset:" + record.get("offset").getAsLong()));
+            add(out, utf8("Offset:" + record.offset()));
         }
         if (isAsked("print.delivery", false)) {
             add(out, utf8("Delivery:NOT_PRESENT"));
         }
         if (isAsked("print.epoch", false)) {
-            add(out, utf8("Epoch:" + record.get("leaderEpoch").getAsInt()));
+            add(out, utf8("Epoch:" + record.leaderEpoch()));
         }
         if (isAsked("print.headers", false)) {
-            add(out, headers(record.getAsJsonArray("headers")));
+            add(out, headers(record.headers()));
         }
         if (isAsked("print.key", false)) {
-            add(out, text(record, "key", key));
+            add(out, text(record.key(), key));
         }
         if (isAsked("print.value", true)) {
-            add(out, text(record, "value", value));
+            add(out, text(record.value(), value));
         }
         // Without its last separator, which stands behind each field.
         int end = Math.max(0, out.size() - separator().length);
@@ -167,28 +155,21 @@ final class ConsoleFormat {
         return utf8(properties.getOrDefault("key.separator", "\t"));
     }
 
-    private byte[] headers(JsonArray headers) {
+    private byte[] headers(List<RecordHeader> headers) {
         if (headers.isEmpty()) {
             return utf8("NO_HEADERS");
         }
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        for (JsonElement element : headers) {
-            JsonObject one = element.getAsJsonObject();
+        for (RecordHeader one : headers) {
             out.writeBytes(utf8(out.size() == 0 ? "" : properties.getOrDefault("headers.separator", ",")));
-            out.writeBytes(utf8(one.get("key").getAsString() + ":"));
-            out.writeBytes(text(one, "value", header));
+            out.writeBytes(utf8(one.key() + ":"));
+            out.writeBytes(text(one.value(), header));
         }
         return out.toByteArray();
     }
 
-    private byte[] text(JsonObject object, String name, Reading reading) {
-        JsonElement base64 = object.get(name + "Base64");
-        JsonElement text = object.get(name);
-        if (base64 == null && text.isJsonNull()) {
-            return utf8(properties.getOrDefault("null.literal", "null"));
-        }
-        return reading.print(
-                base64 == null ? utf8(text.getAsString()) : Base64.getDecoder().decode(base64.getAsString()));
+    private byte[] text(byte[] bytes, Reading reading) {
+        return bytes == null ? utf8(properties.getOrDefault("null.literal", "null")) : reading.print(bytes);
     }
 
     private static byte[] utf8(String text) {

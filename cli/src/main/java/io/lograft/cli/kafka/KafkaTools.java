@@ -7,6 +7,7 @@ import io.lograft.cli.Main;
 import io.lograft.cli.Result;
 import io.lograft.cli.ResultStream;
 import io.lograft.cli.TextStream;
+import io.lograft.cli.ToolFormat;
 import io.lograft.cli.kafka.Translation.Shape;
 import io.lograft.cli.kafka.Translation.Step;
 import io.lograft.client.Admin;
@@ -33,8 +34,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -186,17 +187,23 @@ public final class KafkaTools {
 
     private int run(Step step, Credentials credentials) {
         return switch (step.shape()) {
-            case Shape.AsItIs unchanged -> command(step, credentials, Optional.empty(), out, err);
+            case Shape.AsItIs unchanged -> command(step, credentials, ToolFormat.NONE, ResultStream.to(out), err);
             case Shape.Whole whole -> run(step, whole, credentials);
             case Shape.Sentence sentence -> {
-                int status = command(step, credentials, Optional.empty(), OutputStream.nullOutputStream(), err);
+                int status = command(step, credentials, ToolFormat.NONE, ResultStream.to(OutputStream.nullOutputStream()), err);
                 out.print(status == DONE ? sentence.text() : "");
                 yield status;
             }
             case Shape.Records records -> {
-                RecordLinesOut lines = new RecordLinesOut(out, records.format());
-                int status = command(step, credentials, Optional.empty(), lines, err);
-                err.println("Processed a total of " + lines.count() + " messages");
+                AtomicLong count = new AtomicLong();
+                ToolFormat counting = ToolFormat.ofRecords(record -> {
+                    byte[] text = records.format().print(record);
+                    count.incrementAndGet();
+                    return text;
+                });
+                // Gets the stream itself, so that it stops reading when the reader of a pipe has gone.
+                int status = command(step, credentials, counting, out, err);
+                err.println("Processed a total of " + count.get() + " messages");
                 yield status;
             }
         };
@@ -208,7 +215,7 @@ public final class KafkaTools {
         ByteArrayOutputStream heldBack = new ByteArrayOutputStream();
         PrintStream notes =
                 step.isHarmless().isPresent() ? new PrintStream(heldBack, true, StandardCharsets.UTF_8) : err;
-        int status = command(step, credentials, Optional.of(results::add), out, notes);
+        int status = command(step, credentials, ToolFormat.ofResults(results::add), ResultStream.to(out), notes);
         Optional<Fields> result = results.stream()
                 .filter(told -> told.document().isPresent())
                 .map(Fields::of)
@@ -225,11 +232,11 @@ public final class KafkaTools {
     private int command(
             Step step,
             Credentials credentials,
-            Optional<Consumer<Result>> printer,
-            OutputStream output,
+            ToolFormat format,
+            ResultStream output,
             PrintStream notes) {
         return status(
-                Main.run(step.command().toArray(String[]::new), environment, credentials, printer, output, notes));
+                Main.run(step.command().toArray(String[]::new), environment, credentials, format, output, notes));
     }
 
     /** Kafka's tools know no status of their own for wrong usage. */

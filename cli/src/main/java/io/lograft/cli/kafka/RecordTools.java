@@ -139,9 +139,7 @@ final class RecordTools {
                 .with("--timeout-ms", line.one("timeout-ms"))
                 .with("--group", group)
                 .withIf(!consumer.takeFlag("enable.auto.commit", true) && group.isPresent(), "--no-commit")
-                .withIf(format.needsDetails(), "--details")
-                .with("--isolation", isolation(line, consumer))
-                .with("--output", "json");
+                .with("--isolation", isolation(line, consumer));
         List<String> created = consumer.takeFlag("allow.auto.create.topics", true) ? line.all("topic") : List.of();
         consumer.noteTheRest();
         return new Translation(

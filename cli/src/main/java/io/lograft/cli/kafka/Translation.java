@@ -56,7 +56,7 @@ record Translation(ToolLine line, Work work, List<Step> steps) {
         /** A fixed text, if the command succeeds. */
         record Sentence(String text) implements Shape {}
 
-        /** Line by line, each a record in JSON. */
+        /** Record by record. */
         record Records(ConsoleFormat format) implements Shape {}
     }
 

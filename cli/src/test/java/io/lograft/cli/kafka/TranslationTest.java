@@ -101,9 +101,9 @@ class TranslationTest {
                 "kafka-leader-election --election-type preferred --path-to-json-file twice.json"
                         + "| topic elect-leader orders --partition 1",
                 "kafka-console-consumer --topic t --partition 0 --offset 5 --from-beginning --property print.key"
-                        + "| consume t --partition 0 --offset 5 --isolation uncommitted --output json",
+                        + "| consume t --partition 0 --offset 5 --isolation uncommitted",
                 "kafka-console-consumer --topic t --from-beginning --consumer-property auto.offset.reset=latest --consumer-property interceptor.classes=my.Monitor"
-                        + "| consume t --from-beginning --isolation uncommitted --output json",
+                        + "| consume t --from-beginning --isolation uncommitted",
                 "kafka-consumer-perf-test --topic t --messages 9 --from-latest | perf consume t --records 9",
                 "kafka-producer-perf-test --topic t --num-records 9 --producer-props partitioner.class=my.Own"
                         + "| perf produce t --records 9",
@@ -121,7 +121,7 @@ class TranslationTest {
                 "kafka-console-producer -topic orders --property parse.headers=true --property headers.delimiter=; --property ignore.error=true"
                         + "| produce orders --headers-delimiter=;",
                 "kafka-console-consumer --topic orders --consumer.config client --from-beginning true"
-                        + "| --bootstrap a:9092 consume orders --from-beginning --group app --no-commit --isolation uncommitted --output json",
+                        + "| --bootstrap a:9092 consume orders --from-beginning --group app --no-commit --isolation uncommitted",
                 "kafka-consumer-groups --reset-offsets --all-groups --from-file groups.csv --topic orders --execute"
                         + "| group reset-offsets billing --to-offsets orders:0=4 --execute;"
                         + " group reset-offsets mail --to-offsets orders:1=10 --execute",
@@ -133,18 +133,18 @@ class TranslationTest {
                 "kafka-console-producer --topic orders --compression-codec --request-required-acks all"
                         + "| produce orders --acks all --compression gzip",
                 "kafka-console-consumer --topic orders --from-beginning --bootstrap-server localhost:9092"
-                        + "| --bootstrap localhost:9092 consume orders --from-beginning --isolation uncommitted --output json",
+                        + "| --bootstrap localhost:9092 consume orders --from-beginning --isolation uncommitted",
                 "kafka-console-consumer --topic orders --group billing --max-messages 10 --timeout-ms 500"
-                        + "| consume orders --max-messages 10 --timeout-ms 500 --group billing --isolation uncommitted --output json",
+                        + "| consume orders --max-messages 10 --timeout-ms 500 --group billing --isolation uncommitted",
                 "kafka-console-consumer --topic t --isolation-level read_committed --consumer-property isolation.level=read_uncommitted"
-                        + "| consume t --isolation committed --output json",
+                        + "| consume t --isolation committed",
                 "kafka-console-consumer --topic t --consumer-property isolation.level=read_committed"
-                        + "| consume t --isolation committed --output json",
-                "kafka-console-consumer --topic orders --partition 0 --offset 5 | consume orders --partition 0 --offset 5 --isolation uncommitted --output json",
+                        + "| consume t --isolation committed",
+                "kafka-console-consumer --topic orders --partition 0 --offset 5 | consume orders --partition 0 --offset 5 --isolation uncommitted",
                 "kafka-console-consumer --whitelist 'ord.*' --consumer-property group.id=g --consumer-property auto.offset.reset=earliest"
-                        + "| consume --include ord.* --from-beginning --group g --isolation uncommitted --output json",
+                        + "| consume --include ord.* --from-beginning --group g --isolation uncommitted",
                 "kafka-console-consumer --topic counts --formatter kafka.tools.DefaultMessageFormatter --property print.key=true --property value.deserializer=org.apache.kafka.common.serialization.LongDeserializer"
-                        + "| consume counts --isolation uncommitted --output json",
+                        + "| consume counts --isolation uncommitted",
                 // groups
                 "kafka-consumer-groups --list | group list",
                 "kafka-consumer-groups --describe --group billing | group describe billing",

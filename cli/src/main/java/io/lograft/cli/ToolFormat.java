@@ -1,0 +1,24 @@
+package io.lograft.cli;
+
+import io.lograft.client.ConsumerRecord;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * What one of Kafka's tools shows in its own format, instead of the command's {@link OutputFormat}.
+ *
+ * @param results takes the results, which the command does not print then
+ * @param records gives the bytes to print for a record
+ */
+public record ToolFormat(Optional<Consumer<Result>> results, Optional<Function<ConsumerRecord, byte[]>> records) {
+    public static final ToolFormat NONE = new ToolFormat(Optional.empty(), Optional.empty());
+
+    public static ToolFormat ofResults(Consumer<Result> results) {
+        return new ToolFormat(Optional.of(results), Optional.empty());
+    }
+
+    public static ToolFormat ofRecords(Function<ConsumerRecord, byte[]> records) {
+        return new ToolFormat(Optional.empty(), Optional.of(records));
+    }
+}
