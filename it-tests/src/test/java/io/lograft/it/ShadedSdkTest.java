@@ -34,7 +34,7 @@ class ShadedSdkTest {
 
     @BeforeAll
     static void isBuilt() {
-        assertThat(SDK).as("made by: mvn package -pl sdk -am").exists();
+        assertThat(SDK).as("made by: mvn package -pl client/shaded -am").exists();
     }
 
     @Test

@@ -77,7 +77,10 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
                         place.relayed(),
                         place.seat().tenant(),
                         place.seat().doors().budgets().refusals(),
- task -> place.seat().channel().eventLoop().schedule(task, RelayWindow.GRACE_MS, TimeUnit.MILLISECONDS)));
+                        task -> place.seat()
+                                .channel()
+                                .eventLoop()
+                                .schedule(task, RelayWindow.GRACE_MS, TimeUnit.MILLISECONDS)));
     }
 
     @Override

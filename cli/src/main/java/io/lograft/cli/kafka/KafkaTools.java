@@ -190,7 +190,8 @@ public final class KafkaTools {
             case Shape.AsItIs unchanged -> command(step, credentials, ToolFormat.NONE, ResultStream.to(out), err);
             case Shape.Whole whole -> run(step, whole, credentials);
             case Shape.Sentence sentence -> {
-                int status = command(step, credentials, ToolFormat.NONE, ResultStream.to(OutputStream.nullOutputStream()), err);
+                int status = command(
+                        step, credentials, ToolFormat.NONE, ResultStream.to(OutputStream.nullOutputStream()), err);
                 out.print(status == DONE ? sentence.text() : "");
                 yield status;
             }
@@ -229,14 +230,8 @@ public final class KafkaTools {
         return FAILED;
     }
 
-    private int command(
-            Step step,
-            Credentials credentials,
-            ToolFormat format,
-            ResultStream output,
-            PrintStream notes) {
-        return status(
-                Main.run(step.command().toArray(String[]::new), environment, credentials, format, output, notes));
+    private int command(Step step, Credentials credentials, ToolFormat format, ResultStream output, PrintStream notes) {
+        return status(Main.run(step.command().toArray(String[]::new), environment, credentials, format, output, notes));
     }
 
     /** Kafka's tools know no status of their own for wrong usage. */

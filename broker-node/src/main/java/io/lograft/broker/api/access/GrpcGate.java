@@ -80,9 +80,9 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
 
     @Override
     public Attributes transportReady(Attributes connection) {
-        String host =
-                proxiedAddresses.hostOf((InetSocketAddress) connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), (InetSocketAddress)
-                        connection.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR));
+        String host = proxiedAddresses.hostOf(
+                (InetSocketAddress) connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
+                (InetSocketAddress) connection.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR));
         SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
         Lazy<Identity> certified = new Lazy<>(() -> session == null
                 ? Identity.anonymous(host)
