@@ -26,6 +26,9 @@ import java.util.function.Supplier;
  * created, because it would keep too few replicas for ever. Safe for use by several threads.
  */
 public final class CoordinatorTopic {
+    /** A broker that starts does not know the cluster's metadata version, so it must not blame that. */
+    public static final String NOT_JOINED = "this broker is starting, and has no metadata yet";
+
     private final InternalTopic topic;
     private final Supplier<ClusterImage> image;
     private final Function<MetadataCommand, CompletableFuture<CommandReply>> controller;
@@ -94,6 +97,9 @@ public final class CoordinatorTopic {
     private CoordinatorLocation leader(IntUnaryOperator partitionByCount, String subject) {
         ClusterImage now = image.get();
         Optional<TopicImage> found = in(now, topic);
+        if (now.clusterId().isEmpty()) {
+            return unavailable(NOT_JOINED);
+        }
         // Asking again helps in neither case, so clients get an error that they show instead of retrying.
         if (!topic.isReservedIn(now.metadataVersion())) {
             return new CoordinatorLocation.Missing(ErrorCode.INVALID_REQUEST, topic.refusalBeforeUpgrade());

@@ -178,7 +178,7 @@ public final class TransactionCoordination {
             return CompletableFuture.completedFuture(
                     isAvailable()
                             ? new Refused(ErrorCode.NOT_LEADER, "this broker does not lead the partition")
-                            : beforeUpgrade());
+                            : unavailable());
         }
         return leader.get()
                 .openTransactions()
@@ -270,11 +270,14 @@ public final class TransactionCoordination {
     }
 
     private Optional<Refused> check(String transactionalId) {
-        return isAvailable() ? TransactionShard.checkId(transactionalId) : Optional.of(beforeUpgrade());
+        return isAvailable() ? TransactionShard.checkId(transactionalId) : Optional.of(unavailable());
     }
 
-    private static Refused beforeUpgrade() {
-        return new Refused(ErrorCode.INVALID_REQUEST, InternalTopic.TRANSACTIONS.refusalBeforeUpgrade());
+    /** A final refusal from a broker that is only starting would deny a repeated commit that has succeeded. */
+    private Refused unavailable() {
+        return image.get().clusterId().isEmpty()
+                ? new Refused(ErrorCode.COORDINATOR_NOT_AVAILABLE, CoordinatorTopic.NOT_JOINED)
+                : new Refused(ErrorCode.INVALID_REQUEST, InternalTopic.TRANSACTIONS.refusalBeforeUpgrade());
     }
 
     /** Refuses a participant that would never take its marker, or that no producer may write to. */

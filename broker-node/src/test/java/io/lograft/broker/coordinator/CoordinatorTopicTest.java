@@ -7,6 +7,7 @@ import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.TopicId;
@@ -29,6 +30,17 @@ final class CoordinatorTopicTest {
     void beforeTheUpgradeItIsNotCreated() {
         assertThat(refusal().message()).contains("lograft metadata upgrade");
         assertThat(metadata.image().topic(NAME)).isEmpty();
+    }
+
+    @Test
+    void aBrokerWithoutMetadataAsksClientsToTryAgain() {
+        for (InternalTopic kind : InternalTopic.values()) {
+            CoordinatorTopic starting = new CoordinatorTopic(
+                    kind, ClusterImage::empty, metadata::submit, new CoordinatorTopic.Settings(4, 3, 1 << 20, TopicDefaults.STANDARD));
+
+            assertThat(starting.find("payments").join())
+                    .isEqualTo(new CoordinatorLocation.Missing(ErrorCode.COORDINATOR_NOT_AVAILABLE, CoordinatorTopic.NOT_JOINED));
+        }
     }
 
     @Test

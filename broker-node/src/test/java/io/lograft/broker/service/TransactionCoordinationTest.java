@@ -9,6 +9,7 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.stub.ClientCalls;
 import io.lograft.broker.coordinator.CoordinatorLocation;
+import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.monitoring.TransactionBacklog;
@@ -23,6 +24,7 @@ import io.lograft.broker.transaction.TransactionOverview;
 import io.lograft.broker.transaction.TransactionReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
@@ -97,6 +99,16 @@ final class TransactionCoordinationTest {
                         any.abort(ID),
                         any.abortAt(new PartitionId(new TopicId(1, 1), 0), some)))
                 .allSatisfy(reply -> assertThat(reply.join().toString()).contains("lograft metadata upgrade"));
+    }
+
+    @Test
+    void aBrokerWithoutMetadataGivesACommitNoFinalRefusal() {
+        TransactionalCluster.Member parts = cluster.members().iterator().next();
+        TransactionCoordination starting = new TransactionCoordination(
+                parts.coordinators(), parts.groups(), parts.registry(), CompletableFuture::new, ClusterImage::empty);
+
+        assertThat(starting.end(ID, new ProducerEpoch(1, (short) 0), Outcome.COMMIT, V2, NO_CONNECTION).join())
+                .isEqualTo(new TransactionReply.Refused(ErrorCode.COORDINATOR_NOT_AVAILABLE, CoordinatorTopic.NOT_JOINED));
     }
 
     @ParameterizedTest
