@@ -36,10 +36,14 @@ final class CoordinatorTopicTest {
     void aBrokerWithoutMetadataAsksClientsToTryAgain() {
         for (InternalTopic kind : InternalTopic.values()) {
             CoordinatorTopic starting = new CoordinatorTopic(
-                    kind, ClusterImage::empty, metadata::submit, new CoordinatorTopic.Settings(4, 3, 1 << 20, TopicDefaults.STANDARD));
+                    kind,
+                    ClusterImage::empty,
+                    metadata::submit,
+                    new CoordinatorTopic.Settings(4, 3, 1 << 20, TopicDefaults.STANDARD));
 
             assertThat(starting.find("payments").join())
-                    .isEqualTo(new CoordinatorLocation.Missing(ErrorCode.COORDINATOR_NOT_AVAILABLE, CoordinatorTopic.NOT_JOINED));
+                    .isEqualTo(new CoordinatorLocation.Missing(
+                            ErrorCode.COORDINATOR_NOT_AVAILABLE, CoordinatorTopic.NOT_JOINED));
         }
     }
 

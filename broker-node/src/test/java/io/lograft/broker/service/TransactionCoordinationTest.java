@@ -107,8 +107,10 @@ final class TransactionCoordinationTest {
         TransactionCoordination starting = new TransactionCoordination(
                 parts.coordinators(), parts.groups(), parts.registry(), CompletableFuture::new, ClusterImage::empty);
 
-        assertThat(starting.end(ID, new ProducerEpoch(1, (short) 0), Outcome.COMMIT, V2, NO_CONNECTION).join())
-                .isEqualTo(new TransactionReply.Refused(ErrorCode.COORDINATOR_NOT_AVAILABLE, CoordinatorTopic.NOT_JOINED));
+        assertThat(starting.end(ID, new ProducerEpoch(1, (short) 0), Outcome.COMMIT, V2, NO_CONNECTION)
+                        .join())
+                .isEqualTo(
+                        new TransactionReply.Refused(ErrorCode.COORDINATOR_NOT_AVAILABLE, CoordinatorTopic.NOT_JOINED));
     }
 
     @ParameterizedTest

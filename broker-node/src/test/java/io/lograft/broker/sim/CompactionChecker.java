@@ -3,6 +3,7 @@ package io.lograft.broker.sim;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.model.PartitionId;
 import io.lograft.record.BatchHeader;
+import io.lograft.record.TransactionMarker.Outcome;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -69,11 +70,12 @@ final class CompactionChecker {
 
     /** Compares the records in a replica's files with those that were appended. */
     void verify(ReplicaWatch replica) {
-        if (!cluster.compacts()) {
+        if (!cluster.compacts() || cluster.isOfCoordinators(replica.partition())) {
             return;
         }
         SimLog account = replica.content();
         List<KeyedRecord> appended = account.read(account.logStartOffset(), Integer.MAX_VALUE).stream()
+                .filter(batch -> !batch.header().isControl())
                 .flatMap(batch -> KeyedRecord.of(batch).stream())
                 .filter(record -> record.offset() >= account.logStartOffset())
                 .toList();
@@ -82,9 +84,24 @@ final class CompactionChecker {
         // A follower that is catching up may lack both an old value and the record that supersedes it. Whoever may
         // lead has all committed records, so it is never that far behind.
         if (account.logEndOffset() >= compactedBelow.getOrDefault(replica.partition(), 0L)) {
-            requireSameTable(replica, lastOfEachKey(appended, committedEnd), lastOfEachKey(kept, committedEnd));
+            requireSameTable(
+                    replica,
+                    lastOfEachKey(visible(replica, appended), committedEnd),
+                    lastOfEachKey(visible(replica, kept), committedEnd));
         }
         requireOnlyRemovals(replica, appended, kept, committedEnd);
+    }
+
+    /** Without the records of aborted and open transactions. */
+    private List<KeyedRecord> visible(ReplicaWatch replica, List<KeyedRecord> records) {
+        return records.stream()
+                .filter(record -> {
+                    BatchHeader batch =
+                            replica.content().batchAt(record.offset()).header();
+                    return !batch.isTransactional()
+                            || cluster.transactionChecker().outcomeOf(replica.partition(), batch) == Outcome.COMMIT;
+                })
+                .toList();
     }
 
     private static Map<String, KeyedRecord> lastOfEachKey(List<KeyedRecord> records, long end) {

@@ -43,22 +43,25 @@ record KeyedRecord(long offset, String key, String value) {
 
     /** The bytes of such a batch of an idempotent producer. */
     static ByteBuffer encode(long producerId, int baseSequence, int count, String payload) {
+        return encode(BatchOptions.idempotent(Compression.NONE, producerId, (short) 0, baseSequence), count, payload);
+    }
+
+    static ByteBuffer encode(BatchOptions options, int count, String payload) {
         BatchBuilder builder = new BatchBuilder(1 << 12);
         for (KeyedRecord record : of(0, count, payload)) {
             builder.append(SimBatch.TIMESTAMP_MS, bytes(record.key), bytes(record.value));
         }
-        return ByteBuffer.wrap(
-                builder.build(BatchOptions.idempotent(Compression.NONE, producerId, (short) 0, baseSequence)));
+        return ByteBuffer.wrap(builder.build(options));
     }
 
-    /** The records that the batches in a buffer have now. */
+    /** The records that the batches in a buffer have now, without markers. */
     static List<KeyedRecord> decode(ByteBuffer bytes) {
         List<KeyedRecord> found = new ArrayList<>();
         for (int at = bytes.position();
                 at < bytes.limit();
                 at += BatchHeader.read(bytes, at).sizeBytes()) {
             RecordCursor records = RecordBatch.at(bytes, at).records();
-            while (records.advance()) {
+            while (!BatchHeader.read(bytes, at).isControl() && records.advance()) {
                 DecodedRecord record = records.record();
                 found.add(new KeyedRecord(
                         record.offset(), text(record.key()), record.hasValue() ? text(record.value()) : null));

@@ -123,7 +123,34 @@ enum Mutation {
     /** A coordinator answers before what it has decided is committed. */
     GROUP_ANSWERS_NOT_HELD(Invariant.ONE_OWNER, 40),
     /** A new coordinator begins before it has read what the one before it has decided. */
-    GROUPS_NOT_LOADED(Invariant.ONE_OWNER, 10);
+    GROUPS_NOT_LOADED(Invariant.ONE_OWNER, 10),
+
+    // ---- transactions
+
+    /** A reader is not told which batches are aborted. */
+    ABORTS_NOT_LISTED(Invariant.NO_ABORTED_READ, 10),
+    /** A reader of committed records reads up to the high watermark. */
+    READS_ABOVE_THE_STABLE_OFFSET(Invariant.NO_ABORTED_READ, 10),
+    /** The offsets of a transaction count before it has ended. */
+    OFFSETS_COMMITTED_AT_ONCE(Invariant.NO_ABORTED_READ, 10),
+    /** The offsets of a transaction are acknowledged before the group has them, so its marker may overtake them. */
+    OFFSETS_ACKNOWLEDGED_EARLY(Invariant.ALL_OR_NOTHING, 40),
+    /** A leader does not know a producer's last marker, so a late copy of it ends the next transaction. */
+    MARKER_NUMBERS_IGNORED(Invariant.NO_LOST_WRITE, 40),
+    /** A leader aborts a transaction that is open for long, though the coordinator holds it. */
+    HELD_TAKEN_FOR_ORPHAN(Invariant.NO_LOST_WRITE, 60),
+    /** A coordinator answers and sends markers before its decision is committed. */
+    DECISIONS_NOT_AWAITED(Invariant.NO_LOST_WRITE, 100),
+    /** A late commit or abort of the classic flow ends the next transaction. */
+    CONNECTIONS_NOT_COMPARED(Invariant.FAILED_STAYS_FAILED, 60),
+    /** A commit whose outcome is not known is answered as aborted. */
+    DOUBT_SAID_AS_ABORT(Invariant.FAILED_STAYS_FAILED, 60),
+    /** A new producer that finds a transaction open gets the epoch of the producer before it. */
+    INIT_DOES_NOT_FENCE(Invariant.ZOMBIES_FENCED, 60),
+    /** The transaction of a producer that has died stays open. */
+    TRANSACTIONS_NEVER_TIME_OUT(Invariant.NOTHING_HANGS, 40),
+    /** A leader does not end a transaction whose marker an unclean election has taken. */
+    ORPHANS_NOT_ENDED(Invariant.NOTHING_HANGS, 100);
 
     private final Invariant breaks;
     private final int seedsMax;
@@ -153,7 +180,10 @@ enum Mutation {
 
     /** Only runs that lose what was committed can show it. */
     boolean concernsTails() {
-        return this == TAIL_LENGTHS_NOT_TOLD || this == LAST_IN_SYNC_NOT_AWAITED || this == LAST_READ_EPOCH_NOT_TOLD;
+        return this == ORPHANS_NOT_ENDED
+                || this == TAIL_LENGTHS_NOT_TOLD
+                || this == LAST_IN_SYNC_NOT_AWAITED
+                || this == LAST_READ_EPOCH_NOT_TOLD;
     }
 
     /** Only runs that give partitions other replicas can show it. */
@@ -164,10 +194,18 @@ enum Mutation {
                 || this == CANCELLED_UNSAFELY;
     }
 
+    /** Only requests that are late or repeated can show it, so its runs have many. */
+    boolean needsLateRequests() {
+        return this == MARKER_NUMBERS_IGNORED || this == CONNECTIONS_NOT_COMPARED || this == DOUBT_SAID_AS_ABORT;
+    }
+
     SimWorkload workload() {
-        return this == COMPACTED_ABOVE_HIGH_WATERMARK || this == EXPIRED_TOMBSTONES_FORGOTTEN
-                ? SimWorkload.COMPACTED
-                : SimWorkload.PLAIN;
+        return switch (breaks) {
+            case C1, C2 -> SimWorkload.COMPACTED;
+            case NO_ABORTED_READ, NO_LOST_WRITE, ALL_OR_NOTHING, FAILED_STAYS_FAILED, ZOMBIES_FENCED, NOTHING_HANGS ->
+                SimWorkload.TRANSACTIONS;
+            case null, default -> SimWorkload.PLAIN;
+        };
     }
 
     Invariant breaks() {

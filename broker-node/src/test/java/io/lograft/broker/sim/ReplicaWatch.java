@@ -101,10 +101,13 @@ final class ReplicaWatch implements Interceptor<ReplicaEvent, ReplicaEffect> {
         }
     }
 
-    /** Checks that compaction has removed only what it may. */
+    /** Checks that compaction has removed only what it may, and that the outcomes of transactions are right. */
     void verifyRecords() {
         if (process.isAlive() && core.failure().isEmpty()) {
             cluster.compactions().verify(this);
+            if (cluster.hasTransactions() && !cluster.isOfCoordinators(partition())) {
+                cluster.transactionChecker().verify(this);
+            }
         }
     }
 

@@ -6,6 +6,8 @@ import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
 import io.lograft.record.RecordBatch;
 import io.lograft.record.RecordCursor;
+import io.lograft.record.TransactionMarker;
+import io.lograft.record.TransactionMarker.Outcome;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -56,7 +58,11 @@ public record SimBatch(BatchHeader header, String payload) {
             RecordCursor records = batch.records();
             StringBuilder payload = new StringBuilder();
             while (records.advance()) {
-                if (records.record().hasValue()) {
+                if (batch.header().isControl()) {
+                    payload.append(TransactionMarker.outcomeOf(records.record()).orElseThrow())
+                            .append(' ')
+                            .append(TransactionMarker.numberOf(records.record()));
+                } else if (records.record().hasValue()) {
                     payload.append(payload.isEmpty() ? "" : SEPARATOR)
                             .append(text(records.record().value()));
                 }
@@ -69,6 +75,16 @@ public record SimBatch(BatchHeader header, String payload) {
 
     private static String text(byte[] value) {
         return new String(value, StandardCharsets.UTF_8);
+    }
+
+    /** The outcome that this marker has. Its payload is the outcome and the number. */
+    Outcome markerOutcome() {
+        return Outcome.valueOf(payload.substring(0, payload.indexOf(' ')));
+    }
+
+    /** False for a marker, and for a header that compaction has left. */
+    boolean hasRecordsOfTransaction() {
+        return header.isTransactional() && !header.isControl() && header.recordCount() > 0;
     }
 
     /** The same batch with its place in the log. */

@@ -7,6 +7,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.lograft.broker.sim.world.SimWorld;
+import io.lograft.proto.v1.ConsultRequest;
 import java.net.ConnectException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -27,6 +28,7 @@ final class SimCall<Q, R> extends ClientCall<Q, R> {
 
     private static final Status REFUSED = Status.UNAVAILABLE.withCause(new ConnectException("connection refused"));
 
+    private final SimCluster cluster;
     private final SimWorld world;
     private final SimNetwork network;
     private final MethodDescriptor<Q, R> method;
@@ -43,6 +45,7 @@ final class SimCall<Q, R> extends ClientCall<Q, R> {
     private boolean isFull;
 
     SimCall(SimCluster cluster, MethodDescriptor<Q, R> method, SimProcess client, SimProcess server) {
+        this.cluster = cluster;
         this.world = cluster.world();
         this.network = cluster.network();
         this.method = method;
@@ -87,6 +90,9 @@ final class SimCall<Q, R> extends ClientCall<Q, R> {
     @Override
     public void sendMessage(Q message) {
         up.send(() -> atServer.onMessage(message));
+        if (message instanceof ConsultRequest questions && server != null && client.isAlive()) {
+            cluster.transactions().orElseThrow().consulted(server.id(), questions);
+        }
     }
 
     @Override

@@ -174,6 +174,7 @@ final class SimChecker {
      */
     void uncleanLeader(PartitionId partition, PartitionImage before, PartitionImage after) {
         check(cluster.losesTails(), "P6", () -> partition + " has an unclean leader: " + after);
+        cluster.transactionChecker().suspend();
         Truth truth = truth(partition);
         Set<BrokerId> holders = new TreeSet<>(before.isr());
         holders.addAll(before.eligible());
@@ -333,7 +334,8 @@ final class SimChecker {
                 () -> leader + " commits on top of another log than was committed below " + truth.committedEnd);
         while (offset < end) {
             SimBatch batch = log.batchAt(offset);
-            if (cluster.holdsGroups(leader.partition())) {
+            cluster.transactionChecker().committed(leader.partition(), batch);
+            if (cluster.isOfCoordinators(leader.partition()) || batch.header().isControl()) {
                 offset = committed(truth, log, batch);
                 continue;
             }

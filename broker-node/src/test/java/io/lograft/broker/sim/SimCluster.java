@@ -4,12 +4,14 @@ import io.lograft.broker.group.sim.SimGroupClients;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.RetentionConfig;
+import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.broker.sim.world.TracedLog;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -22,6 +24,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** One run: brokers, quorum, clients and faults, all from one seed. */
 final class SimCluster {
@@ -48,6 +51,7 @@ final class SimCluster {
     private final SimNetwork network;
     private final SimChecker checker;
     private final CompactionChecker compactions = new CompactionChecker(this);
+    private final TransactionChecker transactionChecker = new TransactionChecker();
     private final SimWorkload workload;
     private final Mutation mutation;
     private FlushMode wantedMode;
@@ -69,6 +73,7 @@ final class SimCluster {
     private final boolean hasNames;
     private final boolean hasGroups;
     private Optional<SimBrokerGroups> groups = Optional.empty();
+    private final Optional<SimTransactions> transactions;
     private Optional<SimOperator> operator = Optional.empty();
     private long topics;
     private int nextClient = SimNetwork.FIRST_CLIENT;
@@ -87,7 +92,8 @@ final class SimCluster {
         this.mutation = mutation;
         FlushMode drawn = world.chance(0.75) ? FlushMode.COMMIT : FlushMode.OS;
         boolean isPlain = mutation == Mutation.NONE && workload == SimWorkload.PLAIN;
-        this.losesTails = isPlain ? seed % RUNS_PER_TAIL_LOSSES == 5 : mutation.concernsTails();
+        this.losesTails =
+                mutation == Mutation.NONE ? !compacts() && seed % RUNS_PER_TAIL_LOSSES == 5 : mutation.concernsTails();
         this.wantedMode = losesTails ? FlushMode.OS : drawn;
         this.minimum = world.chance(0.85) ? 2 : 1;
         this.retention = new RetentionConfig(
@@ -104,12 +110,15 @@ final class SimCluster {
             machines.add(new SimMachine(this, id, hasSeveralDisks ? world.between(2, 3) : 1));
         }
         this.quorum = new SimQuorum(this);
-        this.changesSettings = mutation == Mutation.NONE ? seed % RUNS_PER_CHANGES == 1 : mutation.concernsSettings();
+        this.changesSettings = mutation == Mutation.NONE
+                ? seed % RUNS_PER_CHANGES == 1 && !hasTransactions()
+                : mutation.concernsSettings();
         this.hasNames = isPlain ? seed % RUNS_PER_NAMES == 2 && !losesTails : mutation.concernsNames();
         this.hasGroups = isPlain ? seed % RUNS_PER_GROUPS == 0 : mutation.concernsGroups();
         this.cleanup = compacts()
                 ? new CleanupConfig(world.chance(0.3), true, retention, eagerCompaction())
                 : new CleanupConfig(true, false, retention, CompactionConfig.DEFAULTS);
+        this.transactions = hasTransactions() ? Optional.of(new SimTransactions(this)) : Optional.empty();
     }
 
     /** Tombstones expire sooner than most faults end, so followers miss them. */
@@ -126,7 +135,9 @@ final class SimCluster {
         machines.forEach(SimMachine::start);
 
         await("the brokers to start", () -> liveBrokers() == machines.size());
+        transactions.ifPresent(this::prepare);
         await("the topic to be made", this::makeTopic);
+        transactions.ifPresent(SimTransactions::begin);
         long faultsEndMs = world.nowMs() + world.between(8_000, 30_000);
         if (hasGroups) {
             beginGroups(faultsEndMs - world.nowMs());
@@ -141,16 +152,17 @@ final class SimCluster {
         heal();
         awaitRest();
         groups.ifPresent(this::requireProgress);
+        transactions.ifPresent(this::requireProgress);
         machines.forEach(machine -> machine.process().replicas().forEach(ReplicaWatch::verify));
         long commits = groups.map(some -> some.clients().acknowledgedCommits()).orElse(0L);
         return new SimReport(world.nowMs(), world.steps(), checker.acknowledgedBatches(), commits, world.digest());
     }
 
-    private interface Condition {
+    interface Condition {
         boolean holds();
     }
 
-    private void await(String what, Condition condition) {
+    void await(String what, Condition condition) {
         long limitMs = world.nowMs() + START_LIMIT_MS;
         while (!condition.holds()) {
             if (world.nowMs() > limitMs) {
@@ -172,26 +184,15 @@ final class SimCluster {
     private boolean makeTopic() {
         TopicId id = new TopicId(1, topics + 1);
         int partitionCount = world.between(1, 3) + (hasGroups ? 1 : 0);
-        boolean isMade = quorum.administer(new MetadataCommand.CreateTopic(
-                        id,
-                        TOPIC,
-                        partitionCount,
-                        reassigns ? world.between(replicasMin, REPLICAS) : REPLICAS,
-                        new TreeMap<>(),
-                        new TopicDefaults(1, REPLICAS, minimum, wantedMode),
-                        world.between(0, 1_000),
-                        false,
-                        false))
-                .filter(reply -> reply.isOk())
-                .isPresent();
-        if (!isMade) {
+        if (!createTopic(id, TOPIC, partitionCount, false)) {
             return false;
         }
         topics++;
         for (int number = 0; number < partitionCount; number++) {
             PartitionId partition = new PartitionId(id, number);
             partitions.add(partition);
-            if (holdsGroups(partition)) {
+            // Transactions share the first partition with other clients, and have the others to themselves.
+            if (holdsGroups(partition) || (hasTransactions() && (number > 0 || world.chance(0.6)))) {
                 continue;
             }
             for (int count = world.between(1, 2); count > 0; count--) {
@@ -207,6 +208,24 @@ final class SimCluster {
             namedProducers.forEach(SimNamedProducer::stop);
         }
         return true;
+    }
+
+    /** Returns false if there is no controller, or too few brokers live. */
+    boolean createTopic(TopicId id, String name, int partitionCount, boolean isInternal) {
+        Map<String, String> settings =
+                isInternal ? Map.of(SettingTable.CLEANUP_POLICY.topicKey(), SettingTable.COMPACT) : Map.of();
+        return quorum.administer(new MetadataCommand.CreateTopic(
+                        id,
+                        name,
+                        partitionCount,
+                        reassigns ? world.between(replicasMin, REPLICAS) : REPLICAS,
+                        new TreeMap<>(settings),
+                        new TopicDefaults(1, REPLICAS, minimum, wantedMode),
+                        world.between(0, 1_000),
+                        isInternal,
+                        false))
+                .filter(reply -> reply.isOk())
+                .isPresent();
     }
 
     /** Deletes the topic and makes it anew under the same name, as soon as that is possible; not where it has groups. */
@@ -274,6 +293,42 @@ final class SimCluster {
         }
     }
 
+    // ---- transactions
+
+    private void prepare(SimTransactions some) {
+        await("the internal topics to be made", some::createTopics);
+        if (world.chance(0.4)) {
+            some.ageFirstId();
+        }
+    }
+
+    private void requireProgress(SimTransactions some) {
+        some.prove();
+        awaitRest();
+        transactionChecker.verifyAtRest(partitions);
+    }
+
+    boolean hasTransactions() {
+        return workload.hasTransactions();
+    }
+
+    Optional<SimTransactions> transactions() {
+        return transactions;
+    }
+
+    TransactionChecker transactionChecker() {
+        return transactionChecker;
+    }
+
+    /** True if coordinators write to the partition, and clients do not. */
+    boolean isOfCoordinators(PartitionId partition) {
+        return holdsGroups(partition) || internalPartitions().contains(partition);
+    }
+
+    private List<PartitionId> internalPartitions() {
+        return transactions.map(SimTransactions::partitions).orElse(List.of());
+    }
+
     // ---- the end
 
     void restartLater(SimMachine machine) {
@@ -287,6 +342,7 @@ final class SimCluster {
         producers.forEach(SimProducer::stop);
         namedProducers.forEach(SimNamedProducer::stop);
         groups.ifPresent(some -> some.clients().heal());
+        transactions.ifPresent(SimTransactions::stop);
         operator.ifPresent(SimOperator::end);
         for (SimMachine machine : machines) {
             machine.healDisk();
@@ -303,11 +359,15 @@ final class SimCluster {
         while (true) {
             world.runUntil(world.nowMs() + 500);
             String unrest = unrest();
-            if (unrest == null) {
+            Optional<String> hanging =
+                    unrest == null ? transactions.flatMap(SimTransactions::unrest) : Optional.empty();
+            if (unrest == null && hanging.isEmpty()) {
                 return;
             }
             if (world.nowMs() >= limitMs) {
-                throw new SimulationFailure("no rest within " + restMs + " ms after the faults: " + unrest);
+                throw hanging.map(Invariant.NOTHING_HANGS::broken)
+                        .orElseGet(() ->
+                                new SimulationFailure("no rest within " + restMs + " ms after the faults: " + unrest));
             }
             // A fault may have left a broker stopping, or running without one of its disks.
             machines.stream()
@@ -436,7 +496,7 @@ final class SimCluster {
     }
 
     boolean compacts() {
-        return workload == SimWorkload.COMPACTED;
+        return workload.compacts();
     }
 
     CompactionChecker compactions() {
@@ -451,8 +511,16 @@ final class SimCluster {
         return machines;
     }
 
-    /** Those of the topic that is there now; empty while it is being made anew. */
+    /** All partitions; none while the users' topic is being made anew. */
     List<PartitionId> partitions() {
+        return partitions.isEmpty()
+                ? List.of()
+                : Stream.concat(partitions.stream(), internalPartitions().stream())
+                        .toList();
+    }
+
+    /** Those of the users' topic that is there now. */
+    List<PartitionId> userPartitions() {
         return partitions;
     }
 
@@ -475,8 +543,9 @@ final class SimCluster {
         return partition.topic().low() + "." + partition.partition();
     }
 
-    static TopicPartition topicPartition(PartitionId partition) {
-        return new TopicPartition(TOPIC, partition.partition());
+    TopicPartition topicPartition(PartitionId partition) {
+        return new TopicPartition(
+                quorum.image().topic(partition.topic()).orElseThrow().name(), partition.partition());
     }
 
     FlushMode wantedMode() {

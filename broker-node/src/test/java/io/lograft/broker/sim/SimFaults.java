@@ -64,7 +64,8 @@ final class SimFaults {
         this.cluster = cluster;
         this.world = cluster.world();
         this.endMs = endMs;
-        this.pauseMaxMs = world.between(100, 1_500);
+        // A transaction needs several partitions at once, so under the usual rate of faults few would end.
+        this.pauseMaxMs = world.between(100, 1_500) * (cluster.hasTransactions() ? 3 : 1);
         for (Fault fault : Fault.values()) {
             if (fault != Fault.CHANGE_SETTINGS && world.chance(0.5) && isOfThisRun(fault)) {
                 for (int weight = world.between(1, 4); weight > 0; weight--) {
@@ -96,6 +97,8 @@ final class SimFaults {
             case DAMAGE_NOT_TOLD, REPLACED_WITHIN_A_REGISTRATION -> List.of(Fault.DAMAGE_IS_READ);
             case LOG_START_NOT_RECORDED -> List.of(Fault.DELETE_RECORDS, Fault.CRASH);
             case EXPIRED_TOMBSTONES_FORGOTTEN -> List.of(Fault.PAUSE);
+            case DECISIONS_NOT_AWAITED -> List.of(Fault.POWER_CUT, Fault.ISOLATE);
+            case ORPHANS_NOT_ENDED -> List.of(Fault.POWER_CUT_OF_ALL);
             case TOPIC_ID_NOT_CHECKED -> List.of(Fault.TOPIC_ANEW);
             default -> List.of();
         };
@@ -118,7 +121,7 @@ final class SimFaults {
             List<LogStorage> directories = process.storages().opened();
             DirectoryId target =
                     directories.get(world.between(0, directories.size() - 1)).directoryId();
-            process.member().moves().move(SimCluster.topicPartition(anyPartition()), target.toString());
+            process.member().moves().move(cluster.topicPartition(anyPartition()), target.toString());
         }
         world.after(world.between(20, 2 * pauseMaxMs), this::moveReplicas);
     }
@@ -195,7 +198,7 @@ final class SimFaults {
             return;
         }
         PartitionId partition = anyPartition();
-        if (cluster.holdsGroups(partition)) {
+        if (cluster.isOfCoordinators(partition)) {
             return;
         }
         int leader =
@@ -271,7 +274,8 @@ final class SimFaults {
             case FLIPPED_BIT -> {
                 if (isDispensable(machine) && !machine.storage().isMoving()) {
                     machine.crash();
-                    machine.storage().flipBit(anyPartition());
+                    PartitionId partition = anyPartition();
+                    machine.storage().flipBit(partition, cluster.topicPartition(partition));
                     cluster.restartLater(machine);
                 }
             }

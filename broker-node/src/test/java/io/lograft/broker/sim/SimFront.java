@@ -13,12 +13,15 @@ import io.lograft.broker.service.LeadershipBarrier;
 import io.lograft.broker.service.Leaderships;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.offset.LeaderOffsets;
+import io.lograft.broker.service.read.AbortedBatches;
 import io.lograft.broker.service.read.BatchSource;
 import io.lograft.broker.service.read.PartitionReader;
 import io.lograft.broker.service.read.ReadBuffers;
 import io.lograft.broker.service.read.ReadCursor;
 import io.lograft.broker.service.read.ReadJudge;
 import io.lograft.broker.service.read.ReadStart;
+import io.lograft.broker.transaction.TransactionFlow;
+import io.lograft.model.Isolation;
 import io.lograft.model.PartitionId;
 import io.lograft.record.SentSequences;
 import java.io.IOException;
@@ -43,7 +46,7 @@ final class SimFront {
     private final ReadBuffers buffers = ReadBuffers.onHeap();
 
     /** What a consumer is told: batches, or a refusal. */
-    record Fetched(List<SimBatch> batches, Optional<FetchVerdict.Refused> refusal) {}
+    record Fetched(List<SimBatch> batches, AbortedBatches aborted, Optional<FetchVerdict.Refused> refusal) {}
 
     SimFront(SimCluster cluster, SimProcess process) {
         PartitionRegistry registry = process.member().registry();
@@ -59,8 +62,7 @@ final class SimFront {
                 (partition, place) -> CompletableFuture.completedFuture(process.replica(partition.id())
                         .core()
                         .judgeFetch(place.offset(), place.clientLeaderEpoch(), place.lastReadEpoch())));
-        BatchSource source =
-                cluster.mutation() == Mutation.READS_ABOVE_THE_LIMIT ? new UnlimitedSource() : BatchSource.LOCAL;
+        BatchSource source = new MistakenSource(cluster.mutation());
         reader = new PartitionReader(
                 registry, leaderships, judge, new LeaderOffsets(registry, leaderships, barrier, Runnable::run), source);
     }
@@ -72,42 +74,74 @@ final class SimFront {
             int leaderEpoch,
             SentSequences sent,
             Consumer<ProduceOutcome> answer) {
-        ProduceIntake.Batch batch = new ProduceIntake.Batch(
+        accept(batch(partition, bytes, leaderEpoch, sent), answer);
+    }
+
+    CompletableFuture<ProduceOutcome> produceInTransaction(
+            PartitionId partition, ByteBuffer bytes, String transactionalId, TransactionFlow flow) {
+        CompletableFuture<ProduceOutcome> answer = new CompletableFuture<>();
+        accept(batch(partition, bytes, -1, SentSequences.NONE).inTransaction(transactionalId, flow), answer::complete);
+        return answer;
+    }
+
+    private static ProduceIntake.Batch batch(
+            PartitionId partition, ByteBuffer bytes, int leaderEpoch, SentSequences sent) {
+        return new ProduceIntake.Batch(
                 partition, bytes, RequiredAcks.ALL, PRODUCE_TIMEOUT_MS, leaderEpoch, sent, Optional.empty());
+    }
+
+    private void accept(ProduceIntake.Batch batch, Consumer<ProduceOutcome> answer) {
         new ProduceIntake(intakes, 0, () -> {}).accept(batch, (outcome, appendTimeMs) -> answer.accept(outcome));
     }
 
     Fetched fetch(PartitionId partition, long offset, int leaderEpoch, int lastReadEpoch) {
-        ReadStart start = new ReadStart(offset, leaderEpoch, lastReadEpoch, ReadStart.Style.STREAM);
+        return fetch(partition, new ReadStart(offset, leaderEpoch, lastReadEpoch, ReadStart.Style.STREAM));
+    }
+
+    Fetched fetchCommitted(PartitionId partition, long offset) {
+        return fetch(partition, new ReadStart(offset, -1, -1, ReadStart.Style.STREAM, Isolation.COMMITTED));
+    }
+
+    private Fetched fetch(PartitionId partition, ReadStart start) {
         try (ReadCursor cursor = reader.open(partition, start, Runnable::run, () -> {});
                 ReadBuffers.Loan loan = buffers.loan()) {
             if (!cursor.isJudged()) {
                 throw new AssertionError("no verdict on " + start + " in " + partition);
             }
             List<SimBatch> batches = new ArrayList<>();
+            AbortedBatches aborted = AbortedBatches.NONE;
             if (cursor.look()) {
-                cursor.read(READ_BYTES_MAX, Integer.MAX_VALUE, loan)
-                        .slices()
-                        .forEach(slice -> batches.addAll(SimBatch.decode(slice)));
+                ReadCursor.Batches read = cursor.read(READ_BYTES_MAX, Integer.MAX_VALUE, loan);
+                read.slices().forEach(slice -> batches.addAll(SimBatch.decode(slice)));
+                aborted = read.aborted();
             }
-            return new Fetched(batches, cursor.refusal());
+            return new Fetched(batches, aborted, cursor.refusal());
         }
     }
 
-    /** The planted mistake {@link Mutation#READS_ABOVE_THE_LIMIT}. */
-    private static final class UnlimitedSource implements BatchSource {
+    /** The local logs, with the mistakes that can be planted in a read. */
+    private record MistakenSource(Mutation mutation) implements BatchSource {
         @Override
         public LogRead read(
                 PartitionRuntime partition, long offset, ReadLimit size, long limit, IntFunction<ByteBuffer> memory)
                 throws IOException {
-            return LOCAL.read(partition, offset, size, Long.MAX_VALUE, memory);
+            return LOCAL.read(
+                    partition,
+                    offset,
+                    size,
+                    mutation == Mutation.READS_ABOVE_THE_LIMIT ? Long.MAX_VALUE : limit,
+                    memory);
         }
 
         @Override
         public CommittedRead readCommitted(
                 PartitionRuntime partition, long offset, ReadLimit size, long limit, IntFunction<ByteBuffer> memory)
                 throws IOException {
-            return LOCAL.readCommitted(partition, offset, size, Long.MAX_VALUE, memory);
+            long end = mutation == Mutation.READS_ABOVE_THE_STABLE_OFFSET
+                    ? partition.view().highWatermark()
+                    : limit;
+            CommittedRead read = LOCAL.readCommitted(partition, offset, size, end, memory);
+            return mutation == Mutation.ABORTS_NOT_LISTED ? new CommittedRead(read.read(), List.of()) : read;
         }
     }
 }

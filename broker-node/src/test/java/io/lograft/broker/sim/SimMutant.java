@@ -44,6 +44,7 @@ final class SimMutant {
         return mutation == Mutation.ACKNOWLEDGE_BEFORE_FLUSH
                         || mutation == Mutation.SEQUENCES_NOT_CHECKED
                         || mutation.concernsNames()
+                        || mutation == Mutation.MARKER_NUMBERS_IGNORED
                         || mutation == Mutation.EXPIRED_TOMBSTONES_FORGOTTEN
                         || mutation == Mutation.LOG_START_NOT_RECORDED
                         || mutation == Mutation.SEQUENCES_FORGOTTEN_AT_FAILOVER
@@ -100,7 +101,7 @@ final class SimMutant {
 
         @Override
         public ProducerStatus producer(long producerId) {
-            return log.producer(producerId);
+            return TransactionMistakes.seen(mutation, log.producer(producerId));
         }
 
         @Override
@@ -186,7 +187,7 @@ final class SimMutant {
         }
         return event instanceof ReplicaEvent.MetadataChanged changed
                 ? Objects.requireNonNullElseGet(changeLogFor(changed.configuration()), () -> metadata(changed))
-                : event;
+                : TransactionMistakes.deliver(mutation, replica, event);
     }
 
     private ReplicaEvent changeLogFor(PartitionConfiguration newer) {

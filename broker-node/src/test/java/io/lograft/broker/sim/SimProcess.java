@@ -1,5 +1,6 @@
 package io.lograft.broker.sim;
 
+import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
@@ -33,6 +34,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** One life of a broker: the real {@link ClusterMember} and controller, on simulated threads, disks and channels. */
 final class SimProcess implements SimThreads.Processor {
@@ -51,6 +53,8 @@ final class SimProcess implements SimThreads.Processor {
     private final ProcessWatch watch;
     private final ClusterMember member;
     private final SimFront front;
+    private final Optional<SimTransactionHost> transactions;
+    private final Executor requests;
     private final SimVoter voter;
     private final SimulatedController controller;
     private final List<ServerServiceDefinition> services;
@@ -81,14 +85,20 @@ final class SimProcess implements SimThreads.Processor {
                         cause -> fatal = cause),
                 watch.interceptors());
         front = new SimFront(cluster, this);
+        transactions =
+                cluster.hasTransactions() ? Optional.of(new SimTransactionHost(cluster, this)) : Optional.empty();
+        requests = threads.workers("requests", 2);
         voter = new SimVoter(cluster.quorum(), this);
         controller = new SimulatedController(
                 member.session(),
                 threads.loop("controller", machine.clock()),
                 member.peers(),
                 id() <= SimQuorum.VOTERS ? Optional.of(voter) : Optional.empty());
-        services =
-                List.of(controller.service().bindService(), member.followers().bindService());
+        services = Stream.concat(
+                        Stream.of(controller.service(), member.followers()),
+                        transactions.stream().map(SimTransactionHost::peerService))
+                .map(BindableService::bindService)
+                .toList();
         watch.begin();
         member.start();
         if (cluster.compacts()) {
@@ -172,6 +182,11 @@ final class SimProcess implements SimThreads.Processor {
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /** Runs a client's request, unless the process ends before. */
+    void serve(Runnable request) {
+        requests.execute(request);
     }
 
     /** The open calls from and to this process. */
@@ -263,6 +278,11 @@ final class SimProcess implements SimThreads.Processor {
 
     SimFront front() {
         return front;
+    }
+
+    /** Only in runs with transactions. */
+    SimTransactionHost transactions() {
+        return transactions.orElseThrow();
     }
 
     SimVoter voter() {

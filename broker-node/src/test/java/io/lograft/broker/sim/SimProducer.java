@@ -52,7 +52,7 @@ final class SimProducer {
         this.producerId = id;
         this.partition = partition;
         this.inFlightMax = world.between(1, 5);
-        this.idleMaxMs = world.chance(0.5) ? 10 : 100;
+        this.idleMaxMs = (world.chance(0.5) ? 10 : 100) * (cluster.hasTransactions() ? 10 : 1);
         this.known = cluster.partitionImage(partition).orElse(null);
         world.after(1, this::act);
     }

@@ -4,6 +4,7 @@ import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.control.Decision;
 import io.lograft.metadata.image.ClusterImage;
@@ -48,7 +49,7 @@ final class SimQuorum {
         this.cluster = cluster;
         this.world = cluster.world();
         this.mistakes = new SimMistakenQuorum(cluster.mutation());
-        carryOut(new MetadataCommand.FormCluster(CLUSTER, 1));
+        carryOut(new MetadataCommand.FormCluster(CLUSTER, cluster.hasTransactions() ? MetadataVersion.LATEST : 1));
         world.after(CHECK_MS, this::check);
     }
 

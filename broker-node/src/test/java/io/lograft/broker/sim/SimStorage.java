@@ -6,6 +6,7 @@ import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
+import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -237,11 +238,11 @@ final class SimStorage {
         return !damagedFiles.isEmpty();
     }
 
-    void flipBit(PartitionId partition) throws IOException {
+    void flipBit(PartitionId partition, TopicPartition name) throws IOException {
         for (SimDisk disk : disks) {
             // A second bit might take the first one back.
             if (partitionsOn(disk).contains(partition) && !damagedFiles.containsKey(partition)) {
-                disk.flipBit(SimCluster.topicPartition(partition)).ifPresent(place -> {
+                disk.flipBit(name).ifPresent(place -> {
                     losses.put(partition, ++lossCount);
                     lostByDisk.add(partition);
                     damagedFiles.put(partition, place);

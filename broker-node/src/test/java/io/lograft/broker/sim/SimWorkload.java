@@ -5,5 +5,17 @@ enum SimWorkload {
     /** Records without keys, which only retention and operators delete. */
     PLAIN,
     /** Values and tombstones of keys, in a compacted topic. */
-    COMPACTED
+    COMPACTED,
+    /** Transactions of both flows with records and offsets, beside the records of other producers. */
+    TRANSACTIONS,
+    /** The same in a compacted topic. The coordinators' topics are compacted too. */
+    COMPACTED_TRANSACTIONS;
+
+    boolean compacts() {
+        return this == COMPACTED || this == COMPACTED_TRANSACTIONS;
+    }
+
+    boolean hasTransactions() {
+        return this == TRANSACTIONS || this == COMPACTED_TRANSACTIONS;
+    }
 }

@@ -3,6 +3,7 @@ package io.lograft.broker.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.lograft.broker.sim.SimTransaction.Told;
 import io.lograft.broker.sim.world.SeedRange;
 import io.lograft.testing.TestSize;
 import org.junit.jupiter.api.Tag;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.Test;
 class SimulationTest {
     private static final int FIXED_SEEDS = TestSize.of(40, 200);
     private static final int FIXED_COMPACTED_SEEDS = TestSize.of(4, 40);
+    private static final int FIXED_TRANSACTION_SEEDS = TestSize.of(3, 60);
+    private static final int FIXED_COMPACTED_TRANSACTION_SEEDS = TestSize.of(2, 30);
 
     @Test
     void noSeedBreaksAPromise() {
@@ -26,6 +29,16 @@ class SimulationTest {
     @Test
     void noSeedBreaksAPromiseOfACompactedTopic() {
         run(SimWorkload.COMPACTED, FIXED_COMPACTED_SEEDS);
+    }
+
+    @Test
+    void noSeedBreaksAPromiseOfTransactions() {
+        run(SimWorkload.TRANSACTIONS, FIXED_TRANSACTION_SEEDS);
+    }
+
+    @Test
+    void noSeedBreaksAPromiseOfTransactionsInACompactedTopic() {
+        run(SimWorkload.COMPACTED_TRANSACTIONS, FIXED_COMPACTED_TRANSACTION_SEEDS);
     }
 
     private static void run(SimWorkload workload, int fixedSeeds) {
@@ -45,6 +58,17 @@ class SimulationTest {
             assertThat(new SimCluster(seed, Mutation.NONE, false).run())
                     .isEqualTo(new SimCluster(seed, Mutation.NONE, true).run());
         }
+    }
+
+    @Test
+    void transactionsCommitAndFailTheSameWayEveryTime() {
+        SimWorkload workload = SimWorkload.COMPACTED_TRANSACTIONS;
+        SimCluster cluster = new SimCluster(1, workload, Mutation.NONE, false);
+
+        assertThat(cluster.run()).isEqualTo(new SimCluster(1, workload, Mutation.NONE, true).run());
+        assertThat(cluster.transactionChecker().count(Told.COMMITTED)).isGreaterThan(10);
+        assertThat(cluster.transactionChecker().count(Told.NOT_COMMITTED)).isPositive();
+        assertThat(cluster.compactions().removedValues()).isPositive();
     }
 
     @Test

@@ -50,6 +50,22 @@ public enum Invariant {
     /** After the faults a group settles on the members that live. */
     GROUP_SETTLES,
 
+    // ---- transactions
+    /** A reader of committed data gets no record and no offset of an aborted or undecided transaction. */
+    NO_ABORTED_READ,
+    /** Each write of a transaction whose commit was acknowledged is committed, and readers get it. */
+    NO_LOST_WRITE,
+    /** A transaction has one outcome in all of its partitions and for its offsets. */
+    ALL_OR_NOTHING,
+    /** A transaction is not committed if its producer has not asked for that, or got a definite error. */
+    FAILED_STAYS_FAILED,
+    /** A producer commits nothing more once a newer one with its transactional id has started. */
+    ZOMBIES_FENCED,
+    /** Below its last stable offset each replica has the same outcome for each batch. */
+    REPLICAS_AGREE,
+    /** After the faults no transaction stays open, no offset stays pending, and all producers and readers go on. */
+    NOTHING_HANGS,
+
     /** A check in the product's own code holds. */
     SELF_CHECK;
 
