@@ -13,8 +13,6 @@ import io.lograft.it.load.RecordLoad;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,9 +32,6 @@ class SoakTest {
     private static final int BROKERS = Integer.getInteger("soak.brokers", 3);
     private static final int RATE = Integer.getInteger("soak.rate", 3_000);
     private static final Duration HEALING_MAX = Duration.ofMinutes(5);
-    private static final int EXTRA_MS = 3_000;
-    /** So often the next fault comes before the cluster has healed from the last one. */
-    private static final double HASTE = 0.25;
 
     @RegisterExtension
     final ClusterProcesses brokers =
@@ -81,27 +76,20 @@ class SoakTest {
     }
 
     private void suffer(Lograft cluster, RecordLoad load, Random random, SoakSummary summary) {
-        List<FaultKind> kinds = Arrays.stream(FaultKind.values())
-                .filter(kind -> brokers.isOnHosts() || !kind.needsHosts())
-                // Faults overlap here, so a wiped disk could take the last copy of a record.
-                .filter(kind -> kind != FaultKind.WIPE)
-                .toList();
         Faults faults = new Faults(brokers, cluster, random);
         long end = System.nanoTime() + TIME.toNanos();
         boolean isWhole = true;
         while (System.nanoTime() < end) {
-            FaultKind kind = kinds.get(random.nextInt(kinds.size()));
-            Duration extra = Duration.ofMillis(random.nextInt(EXTRA_MS));
-            boolean isHasty = random.nextDouble() < HASTE;
+            RandomFault fault = RandomFault.draw(brokers, random);
+            FaultKind kind = fault.kind();
+            boolean isHasty = fault.isHasty();
             load.beginWindow();
             long begun = System.nanoTime();
-            int victim = faults.begin(kind);
-            Faults.pause(Faults.duration(kind).plus(extra));
-            faults.end(kind, victim);
+            int victim = fault.inject(faults);
             long ended = System.nanoTime();
             if (isHasty) {
                 summary.hasty(kind);
-                Faults.pause(Duration.ofMillis(random.nextInt(EXTRA_MS)));
+                Faults.pause(RandomFault.extraTime(random));
             } else {
                 load.awaitAcknowledged(load.acknowledgedCount() + 200, HEALING_MAX);
                 Faults.awaitHealth(cluster, HEALING_MAX);
