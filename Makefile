@@ -12,7 +12,8 @@
 #   make install-test     the package under systemd, and the image from a clone, in containers (packaging/install-test says more)
 #   make proto-lint       style of the .proto files, and whether they break what was released (proto/buf/lint says more)
 #   make conformance      the simple API in Python, Node.js, Go and C++, on three brokers of its own (ARGUMENTS="python go")
-#   make soak MINUTES=30  random faults every few seconds under load (SEED=… replays the draws, BROKERS=5, RATE=3000)
+#   make soak MINUTES=30  random faults every few seconds under load (SEED=… replays the draws, BROKERS=5, RATE=3000),
+#                         and then as long under transactions (TESTS=SoakTest or TESTS=TransactionSoakTest: only one)
 #   make formation        100 new clusters on a machine kept busy, each of which loses a broker at once (STARTS=100 BUSY=4)
 #   make fuzz FUZZ=60      coverage-guided fuzzing, so many seconds for each target (TARGETS="DumpFuzz …", KEEP=1 keeps inputs)
 #   make bench RUNS=5     produce, consume and latency on three brokers, beside Kafka (bench/compare.sh says what can be set)
@@ -21,6 +22,7 @@
 #   make damage           every bit of every file of a log damaged, and 20,000 places of a larger one
 #   make bench-start      start to first acknowledged record, and idle memory (bench/start.sh)
 #   make bench-join       how soon a new group reads its first record (bench/join.sh)
+#   make bench-transactions  whole transactions back to back, beside Kafka (bench/transactions.sh)
 #   make bench-console    how soon the console answers with 10,000 topics and groups (bench/console.sh)
 #   make bench-many       10,000 partitions on one broker and on each of three (bench/many.sh says what can be set)
 #   make bench-restart    how soon a broker with 50 GB in 1,000 partitions serves again (bench/restart.sh)
@@ -37,7 +39,7 @@ COMMA := ,
 SEED_OR_FRESH := $(or $(SEED),$(shell date +%s))
 QUIET_IF_NONE := -Dsurefire.failIfNoSpecifiedTests=false
 
-.PHONY: dist deb install install-test fmt check test sim model it it-large kafka-suite soak formation fuzz bench bench-kafka bench-failover bench-start bench-console bench-join bench-many profile proto-lint conformance docker-image clean bench-restart damage bench-compact bench-overload bench-endurance
+.PHONY: dist deb install install-test fmt check test sim model it it-large kafka-suite soak formation fuzz bench bench-kafka bench-failover bench-start bench-console bench-join bench-transactions bench-many profile proto-lint conformance docker-image clean bench-restart damage bench-compact bench-overload bench-endurance
 
 dist:
 	packaging/dist
@@ -86,8 +88,8 @@ conformance:
 	examples/conformance $(ARGUMENTS)
 
 soak:
-	$(MVN) package -pl it-tests -am -Dtest=SoakTest $(QUIET_IF_NONE) -Dsoak.minutes=$(or $(MINUTES),30) \
-		-Dsoak.seed=$(SEED_OR_FRESH) $(if $(BROKERS),-Dsoak.brokers=$(BROKERS)) $(if $(RATE),-Dsoak.rate=$(RATE))
+	$(MVN) package -pl it-tests -am -Dtest=$(or $(TESTS),SoakTest$(COMMA)TransactionSoakTest) -Dtest.forks=1 $(QUIET_IF_NONE) \
+		-Dsoak.minutes=$(or $(MINUTES),30) -Dsoak.seed=$(SEED_OR_FRESH) $(if $(BROKERS),-Dsoak.brokers=$(BROKERS)) $(if $(RATE),-Dsoak.rate=$(RATE))
 
 formation:
 	$(MVN) package -pl it-tests -am -Dtest=FormationTest $(QUIET_IF_NONE) -Dformation.starts=$(or $(STARTS),100) \
@@ -129,6 +131,9 @@ bench-console:
 
 bench-join:
 	bench/join.sh
+
+bench-transactions:
+	bench/transactions.sh
 
 bench-many:
 	bench/many.sh
