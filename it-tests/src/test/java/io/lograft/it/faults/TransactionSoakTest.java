@@ -33,6 +33,9 @@ class TransactionSoakTest {
     private static final int COMMITS_MIN = 10 * (1 + (int) TIME.toMinutes());
     private static final Duration HEALING_MAX = Duration.ofMinutes(5);
     private static final Path REPORTS = Path.of("target", "transaction-soak").toAbsolutePath();
+    /** Even a short run has every coordinator and partition recover its open transactions. */
+    private static final RandomFault FIRST_FAULT =
+            new RandomFault(FaultKind.KILL_ALL, Faults.duration(FaultKind.KILL_ALL), false);
 
     @RegisterExtension
     final ClusterProcesses brokers =
@@ -88,7 +91,7 @@ class TransactionSoakTest {
         long endNs = System.nanoTime() + TIME.toNanos();
         int count = 0;
         for (; System.nanoTime() < endNs; count++) {
-            RandomFault fault = RandomFault.draw(brokers, random);
+            RandomFault fault = count == 0 ? FIRST_FAULT : RandomFault.draw(brokers, random);
             load.note("fault: " + fault.kind().text());
             int victim = fault.inject(faults);
             load.note("end of the fault of broker " + victim);

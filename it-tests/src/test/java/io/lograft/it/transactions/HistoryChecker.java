@@ -200,7 +200,8 @@ final class HistoryChecker {
             for (long value : attempt.reads()) {
                 Attempt writer = writers.get(value);
                 if (writer != null && sources.containsKey(writer.name()) && own.add(writer.name())) {
-                    readers.computeIfAbsent(writer.name(), _ -> new ArrayList<>()).add(attempt.name());
+                    readers.computeIfAbsent(writer.name(), _ -> new ArrayList<>())
+                            .add(attempt.name());
                 }
             }
             if (own.isEmpty()) {

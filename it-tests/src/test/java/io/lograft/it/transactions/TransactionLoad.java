@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * then call {@link #finish} and {@link #close}. For one thread.
  */
 public final class TransactionLoad implements AutoCloseable {
-    private static final int COMMITS_AFTER_FAULT = 3;
+    private static final int COMMITS_AFTER_FAULT = 4;
     private static final int ANOMALIES_SHOWN = 20;
 
     private final Lograft cluster;
@@ -149,7 +149,10 @@ public final class TransactionLoad implements AutoCloseable {
      * Returns a summary.
      */
     public String finish(int commitsMin, Duration timeout) {
-        await(timeout, "every client is fenced and killed", worker -> worker.attemptCount() > TransactionPlan.FIRST_ROUND);
+        await(
+                timeout,
+                "every client is fenced and killed",
+                worker -> worker.attemptCount() > TransactionPlan.FIRST_ROUND);
         workers.forEach(TransactionWorker::stop);
         awaitTasks(timeout, "the last transactions end");
         Map<TopicPartition, Long> ends = writeLastRecords(timeout);
@@ -173,8 +176,8 @@ public final class TransactionLoad implements AutoCloseable {
         try (Producer producer = cluster.producer()) {
             for (TopicPartition partition : TransactionPlan.PARTITIONS) {
                 Write write = new Write(partition, "end", recorder.next());
-                recorder.add(
-                        new Attempt("end", ends.size(), List.of(write), List.of(), Map.of(), 0, false, Result.COMMITTED));
+                recorder.add(new Attempt(
+                        "end", ends.size(), List.of(write), List.of(), Map.of(), 0, false, Result.COMMITTED));
                 ProducerRecord record = ProducerRecord.of(partition.topic(), write.key(), Long.toString(write.value()));
                 ends.put(
                         partition,

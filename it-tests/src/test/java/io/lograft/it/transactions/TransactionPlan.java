@@ -25,7 +25,7 @@ record TransactionPlan(List<Write> writes, boolean isFlushed, boolean sendsOffse
     /** By this many transactions, each client has been fenced and killed. */
     static final int FIRST_ROUND = 30;
 
-    private static final int FENCE_EVERY = 40;
+    private static final int FENCE_EVERY = 16;
     /** A new process costs seconds of CPU time. */
     private static final int KILL_EVERY = 160;
 
@@ -39,7 +39,9 @@ record TransactionPlan(List<Write> writes, boolean isFlushed, boolean sendsOffse
         COMMIT,
         ABORT,
         /** Another producer takes the id. The old one then writes once more, and tries to commit. */
-        FENCE,
+        FENCE_BEFORE_WRITE,
+        /** The same once all records are acknowledged, so that only the coordinator can refuse. */
+        FENCE_BEFORE_COMMIT,
         /** The process is killed, and its successor has the same id. */
         KILL,
         /** The process is killed a few milliseconds after it was told to commit. */
@@ -69,8 +71,8 @@ record TransactionPlan(List<Write> writes, boolean isFlushed, boolean sendsOffse
         if (number % KILL_EVERY == FIRST_ROUND - 1 - 3 * client) {
             return KILLS.get((number / KILL_EVERY + client) % KILLS.size());
         }
-        if (number % FENCE_EVERY == 5 + client) {
-            return Ending.FENCE;
+        if (number % FENCE_EVERY == 1 + client) {
+            return number / FENCE_EVERY % 2 == 0 ? Ending.FENCE_BEFORE_WRITE : Ending.FENCE_BEFORE_COMMIT;
         }
         return random.nextDouble() < ABORT_SHARE ? Ending.ABORT : Ending.COMMIT;
     }

@@ -100,17 +100,21 @@ final class TransactionWorker implements AutoCloseable {
         List<Long> reads = plan.isFlushed() || plan.sendsOffsets() ? reader.poll(process) : List.of();
         Map<TopicPartition, Long> offsets = plan.sendsOffsets() ? reader.positions() : Map.of();
         isSound = isSound && (offsets.isEmpty() || succeeds("offsets " + ClientReader.words(offsets)));
-        boolean isFenced =
-                isSound && plan.ending() == Ending.FENCE && surroundings.fence().test(transactionalId());
+        boolean isFenced = isSound && plan.ending() == Ending.FENCE_BEFORE_WRITE && fence();
         isSound = isSound && send(writes.getLast());
+        isFenced |= isSound && plan.ending() == Ending.FENCE_BEFORE_COMMIT && succeeds("flush") && fence();
         long endTime = recorder.next();
         Result result = end(isSound ? plan.ending() : Ending.ABORT);
         return new Attempt(client.name(), attemptCount.get(), writes, reads, offsets, endTime, isFenced, result);
     }
 
+    private boolean fence() {
+        return surroundings.fence().test(transactionalId());
+    }
+
     private Result end(Ending ending) {
         return switch (ending) {
-            case COMMIT, FENCE -> commit();
+            case COMMIT, FENCE_BEFORE_WRITE, FENCE_BEFORE_COMMIT -> commit();
             case ABORT -> abort();
             case KILL -> kill(Result.ABORTED);
             case ABANDON -> {
@@ -157,7 +161,8 @@ final class TransactionWorker implements AutoCloseable {
 
     private boolean send(Write write) {
         TopicPartition partition = write.partition();
-        return succeeds("send %s %s %s %s".formatted(partition.topic(), partition.partition(), write.key(), write.value()));
+        return succeeds(
+                "send %s %s %s %s".formatted(partition.topic(), partition.partition(), write.key(), write.value()));
     }
 
     private void collectAcknowledgements() {
