@@ -21,7 +21,7 @@ import io.lograft.broker.kafka.cluster.MetadataHandler;
 import io.lograft.broker.kafka.cluster.QuorumHandler;
 import io.lograft.broker.kafka.cluster.TopicDescriptions;
 import io.lograft.broker.kafka.connection.Call;
-import io.lograft.broker.kafka.connection.Connections;
+import io.lograft.broker.kafka.connection.ConnectionSetup;
 import io.lograft.broker.kafka.connection.RequestCosts;
 import io.lograft.broker.kafka.connection.RequestHandler;
 import io.lograft.broker.kafka.connection.SignIn;
@@ -86,7 +86,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 public final class KafkaService {
 
     private final Map<ApiKeys, RequestHandler> handlers = new EnumMap<>(ApiKeys.class);
-    private final Connections connections;
+    private final ConnectionSetup connections;
     private final KafkaCluster cluster;
     private final RequestBatches batches;
     private final Security security;
@@ -107,7 +107,7 @@ public final class KafkaService {
             LocalReplicas replicas,
             ProduceIntake.Environment intakes,
             ProduceLimits limits,
-            Connections.Gather gather,
+            ConnectionSetup.Gather gather,
             ProducerIds producerIds,
             PartitionReader reader,
             LeaderOffsets offsets,
@@ -138,7 +138,7 @@ public final class KafkaService {
     /** With so much memory for requests, and for fetched records. */
     public KafkaService(Parts parts, EventLoopGroup readers, long requestBytes, long fetchBytes) {
         this.security = parts.security();
-        this.connections = new Connections(requestBytes, security.logins(), security.tls(), parts.gather());
+        this.connections = new ConnectionSetup(requestBytes, security.logins(), security.tls(), parts.gather());
         this.cluster = new KafkaCluster(parts.state(), parts.listeners());
         this.batches = new RequestBatches(cluster, parts.topics().controller(), parts.limits());
         TopicCreation creation = new TopicCreation(

@@ -4,8 +4,8 @@ import io.lograft.broker.api.fetch.FetchBacklog;
 import io.lograft.broker.api.fetch.FetchServiceApi;
 import io.lograft.broker.api.fetch.FetchSession;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.service.read.BatchSource;
 import io.lograft.broker.service.read.ReadBuffers;
+import io.lograft.broker.service.read.ReadSource;
 
 /** What consumers send, from the bytes to the log of a leader and back. See {@link FuzzedService}. */
 public final class FetchRequestFuzz {
@@ -18,7 +18,7 @@ public final class FetchRequestFuzz {
             try (FuzzedBroker broker = new FuzzedBroker()) {
                 FetchServiceApi service = new FetchServiceApi(
                         new FetchSession.Environment(
-                                broker.reader(FuzzedBroker.facts(), BatchSource.LOCAL),
+                                broker.reader(FuzzedBroker.facts(), ReadSource.LOCAL),
                                 FuzzedBroker.facts(),
                                 BrokerMetrics.NONE,
                                 ReadBuffers.onHeap(),

@@ -27,9 +27,9 @@ import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.broker.service.LeadershipBarrier;
 import io.lograft.broker.service.Leaderships;
 import io.lograft.broker.service.offset.LeaderOffsets;
-import io.lograft.broker.service.read.BatchSource;
 import io.lograft.broker.service.read.PartitionReader;
 import io.lograft.broker.service.read.ReadJudge;
+import io.lograft.broker.service.read.ReadSource;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.model.BrokerId;
@@ -221,7 +221,7 @@ public final class FuzzedBroker implements AutoCloseable {
     }
 
     /** Reads the replicas from this source, and takes every leadership for confirmed. */
-    public PartitionReader reader(Leaderships leaderships, BatchSource source) {
+    public PartitionReader reader(Leaderships leaderships, ReadSource source) {
         LeadershipBarrier barrier = () -> CompletableFuture.completedFuture(null);
         return new PartitionReader(
                 registry,

@@ -13,7 +13,7 @@ import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.consumer.ConsumerGroup;
 import io.lograft.broker.group.runtime.GroupCoordinators;
-import io.lograft.broker.kafka.connection.Connections;
+import io.lograft.broker.kafka.connection.ConnectionSetup;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.service.AccessChanges;
 import io.lograft.broker.service.ClusterState;
@@ -31,7 +31,7 @@ import io.lograft.broker.service.TopicChanges;
 import io.lograft.broker.service.TransactionCoordination;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.quorum.QuorumReader;
-import io.lograft.broker.service.read.BatchSource;
+import io.lograft.broker.service.read.ReadSource;
 import io.lograft.broker.transaction.TransactionSettings;
 import io.lograft.broker.transaction.runtime.TransactionCoordinators;
 import io.lograft.broker.validation.ProduceRules;
@@ -84,11 +84,11 @@ public final class ServedBroker implements AutoCloseable {
 
     /** With so much memory for requests, and as much for fetched records. */
     public ServedBroker(long memoryBytes) {
-        this(memoryBytes, BatchSource.LOCAL);
+        this(memoryBytes, ReadSource.LOCAL);
     }
 
     /** Its fetches read from this source. */
-    public ServedBroker(long memoryBytes, BatchSource source) {
+    public ServedBroker(long memoryBytes, ReadSource source) {
         service = service(memoryBytes, source);
     }
 
@@ -96,7 +96,7 @@ public final class ServedBroker implements AutoCloseable {
         return metadata;
     }
 
-    private KafkaService service(long memoryBytes, BatchSource source) {
+    private KafkaService service(long memoryBytes, ReadSource source) {
         metadata.topic(FuzzedBroker.OFFSETS.topic(), InternalTopic.OFFSETS.topicName(), 1);
         metadata.topic(FuzzedBroker.TOPIC, TOPIC, 3);
         LeadershipBarrier barrier = () -> CompletableFuture.completedFuture(null);
@@ -133,7 +133,7 @@ public final class ServedBroker implements AutoCloseable {
                         new LocalReplicas(broker.registry(), ServedBroker::leadership),
                         new ProduceIntake.Environment(broker.registry(), ServedBroker::leadership, broker.loops()),
                         new ProduceLimits(1 << 16, 1 << 20, 60_000, 60_000),
-                        new Connections.Gather(Duration.ZERO, () -> false),
+                        new ConnectionSetup.Gather(Duration.ZERO, () -> false),
                         () -> CompletableFuture.completedFuture(7L),
                         broker.reader(ServedBroker::leadership, source),
                         new LeaderOffsets(broker.registry(), ServedBroker::leadership, barrier, broker.loop()),

@@ -14,11 +14,11 @@ import io.lograft.broker.service.Leaderships;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.read.AbortedBatches;
-import io.lograft.broker.service.read.BatchSource;
 import io.lograft.broker.service.read.PartitionReader;
 import io.lograft.broker.service.read.ReadBuffers;
 import io.lograft.broker.service.read.ReadCursor;
 import io.lograft.broker.service.read.ReadJudge;
+import io.lograft.broker.service.read.ReadSource;
 import io.lograft.broker.service.read.ReadStart;
 import io.lograft.broker.transaction.TransactionFlow;
 import io.lograft.model.Isolation;
@@ -62,7 +62,7 @@ final class SimFront {
                 (partition, place) -> CompletableFuture.completedFuture(process.replica(partition.id())
                         .core()
                         .judgeFetch(place.offset(), place.clientLeaderEpoch(), place.lastReadEpoch())));
-        BatchSource source = new MistakenSource(cluster.mutation());
+        ReadSource source = new MistakenSource(cluster.mutation());
         reader = new PartitionReader(
                 registry, leaderships, judge, new LeaderOffsets(registry, leaderships, barrier, Runnable::run), source);
     }
@@ -120,7 +120,7 @@ final class SimFront {
     }
 
     /** The local logs, with the mistakes that can be planted in a read. */
-    private record MistakenSource(Mutation mutation) implements BatchSource {
+    private record MistakenSource(Mutation mutation) implements ReadSource {
         @Override
         public LogRead read(
                 PartitionRuntime partition, long offset, ReadLimit size, long limit, IntFunction<ByteBuffer> memory)

@@ -4,7 +4,7 @@ import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
 import io.lograft.client.core.fetch.FetchCredit;
 import io.lograft.client.core.fetch.LogEdge;
-import io.lograft.client.core.fetch.PartitionReader;
+import io.lograft.client.core.fetch.PartitionFetcher;
 import io.lograft.client.core.fetch.ReaderEffect;
 import io.lograft.client.core.fetch.ReaderEvent;
 import io.lograft.model.ErrorCode;
@@ -77,7 +77,7 @@ public final class ConsumerRuntime {
     /** One partition being read. */
     private static final class Lane {
         private final TopicPartition partition;
-        private final PartitionReader reader;
+        private final PartitionFetcher reader;
         private TopicId topicId;
         private ClusterView seenView;
         /** Its topic was deleted. */
@@ -90,7 +90,7 @@ public final class ConsumerRuntime {
 
         private Lane(TopicPartition partition, LogEdge outOfRange, long firstNumber) {
             this.partition = partition;
-            this.reader = new PartitionReader(outOfRange, firstNumber);
+            this.reader = new PartitionFetcher(outOfRange, firstNumber);
         }
 
         private void reportPosition(long offset) {
@@ -393,7 +393,7 @@ public final class ConsumerRuntime {
                         }
                         if (code.isRetriable() || code.isDenial()) {
                             loop.schedule(
-                                    () -> lookUp(lane, lookUp), code.isDenial() ? PartitionReader.DENIAL_AGAIN_MS : 1);
+                                    () -> lookUp(lane, lookUp), code.isDenial() ? PartitionFetcher.DENIAL_AGAIN_MS : 1);
                         }
                     }
                 });

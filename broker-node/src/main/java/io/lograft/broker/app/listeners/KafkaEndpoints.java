@@ -13,7 +13,7 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.kafka.KafkaListener;
 import io.lograft.broker.kafka.KafkaService;
-import io.lograft.broker.kafka.connection.Connections;
+import io.lograft.broker.kafka.connection.ConnectionSetup;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.service.RuntimeChanges;
 import io.lograft.broker.service.TopicChanges;
@@ -80,7 +80,7 @@ public final class KafkaEndpoints implements AutoCloseable {
                         services.replicas(),
                         services.intakes(),
                         services.limits(),
-                        new Connections.Gather(kafka.gatherMax(), CoreLoad.ofThisMachine()::areBusy),
+                        new ConnectionSetup.Gather(kafka.gatherMax(), CoreLoad.ofThisMachine()::areBusy),
                         services.producerIds(),
                         services.reader(),
                         services.offsets(),

@@ -18,9 +18,9 @@ import io.lograft.broker.service.ProducerIds;
 import io.lograft.broker.service.TransactionCoordination;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.quorum.QuorumReader;
-import io.lograft.broker.service.read.BatchSource;
 import io.lograft.broker.service.read.PartitionReader;
 import io.lograft.broker.service.read.ReadJudge;
+import io.lograft.broker.service.read.ReadSource;
 import io.lograft.broker.transaction.runtime.TransactionCoordinators;
 import io.lograft.model.InternalTopic;
 
@@ -73,7 +73,7 @@ public record SharedServices(
                         parts.facts(),
                         new ReadJudge(parts.facts(), barrier),
                         offsets,
-                        BatchSource.LOCAL),
+                        ReadSource.LOCAL),
                 offsets,
                 new GroupCoordination(parts.coordinators(), offsetsTopic, barrier),
                 new TransactionCoordination(

@@ -74,7 +74,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
             FrameDecoder decoder,
             int listener,
             SignIn signIn,
-            Connections.Gather gather) {
+            ConnectionSetup.Gather gather) {
         this.gathering = new Gathering(gather.waitMax().toMillis(), gather.areCoresBusy());
         this.signIn = signIn;
         this.handler = handler;

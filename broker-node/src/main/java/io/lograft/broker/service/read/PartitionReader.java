@@ -20,14 +20,14 @@ public final class PartitionReader {
     private final Leaderships leaderships;
     private final ReadJudge judge;
     private final LeaderOffsets offsets;
-    private final BatchSource source;
+    private final ReadSource source;
 
     public PartitionReader(
             PartitionRegistry partitions,
             Leaderships leaderships,
             ReadJudge judge,
             LeaderOffsets offsets,
-            BatchSource source) {
+            ReadSource source) {
         this.partitions = partitions;
         this.leaderships = leaderships;
         this.judge = judge;

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 /**
  * One client's place in one partition. Its front calls {@link #look}, then {@link #read} if there are records, and then
  * asks for a {@link #refusal}. No call waits: what is not there yet wakes the front when it comes, be it the verdict on
- * the offset, batches from a slow {@link BatchSource}, or, after {@link #watch}, new records.
+ * the offset, batches from a slow {@link ReadSource}, or, after {@link #watch}, new records.
  *
  * <p>Owned by: the loop that it was opened for.
  */
@@ -36,7 +36,7 @@ public final class ReadCursor implements AutoCloseable {
     private final ReadStart.Style style;
     private final Isolation isolation;
     private final Leaderships leaderships;
-    private final BatchSource source;
+    private final ReadSource source;
     private final Executor loop;
     private final Runnable wake;
     private Phase phase = Phase.JUDGING;
@@ -74,7 +74,7 @@ public final class ReadCursor implements AutoCloseable {
             PartitionRuntime partition,
             ReadStart start,
             Leaderships leaderships,
-            BatchSource source,
+            ReadSource source,
             Executor loop,
             Runnable wake) {
         this.partition = partition;

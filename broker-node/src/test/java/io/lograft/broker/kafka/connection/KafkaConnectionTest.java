@@ -43,7 +43,7 @@ final class KafkaConnectionTest {
     private static final int FRAME_BYTES_MAX = 10_000;
     private static final int SMALL_SHARE_BYTES = 2_000;
     private static final int GATHER_MS = 50;
-    private static final Connections.Gather NEVER = new Connections.Gather(Duration.ZERO, () -> true);
+    private static final ConnectionSetup.Gather NEVER = new ConnectionSetup.Gather(Duration.ZERO, () -> true);
 
     private final List<Call> begun = new ArrayList<>();
     private final FrameMemory memory = new FrameMemory(8 * SMALL_SHARE_BYTES);
@@ -330,7 +330,8 @@ final class KafkaConnectionTest {
 
     /** A producer on busy cores that has shown that it sends on, and has all its answers, which were slow. */
     private EmbeddedChannel connectGathering() {
-        EmbeddedChannel channel = connectWithPlenty(new Connections.Gather(Duration.ofMillis(GATHER_MS), () -> true));
+        EmbeddedChannel channel =
+                connectWithPlenty(new ConnectionSetup.Gather(Duration.ofMillis(GATHER_MS), () -> true));
         channel.freezeTime();
         channel.writeInbound(bulk(0), bulk(0), bulk(0), bulk(0));
         pass(channel, 10 * GATHER_MS);
@@ -340,7 +341,7 @@ final class KafkaConnectionTest {
         return channel;
     }
 
-    private EmbeddedChannel connectWithPlenty(Connections.Gather gather) {
+    private EmbeddedChannel connectWithPlenty(ConnectionSetup.Gather gather) {
         FrameMemory.Frames plenty = new FrameMemory(1 << 30).open(() -> new Tenant("anybody"));
         FrameDecoder decoder = new FrameDecoder(plenty, () -> 1 << 20);
         return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, plenty, decoder, 0, anybody(), gather));

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 
 /** The local log, as if it had to be fetched first: nothing can be read until the test says so. */
-public final class SlowSource implements BatchSource {
+public final class SlowSource implements ReadSource {
     private final CompletableFuture<Void> arrival = new CompletableFuture<>();
     private int preparations;
 

@@ -2,7 +2,7 @@ package io.lograft.client.core.fetch;
 
 import io.lograft.client.core.Failure;
 
-/** The actions that a {@link PartitionReader} asks for, in this order. */
+/** The actions that a {@link PartitionFetcher} asks for, in this order. */
 public sealed interface ReaderEffect {
 
     /** Ask the broker to push from this offset on; data that come back carry the number. */

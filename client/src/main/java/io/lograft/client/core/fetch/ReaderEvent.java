@@ -2,7 +2,7 @@ package io.lograft.client.core.fetch;
 
 import io.lograft.client.core.Failure;
 
-/** The inputs of a {@link PartitionReader}. */
+/** The inputs of a {@link PartitionFetcher}. */
 public sealed interface ReaderEvent {
 
     /** Time has passed. */

@@ -15,9 +15,9 @@ import java.util.function.IntFunction;
  * Where readers get the batches of a partition. Readers share their loops, so a source that is slower than a local disk
  * must not wait in {@link #read}: it has them wait with {@link #prepare}. Safe for use by several threads.
  */
-public interface BatchSource {
+public interface ReadSource {
     /** The replica's own log, which can always be read at once. */
-    BatchSource LOCAL = new BatchSource() {
+    ReadSource LOCAL = new ReadSource() {
         @Override
         public LogRead read(
                 PartitionRuntime partition, long offset, ReadLimit limit, long end, IntFunction<ByteBuffer> memory)

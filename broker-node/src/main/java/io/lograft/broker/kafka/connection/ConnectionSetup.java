@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** Sets up the connections of all listeners, which share the memory for requests. Safe for use by several threads. */
-public final class Connections {
+public final class ConnectionSetup {
     /** As Kafka has it. */
     private static final int FRAME_BYTES_MAX = 100 << 20;
 
@@ -25,7 +25,7 @@ public final class Connections {
      */
     public record Gather(Duration waitMax, BooleanSupplier areCoresBusy) {}
 
-    public Connections(long memoryBytes, Logins logins, Optional<BrokerTls> tls, Gather gather) {
+    public ConnectionSetup(long memoryBytes, Logins logins, Optional<BrokerTls> tls, Gather gather) {
         this.memory = new FrameMemory(memoryBytes);
         // That is an eighth of the heap.
         this.frameBytesMax = (int) Math.min(FRAME_BYTES_MAX, memoryBytes / 8 * 5);

@@ -17,7 +17,7 @@ import java.util.List;
  *
  * <p>Owned by: client loop.
  */
-public final class PartitionReader {
+public final class PartitionFetcher {
     /** A denied partition is read again once it may be; until then the application is told this often. */
     public static final long DENIAL_AGAIN_MS = 5_000;
 
@@ -49,7 +49,7 @@ public final class PartitionReader {
      * @param outOfRange where to go from an offset that does not exist; null: report it
      * @param firstNumber above all numbers that readers of the same partition had before, as their data may still come
      */
-    public PartitionReader(LogEdge outOfRange, long firstNumber) {
+    public PartitionFetcher(LogEdge outOfRange, long firstNumber) {
         this.outOfRange = outOfRange;
         this.number = firstNumber;
     }

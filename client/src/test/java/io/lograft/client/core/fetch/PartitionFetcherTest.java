@@ -6,14 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class PartitionReaderTest {
+class PartitionFetcherTest {
 
     @Test
     void dataForAnEarlierReaderOfThePartitionDoNotPassForItsOwn() {
-        PartitionReader earlier = new PartitionReader(null, 1L << 32);
-        PartitionReader later = new PartitionReader(null, 2L << 32);
+        PartitionFetcher earlier = new PartitionFetcher(null, 1L << 32);
+        PartitionFetcher later = new PartitionFetcher(null, 2L << 32);
         List<ReaderEffect> effects = new ArrayList<>();
-        for (PartitionReader reader : List.of(earlier, later)) {
+        for (PartitionFetcher reader : List.of(earlier, later)) {
             reader.on(new ReaderEvent.LeaderIs(1, 5), 0, effects);
             reader.on(new ReaderEvent.Seek(100, -1), 0, effects);
         }
@@ -28,7 +28,7 @@ class PartitionReaderTest {
 
     @Test
     void aPositionThatAnotherOneReadUpToNamesTheEpochOfItsLastRecord() {
-        PartitionReader reader = new PartitionReader(null, 0);
+        PartitionFetcher reader = new PartitionFetcher(null, 0);
         List<ReaderEffect> effects = new ArrayList<>();
         reader.on(new ReaderEvent.LeaderIs(1, 5), 0, effects);
         reader.on(new ReaderEvent.Seek(100, 3), 0, effects);
