@@ -91,6 +91,7 @@ public final class FuzzedBroker implements AutoCloseable {
     private final ReplicaHost host;
     private final FaultyFileStore ownDisk = DISK.copy();
     private volatile boolean isDiskFailing;
+    private int partitionEpoch = 1;
 
     /** Starts it. */
     public FuzzedBroker() {
@@ -120,6 +121,23 @@ public final class FuzzedBroker implements AutoCloseable {
 
     public void leadTransactions() {
         BareHost.configure(host, spec(TRANSACTIONS, SELF));
+        settle();
+    }
+
+    /** Leads {@link #LED} in this epoch. The other broker never fetches, so nothing is committed while it is in sync. */
+    public void lead(int leaderEpoch, boolean isOtherInSync) {
+        PartitionConfiguration configuration = new PartitionConfiguration(
+                SELF,
+                BROKER_EPOCH,
+                Optional.of(SELF),
+                leaderEpoch,
+                ++partitionEpoch,
+                List.of(member(SELF, true), member(OTHER, isOtherInSync)),
+                1,
+                FlushMode.COMMIT,
+                -1);
+        BareHost.configure(
+                host, new ReplicaSpec(LED, name(LED), LogConfig.DEFAULTS, ProduceRules.of(BATCH_BYTES_MAX), configuration));
         settle();
     }
 

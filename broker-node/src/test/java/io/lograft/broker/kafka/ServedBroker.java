@@ -74,6 +74,7 @@ public final class ServedBroker implements AutoCloseable {
     private final List<Submitted> submitted = new ArrayList<>();
     private final KafkaService service;
     private GroupCoordinators coordinators;
+    private int leaderEpoch = FuzzedBroker.LEADER_EPOCH;
 
     /** A command of a request about topics, with the time that it was given. */
     public record Submitted(MetadataCommand command, long timeoutMs) {}
@@ -130,14 +131,14 @@ public final class ServedBroker implements AutoCloseable {
                         known -> known.id().equals(state.self())
                                 ? List.of(new BrokerAddress("localhost", 9092, ""))
                                 : known.kafkaAddresses(),
-                        new LocalReplicas(broker.registry(), ServedBroker::leadership),
-                        new ProduceIntake.Environment(broker.registry(), ServedBroker::leadership, broker.loops()),
+                        new LocalReplicas(broker.registry(), this::leadership),
+                        new ProduceIntake.Environment(broker.registry(), this::leadership, broker.loops()),
                         new ProduceLimits(1 << 16, 1 << 20, 60_000, 60_000),
                         new ConnectionSetup.Gather(Duration.ZERO, () -> false),
                         () -> CompletableFuture.completedFuture(7L),
-                        broker.reader(ServedBroker::leadership, source),
-                        new LeaderOffsets(broker.registry(), ServedBroker::leadership, barrier, broker.loop()),
-                        new LeaderDeletions(state, broker.registry(), ServedBroker::leadership, barrier),
+                        broker.reader(this::leadership, source),
+                        new LeaderOffsets(broker.registry(), this::leadership, barrier, broker.loop()),
+                        new LeaderDeletions(state, broker.registry(), this::leadership, barrier),
                         new GroupCoordination(coordinators, offsetsTopic, barrier),
                         new TransactionCoordination(
                                 transactions,
@@ -185,6 +186,12 @@ public final class ServedBroker implements AutoCloseable {
         broker.leadTransactions();
     }
 
+    /** See {@link FuzzedBroker#lead}. */
+    public void lead(int epoch, boolean isOtherInSync) {
+        leaderEpoch = epoch;
+        broker.lead(epoch, isOtherInSync);
+    }
+
     public void checkBy(ProduceRules rules) {
         broker.checkBy(rules);
     }
@@ -199,7 +206,7 @@ public final class ServedBroker implements AutoCloseable {
     }
 
     /** What the metadata say, which is where the replicas are that the broker has. */
-    private static Leaderships.Absence leadership(PartitionId partition) {
+    private Leaderships.Absence leadership(PartitionId partition) {
         if (partition.equals(FuzzedBroker.LED) || partition.equals(FuzzedBroker.OFFSETS)) {
             return ledBy(FuzzedBroker.SELF, partition);
         }
@@ -211,12 +218,12 @@ public final class ServedBroker implements AutoCloseable {
         return new Leaderships.Absence(code, "there is no " + partition, Optional.empty(), -1);
     }
 
-    private static Leaderships.Absence ledBy(BrokerId leader, PartitionId partition) {
+    private Leaderships.Absence ledBy(BrokerId leader, PartitionId partition) {
         return new Leaderships.Absence(
                 ErrorCode.NOT_LEADER,
                 "broker " + leader + " leads " + partition,
                 Optional.of(leader),
-                FuzzedBroker.LEADER_EPOCH);
+                partition.equals(FuzzedBroker.LED) ? leaderEpoch : FuzzedBroker.LEADER_EPOCH);
     }
 
     private static Group group(String groupId, GroupKind kind) {

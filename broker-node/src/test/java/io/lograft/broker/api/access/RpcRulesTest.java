@@ -7,11 +7,14 @@ import io.lograft.access.AccessRule;
 import io.lograft.access.Operation;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
+import io.lograft.proto.v1.AbortTransactionRequest;
 import io.lograft.proto.v1.AdminServiceGrpc;
 import io.lograft.proto.v1.AlterTopicRequest;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.PublishRequest;
 import io.lograft.proto.v1.PublishResponse;
+import io.lograft.proto.v1.TransactionServiceGrpc;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class RpcRulesTest {
@@ -44,6 +47,21 @@ class RpcRulesTest {
                 .asString()
                 .contains("set: retention.ms=5", "remove: segment.ms", "ssl.key.password=(hidden)")
                 .doesNotContain("hunter2");
+    }
+
+    @Test
+    void anOperatorsAbortIsAuditedWithItsIdAndDeniedToTheProducer() {
+        TestAccess access = new TestAccess(SecurityMode.REQUIRED);
+        access.put(AccessRule.allow("alice", Operation.WRITE, "transactional-id:billing-1"));
+        Consumer<String> abortAs = user -> RpcRules.of(TransactionServiceGrpc.getAbortTransactionMethod())
+                .judge(
+                        new Judging<>(access.caller(user, ""), answer -> {}),
+                        AbortTransactionRequest.newBuilder().setTransactionalId("billing-1").build());
+
+        abortAs.accept("admin");
+
+        assertThat(access.audited).singleElement().asString().contains("admin", "transactional_id: billing-1");
+        assertThatThrownBy(() -> abortAs.accept("alice")).hasMessageContaining("may not alter");
     }
 
     @Test

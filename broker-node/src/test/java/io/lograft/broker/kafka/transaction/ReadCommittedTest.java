@@ -2,6 +2,7 @@ package io.lograft.broker.kafka.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.kafka.SampleRequests;
 import io.lograft.broker.kafka.ServedBroker;
 import io.lograft.broker.kafka.transaction.WireProducer.Versions;
@@ -16,6 +17,7 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -94,6 +96,26 @@ final class ReadCommittedTest {
         assertThat(offsetsIn(answer)).containsExactly(5L);
         assertThat(answer.abortedTransactions()).containsExactly(aborted(a, 5));
         assertThat(find(LATEST, COMMITTED)).isEqualTo(6);
+    }
+
+    /** The former leader may have committed the marker and told the end behind it, or the marker may still be lost. */
+    @Test
+    void aNewLeaderWithAnOldHighWatermarkShowsNothingUndecidedAndTellsNoEnd() {
+        WireProducer a = producer("a");
+        a.write();
+        broker.lead(FuzzedBroker.LEADER_EPOCH, true);
+        a.end(Outcome.ABORT);
+
+        broker.lead(FuzzedBroker.LEADER_EPOCH + 1, true);
+
+        assertThat(offsetsIn(read(fetch(0)))).containsExactly(0L, 2L);
+        assertThat(read(fetch(6)).errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
+        assertThat(find(LATEST, COMMITTED)).as("refused").isEqualTo(-1);
+
+        broker.lead(FuzzedBroker.LEADER_EPOCH + 1, false);
+
+        assertThat(find(LATEST, COMMITTED)).isEqualTo(6);
+        assertThat(read(fetch(0)).abortedTransactions()).containsExactly(aborted(a, 4));
     }
 
     @Test
