@@ -1,5 +1,6 @@
 package io.lograft.cli;
 
+import io.lograft.client.Admin;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.ConsumerRecord;
@@ -96,7 +97,8 @@ final class GroupReading {
             consumer = member;
             findEnds();
             commitDueMs = nowMs() + COMMIT_EVERY_MS;
-            member.subscribe(task.topics(), task.commits() ? new CommitsWhatGoes() : new StartsWithoutCommit());
+            member.subscribe(
+                    task.topics(), task.commits() ? new CommitsWhatGoes() : new StartsWithoutCommit(cluster.admin()));
             boolean isRead = read() && printer.isReadToTheEnd();
             isOver = true;
             if (isRead && task.commits()) {
@@ -285,16 +287,23 @@ final class GroupReading {
 
     /** Finds the positions itself, since a consumer that resets an offset also commits it. */
     private final class StartsWithoutCommit implements RebalanceListener {
+        private final Admin admin;
+
+        StartsWithoutCommit(Admin admin) {
+            this.admin = admin;
+        }
+
         @Override
         public void onAssigned(Set<TopicPartition> partitions) {
             Map<TopicPartition, OffsetAndMetadata> offsets = consumer.committed(partitions);
             Map<TopicPartition, Long> starts = consumer.beginningOffsets(partitions);
+            Map<TopicPartition, Long> highWatermarks = admin.endOffsets(partitions, Isolation.UNCOMMITTED);
             consumer.endOffsets(partitions).forEach((partition, end) -> {
                 long start = starts.get(partition);
                 long fallback = task.reset() == OffsetReset.EARLIEST ? start : end;
                 long wanted =
                         offsets.containsKey(partition) ? offsets.get(partition).offset() : fallback;
-                consumer.seek(partition, Math.max(start, Math.min(wanted, end)));
+                consumer.seek(partition, Math.max(start, Math.min(wanted, highWatermarks.get(partition))));
             });
         }
     }

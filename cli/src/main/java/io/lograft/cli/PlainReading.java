@@ -1,5 +1,6 @@
 package io.lograft.cli;
 
+import io.lograft.client.Admin;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.ConsumerRecord;
@@ -53,7 +54,7 @@ final class PlainReading {
                 } else {
                     consumer.assign(partitions(consumer));
                 }
-                task.start().seek(consumer, consumer.assignment());
+                task.start().seek(consumer, cluster.admin(), consumer.assignment());
                 print(consumer, Map.of());
             }
             return;
@@ -64,12 +65,12 @@ final class PlainReading {
             later.addAll(withoutLeader(cluster));
             later.retainAll(now);
             now.removeAll(later);
-            readToEnd(consumer, now);
+            readToEnd(consumer, cluster.admin(), now);
         }
         // All partitions with a leader have been printed. The others may have a leader by now; else that is the error.
         if (!later.isEmpty() && left > 0 && printer.isRead()) {
             try (Consumer consumer = cluster.consumer(options)) {
-                readToEnd(consumer, List.copyOf(later));
+                readToEnd(consumer, cluster.admin(), List.copyOf(later));
             }
         }
     }
@@ -97,13 +98,13 @@ final class PlainReading {
         return found;
     }
 
-    private void readToEnd(Consumer consumer, List<TopicPartition> partitions) {
+    private void readToEnd(Consumer consumer, Admin admin, List<TopicPartition> partitions) {
         if (partitions.isEmpty()) {
             return;
         }
         consumer.assign(partitions);
         Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
-        task.start().seek(consumer, partitions);
+        task.start().seek(consumer, admin, partitions);
         print(consumer, ends);
     }
 

@@ -1,9 +1,11 @@
 package io.lograft.cli;
 
+import io.lograft.client.Admin;
 import io.lograft.client.Consumer;
 import io.lograft.client.LograftException;
 import io.lograft.client.OffsetAndTimestamp;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
 import java.time.Instant;
 import java.util.Collection;
@@ -19,7 +21,7 @@ sealed interface StartOffset {
     StartOffset END = new End();
 
     /** Puts the consumer there. */
-    void seek(Consumer consumer, Collection<TopicPartition> partitions);
+    void seek(Consumer consumer, Admin admin, Collection<TopicPartition> partitions);
 
     /**
      * Reads {@code N}, {@code -N} for N records before the end, or one of the words that people use for the two ends.
@@ -45,7 +47,7 @@ sealed interface StartOffset {
     /** See {@link #BEGINNING}. */
     record Beginning() implements StartOffset {
         @Override
-        public void seek(Consumer consumer, Collection<TopicPartition> partitions) {
+        public void seek(Consumer consumer, Admin admin, Collection<TopicPartition> partitions) {
             consumer.seekToBeginning(partitions.toArray(TopicPartition[]::new));
         }
     }
@@ -53,7 +55,7 @@ sealed interface StartOffset {
     /** See {@link #END}. */
     record End() implements StartOffset {
         @Override
-        public void seek(Consumer consumer, Collection<TopicPartition> partitions) {
+        public void seek(Consumer consumer, Admin admin, Collection<TopicPartition> partitions) {
             consumer.seekToEnd(partitions.toArray(TopicPartition[]::new));
         }
     }
@@ -62,9 +64,9 @@ sealed interface StartOffset {
     record At(long offset) implements StartOffset {
         /** The consumer itself would go on at the start of the log, as if nothing was wrong. */
         @Override
-        public void seek(Consumer consumer, Collection<TopicPartition> partitions) {
+        public void seek(Consumer consumer, Admin admin, Collection<TopicPartition> partitions) {
             Map<TopicPartition, Long> starts = consumer.beginningOffsets(partitions);
-            Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
+            Map<TopicPartition, Long> ends = admin.endOffsets(partitions, Isolation.UNCOMMITTED);
             for (TopicPartition p : partitions) {
                 if (offset < starts.get(p) || offset > ends.get(p)) {
                     throw new LograftException(
@@ -80,7 +82,7 @@ sealed interface StartOffset {
     /** A number of records before the end of each partition, or at its start if it has fewer. */
     record Last(long count) implements StartOffset {
         @Override
-        public void seek(Consumer consumer, Collection<TopicPartition> partitions) {
+        public void seek(Consumer consumer, Admin admin, Collection<TopicPartition> partitions) {
             Map<TopicPartition, Long> starts = consumer.beginningOffsets(partitions);
             consumer.endOffsets(partitions).forEach((p, end) -> consumer.seek(p, Math.max(starts.get(p), end - count)));
         }
@@ -89,7 +91,7 @@ sealed interface StartOffset {
     /** At the first record of this time or a later one, or else at the end. */
     record Since(Instant time) implements StartOffset {
         @Override
-        public void seek(Consumer consumer, Collection<TopicPartition> partitions) {
+        public void seek(Consumer consumer, Admin admin, Collection<TopicPartition> partitions) {
             Map<TopicPartition, Long> times = new HashMap<>();
             partitions.forEach(p -> times.put(p, time.toEpochMilli()));
             Map<TopicPartition, OffsetAndTimestamp> found = consumer.offsetsForTimes(times);

@@ -224,6 +224,33 @@ class ConsumeCommandTest {
     }
 
     @Test
+    void anEndBehindAbortedRecordsAndAMarkerIsReachedAndCommitted() throws InterruptedException {
+        fake.createTopic("orders", 1);
+        write(0, "a");
+        fake.appendAbortedTransaction(FIRST);
+
+        Running alone = new Running("consume", "orders", "--until-end");
+        Running member = new Running("consume", "orders", "--group", "g", "--until-end");
+
+        assertThat(List.of(alone.await(), member.await())).containsOnly(0);
+        assertThat(List.of(alone.lines(), member.lines())).containsOnly(List.of("a"));
+        assertThat(fake.groups.committed(FIRST)).as("no lag").isEqualTo(4);
+    }
+
+    @Test
+    void anOffsetBehindAnOpenTransactionIsInTheLog() throws InterruptedException {
+        fake.createTopic("orders", 1);
+        write(0, "a", "b", "c");
+        fake.openTransactionAt(FIRST, 1);
+
+        assertThat(new Running("consume", "orders", "--offset", "3", "--until-end").await())
+                .isZero();
+        Running beyond = new Running("consume", "orders", "--offset", "4", "--until-end");
+        assertThat(beyond.await()).isEqualTo(1);
+        assertThat(beyond.err()).contains("its high watermark is 3");
+    }
+
+    @Test
     void topicsAreFoundByTheirNames() throws InterruptedException {
         fake.createTopic("orders", 1);
         fake.createTopic("orders-old", 1);

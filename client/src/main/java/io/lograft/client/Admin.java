@@ -10,6 +10,7 @@ import io.lograft.client.storage.LogDirectories;
 import io.lograft.client.transport.Calls;
 import io.lograft.client.transport.OffsetLookup;
 import io.lograft.client.transport.Session;
+import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.DescribeClusterRequest;
 import io.lograft.proto.v1.MetadataServiceGrpc;
@@ -375,9 +376,14 @@ public final class Admin {
         return join(quorum.transferToAny(timeout));
     }
 
-    /** The offset behind the newest committed record of each partition. */
+    /** The end of each partition for readers of committed records: its last stable offset. */
     public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
-        return offsets.existing(partitions, new OffsetLookup.Latest());
+        return endOffsets(partitions, Isolation.COMMITTED);
+    }
+
+    /** The same for readers at this level. With {@link Isolation#UNCOMMITTED} it is the high watermark. */
+    public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions, Isolation isolation) {
+        return offsets.existing(partitions, new OffsetLookup.Latest(isolation));
     }
 
     /** The offset of the oldest record of each partition. */

@@ -99,6 +99,9 @@ class SdkTransactionsTest {
             FetchOneRequest.Builder fetch = FetchOneRequest.newBuilder().setTopic("out");
             LogServiceGrpc.LogServiceBlockingStub log = LogServiceGrpc.newBlockingStub(calls.channel());
             assertThat(log.fetchOne(fetch.build()).getRecordsCount()).isEqualTo(1);
+            assertThat(log.fetchOne(fetch.setOffset(openOffset + 1).build()).getRecordsCount())
+                    .as("behind the start of the open transaction")
+                    .isZero();
             assertThat(log.fetchOne(fetch.setOffset(1).build()).getRecordsCount())
                     .isZero();
             assertThat(log.fetchOne(fetch.setIsolation(IsolationLevel.ISOLATION_LEVEL_UNCOMMITTED)

@@ -13,6 +13,7 @@ import io.lograft.client.ProducerOptions;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.RecordMetadata;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.LogRecord;
 import io.lograft.proto.v1.SubscribeRequest;
@@ -152,10 +153,12 @@ final class SdkGateway implements RecordGateway {
             List<TopicPartition> only = List.of(partition);
             long logStart = consumer.beginningOffsets(only).get(partition);
             long end = consumer.endOffsets(only).get(partition);
-            if (offset < logStart || offset > end) {
+            // An offset behind the start of an open transaction exists, and its reader waits for that transaction.
+            long last = offset <= end ? end : highWatermark(partition);
+            if (offset < logStart || offset > last) {
                 throw new LograftException(
                         ErrorCode.OFFSET_OUT_OF_RANGE,
-                        "partition " + partition + " has offsets " + logStart + " to " + end + ", not " + offset);
+                        "partition " + partition + " has offsets " + logStart + " to " + last + ", not " + offset);
             }
             long waitMs = offset < end ? Math.max(limits.waitMsMax(), ARRIVAL_MS_MAX) : limits.waitMsMax();
             if (waitMs == 0) {
@@ -175,6 +178,15 @@ final class SdkGateway implements RecordGateway {
             }
             return new Read(records, Math.max(end, consumer.lastKnownHighWatermark(partition)), logStart);
         }
+    }
+
+    private long highWatermark(TopicPartition partition) {
+        return connection
+                .value()
+                .cluster()
+                .admin()
+                .endOffsets(List.of(partition), Isolation.UNCOMMITTED)
+                .get(partition);
     }
 
     /** Waits for the first records, and takes all that came with them. */

@@ -137,7 +137,8 @@ public final class FuzzedBroker implements AutoCloseable {
                 FlushMode.COMMIT,
                 -1);
         BareHost.configure(
-                host, new ReplicaSpec(LED, name(LED), LogConfig.DEFAULTS, ProduceRules.of(BATCH_BYTES_MAX), configuration));
+                host,
+                new ReplicaSpec(LED, name(LED), LogConfig.DEFAULTS, ProduceRules.of(BATCH_BYTES_MAX), configuration));
         settle();
     }
 

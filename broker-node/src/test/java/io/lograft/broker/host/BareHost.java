@@ -6,6 +6,7 @@ import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
 import io.lograft.model.PartitionId;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** Runs replicas in one directory on a test's own threads, without the lives that a broker would keep for them. */
@@ -39,6 +40,11 @@ public final class BareHost {
     }
 
     public static void stop(ReplicaHost host, PartitionId id) {
-        host.stop(id).join();
+        beginStop(host, id).join();
+    }
+
+    /** For a test that runs the loop itself. */
+    public static CompletableFuture<?> beginStop(ReplicaHost host, PartitionId id) {
+        return host.stop(id);
     }
 }

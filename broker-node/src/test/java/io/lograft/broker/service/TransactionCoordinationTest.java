@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.stub.ClientCalls;
+import io.lograft.broker.api.NothingElse;
 import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.group.GroupReply;
@@ -16,6 +17,8 @@ import io.lograft.broker.monitoring.TransactionBacklog;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.FullDisks;
+import io.lograft.broker.service.offset.LeaderOffsets;
+import io.lograft.broker.service.offset.OffsetQuestion;
 import io.lograft.broker.transaction.Participant;
 import io.lograft.broker.transaction.ProducerEpoch;
 import io.lograft.broker.transaction.TransactionEnding;
@@ -28,6 +31,7 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
+import io.lograft.model.Isolation;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.ConsultRequest;
@@ -181,6 +185,47 @@ final class TransactionCoordinationTest {
         cluster.silent.clear();
         cluster.pass(10_000);
         assertThat(stableOffsets()).containsOnly(2L);
+    }
+
+    /** Flink repeats the commits of a restored checkpoint, in the classic flow whatever their transaction used. */
+    @Test
+    void aCommitSucceedsAgainInEitherFlowAfterARestartOfAll() {
+        start();
+        writeAll(0, V2);
+        cluster.silent.add(new BrokerId(coordinatorId.value() % 3 + 1));
+        granted(coordinator.end(ID, producer, Outcome.COMMIT, CLASSIC, 1));
+
+        cluster.restartAll();
+        cluster.silent.clear();
+        cluster.pass(10_000);
+        coordinator = cluster.member(coordinatorId).transactions();
+
+        granted(coordinator.end(ID, producer, Outcome.COMMIT, CLASSIC, 1));
+        granted(coordinator.end(ID, producer, Outcome.COMMIT, V2, NO_CONNECTION));
+        assertThat(stableOffsets()).as("one marker each").containsOnly(2L);
+        assertThat(state()).isEqualTo(TransactionOverview.State.COMPLETE_COMMIT);
+        assertThat(granted(coordinator.init(ID, TIMEOUT_MS, Optional.empty())).epoch())
+                .isPositive();
+    }
+
+    @Test
+    void aGroupInFrontOfAMarkerAndAnOpenTransactionHasNoLag() {
+        start();
+        writeAll(0, V2);
+        producer = granted(coordinator.end(ID, producer, Outcome.COMMIT, V2, NO_CONNECTION));
+        writeAll(0, V2);
+        PartitionId first = partitions.getFirst();
+        LeaderOffsets offsets = new LeaderOffsets(
+                cluster.leaderOf(first).registry(),
+                new NothingElse(),
+                () -> CompletableFuture.completedFuture(null),
+                Runnable::run);
+
+        assertThat(cluster.await(offsets.find(
+                        new OffsetQuestion(first, -1, new OffsetQuestion.Position.AgeOf(1), Isolation.COMMITTED))))
+                .hasFieldOrPropertyWithValue("offset", 2L)
+                .hasFieldOrPropertyWithValue("timestampMs", -1L)
+                .hasFieldOrPropertyWithValue("ageMs", 0L);
     }
 
     @Test

@@ -87,6 +87,7 @@ final class TransactionalCluster implements Clock {
 
     /** One broker. */
     record Member(
+            FaultyFileStore disk,
             ReplicaHost host,
             PartitionRegistry registry,
             DiskRoom room,
@@ -97,11 +98,23 @@ final class TransactionalCluster implements Clock {
 
     TransactionalCluster() {
         for (int id = 1; id <= 3; id++) {
-            members.put(new BrokerId(id), start(new BrokerId(id)));
+            members.put(new BrokerId(id), start(new BrokerId(id), new FaultyFileStore()));
         }
     }
 
-    private Member start(BrokerId self) {
+    /** Replaces each broker by one that knows only what is on its disk. */
+    void restartAll() {
+        Map<BrokerId, FaultyFileStore> disks = new HashMap<>();
+        members.forEach((id, member) -> disks.put(id, member.disk().copy()));
+        for (Member member : members()) {
+            List.copyOf(member.registry().all())
+                    .forEach(replica -> await(BareHost.beginStop(member.host(), replica.id())));
+        }
+        disks.forEach((id, disk) -> members.put(id, start(id, disk)));
+        openReplicas();
+    }
+
+    private Member start(BrokerId self, FaultyFileStore disk) {
         PartitionRegistry registry = new PartitionRegistry();
         CoordinatorPort port = new CoordinatorPort();
         DiskRoom room = new DiskRoom();
@@ -137,11 +150,12 @@ final class TransactionalCluster implements Clock {
                 room,
                 BrokerMetrics.NONE,
                 port);
-        ReplicaHost host = new ReplicaHost(directory(), BareHost.setup(loops, loop), registry, ports);
+        ReplicaHost host = new ReplicaHost(directory(disk), BareHost.setup(loops, loop), registry, ports);
         await(host.recover(LogConfig.DEFAULTS));
         Leaderships none =
                 partition -> new Leaderships.Absence(ErrorCode.NOT_LEADER, "elsewhere", Optional.empty(), -1);
         return new Member(
+                disk,
                 host,
                 registry,
                 room,
@@ -156,9 +170,9 @@ final class TransactionalCluster implements Clock {
                 new ProduceIntake(new ProduceIntake.Environment(registry, none, loops), 0, () -> {}));
     }
 
-    private static LogDirectory directory() {
+    private static LogDirectory directory(FaultyFileStore disk) {
         try {
-            return LogDirectory.open(new FaultyFileStore(), "boot");
+            return LogDirectory.open(disk, "boot");
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }

@@ -183,7 +183,7 @@ final class ResetOffsetsCommand extends ClusterVerb {
         Map<TopicPartition, Long> ends = new TreeMap<>();
         cluster.admin()
                 .groups()
-                .plan(id, OffsetTarget.latest(), offsets.keySet())
+                .plan(id, OffsetTarget.offset(Long.MAX_VALUE), offsets.keySet())
                 .forEach(move -> ends.put(move.topicPartition(), move.after()));
         List<OffsetMove> moves = cluster.admin().groups().plan(id, OffsetTarget.earliest(), offsets.keySet()).stream()
                 .map(start -> bounded(start, offsets.get(start.topicPartition()), ends.get(start.topicPartition())))

@@ -122,6 +122,22 @@ class GroupCommandsTest {
                         + " group reset-offsets billing --to-offsets orders:0=10,1=10 --execute\"}\n");
     }
 
+    /** Kafka's consumers read uncommitted records by default. */
+    @Test
+    void anOpenTransactionBoundsOnlyTheLatestOffset() {
+        brokers.openTransactionAt(ORDERS_1, 3);
+
+        assertThat(run("group", "reset-offsets", "billing", "--shift-by", "-1", "--topic", "orders:1"))
+                .isZero();
+        assertThat(fake.committed("billing", ORDERS_1)).isEqualTo(9);
+        assertThat(run("group", "reset-offsets", "billing", "--to-latest", "--topic", "orders:1"))
+                .isZero();
+        assertThat(fake.committed("billing", ORDERS_1)).isEqualTo(3);
+        assertThat(run("group", "reset-offsets", "billing", "--to-offsets", "orders:1=9"))
+                .isZero();
+        assertThat(fake.committed("billing", ORDERS_1)).isEqualTo(9);
+    }
+
     @Test
     void aResetSaysHowToUndoIt() {
         assertThat(run("group", "reset-offsets", "billing", "--to-earliest")).isZero();

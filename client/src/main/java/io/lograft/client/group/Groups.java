@@ -5,6 +5,7 @@ import io.lograft.client.core.ClusterView;
 import io.lograft.client.transport.Calls;
 import io.lograft.client.transport.OffsetLookup;
 import io.lograft.client.transport.Session;
+import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.CommitOffsetsRequest;
 import io.lograft.proto.v1.CommitOffsetsResponse;
@@ -198,7 +199,10 @@ public final class Groups {
         CompletableFuture<Map<TopicPartition, Long>> committed = committedAsync(groupId);
         CompletableFuture<Map<TopicPartition, OffsetLookup.Answer>> starts =
                 ask(partitions, new OffsetLookup.Earliest());
-        CompletableFuture<Map<TopicPartition, OffsetLookup.Answer>> ends = ask(partitions, new OffsetLookup.Latest());
+        // A group that reads uncommitted records may be anywhere up to the high watermark.
+        boolean isByNumber = target.kind() == OffsetTarget.Kind.OFFSET || target.kind() == OffsetTarget.Kind.SHIFT;
+        CompletableFuture<Map<TopicPartition, OffsetLookup.Answer>> ends =
+                ask(partitions, new OffsetLookup.Latest(isByNumber ? Isolation.UNCOMMITTED : Isolation.COMMITTED));
         CompletableFuture<Map<TopicPartition, OffsetLookup.Answer>> times = target.kind() == OffsetTarget.Kind.TIMESTAMP
                 ? ask(partitions, new OffsetLookup.AtOrAfter(target.value()))
                 : CompletableFuture.completedFuture(Map.of());

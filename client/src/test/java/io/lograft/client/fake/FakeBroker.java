@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Isolation;
 import io.lograft.proto.v1.DescribeClusterRequest;
 import io.lograft.proto.v1.DescribeClusterResponse;
 import io.lograft.proto.v1.DescribeTopicsRequest;
@@ -26,6 +27,7 @@ import io.lograft.proto.v1.WatchMetadataRequest;
 import io.lograft.proto.v1.WatchMetadataResponse;
 import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.WireBytes;
+import io.lograft.wire.WireIsolation;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -262,7 +264,10 @@ final class FakeBroker {
                         .setAgeMs(Math.max(0, partition.logEnd - 1 - offset) * 1_000)
                         .build();
             }
-            return answer.setOffset(query.hasEarliest() ? partition.logStart : partition.logEnd)
+            long end = WireIsolation.of(query.getIsolation()) == Isolation.COMMITTED
+                    ? Math.min(partition.openOffset, partition.logEnd)
+                    : partition.logEnd;
+            return answer.setOffset(query.hasEarliest() ? partition.logStart : end)
                     .build();
         }
     }

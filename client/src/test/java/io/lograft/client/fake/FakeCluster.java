@@ -9,9 +9,12 @@ import io.lograft.proto.v1.LeaderHint;
 import io.lograft.proto.v1.PartitionDescription;
 import io.lograft.proto.v1.TopicDescription;
 import io.lograft.proto.v1.WatchMetadataResponse;
+import io.lograft.record.BatchRewriter;
 import io.lograft.record.DecodedRecord;
+import io.lograft.record.TransactionMarker;
 import io.lograft.wire.WireBytes;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -187,6 +190,22 @@ public final class FakeCluster implements AutoCloseable {
 
     public synchronized void forgetProducers(TopicPartition partition) {
         topics.get(partition.topic()).partitions.get(partition.partition()).forgetProducers();
+    }
+
+    /** Questions for the end of committed records get this offset from now on. Fetches are not held back. */
+    public synchronized void openTransactionAt(TopicPartition partition, long offset) {
+        topics.get(partition.topic()).partitions.get(partition.partition()).openOffset = offset;
+    }
+
+    /** Appends what a reader gets of an aborted transaction of two records: an empty batch and a marker. */
+    public synchronized void appendAbortedTransaction(TopicPartition partition) {
+        FakePartition log = topics.get(partition.topic()).partitions.get(partition.partition());
+        TransactionMarker marker = new TransactionMarker(1, (short) 0, TransactionMarker.Outcome.ABORT, 1);
+        for (ByteBuffer batch : List.of(BatchRewriter.filler(0, 1, 0), marker.toBatch(0))) {
+            byte[] bytes = new byte[batch.remaining()];
+            batch.get(bytes);
+            log.store(bytes);
+        }
     }
 
     /** Drops the records below an offset. */

@@ -25,6 +25,8 @@ public final class FakePartition {
     int leaderEpoch;
     long logEnd;
     long logStart;
+    /** Where the oldest open transaction begins. */
+    long openOffset = Long.MAX_VALUE;
 
     /** A batch of a producer that was appended. */
     private record Appended(int firstSequence, int lastSequence, long baseOffset) {}
@@ -69,12 +71,17 @@ public final class FakePartition {
                 last.removeFirst();
             }
         }
+        return new Outcome(ErrorCode.NONE, store(bytes), false);
+    }
+
+    /** Appends without any check, and returns the batch's offset. */
+    long store(byte[] bytes) {
         long baseOffset = logEnd;
         byte[] stored = bytes.clone();
         RecordBatch.of(stored).assign(baseOffset, leaderEpoch);
         batches.add(stored);
-        logEnd = baseOffset + header.lastOffsetDelta() + 1;
-        return new Outcome(ErrorCode.NONE, baseOffset, false);
+        logEnd = RecordBatch.of(stored).nextOffset();
+        return baseOffset;
     }
 
     /** Takes what is not above the newest sequence for written; null where the batch is new. */

@@ -64,7 +64,8 @@ public final class LeaderOffsets {
             case OffsetQuestion.Position.AgeOf age ->
                 judged(partition, ofEnd)
                         .thenApplyAsync(
-                                answered(committed -> RecordAges.of(age.offset(), partition, committed)), readers);
+                                answered(committed -> RecordAges.of(age.offset(), partition, committed, isolation)),
+                                readers);
             case OffsetQuestion.Position.LastOf producer ->
                 confirmed(partition, ofEnd)
                         .thenCompose(answeredLater(committed -> ProducerEnds.of(producer, partition, committed)));

@@ -3,6 +3,7 @@ package io.lograft.broker.service.offset;
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.replica.FetchVerdict;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.model.Isolation;
 import io.lograft.record.BatchReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,11 +21,12 @@ final class RecordAges {
     private RecordAges() {}
 
     /** The age at an offset of a partition that is led here and committed as the verdict says. */
-    static OffsetFinding of(long asked, PartitionRuntime partition, FetchVerdict.Committed committed) {
+    static OffsetFinding of(
+            long asked, PartitionRuntime partition, FetchVerdict.Committed committed, Isolation isolation) {
         // An offset below the log start was deleted: the oldest record there is is the next one to read.
         long offset = Math.max(asked, committed.logStartOffset());
         try {
-            Next next = next(partition, offset, committed.highWatermark());
+            Next next = next(partition, offset, committed.end(isolation));
             long timestampMs = next.timestampMs();
             long ageMs = timestampMs < 0 ? 0 : Math.max(0, System.currentTimeMillis() - timestampMs);
             return OffsetFinding.Found.at(next.offset(), timestampMs, partition.log(), committed.leaderEpoch())
@@ -38,11 +40,11 @@ final class RecordAges {
      * The first record at or behind the offset may be in a later batch. Markers are skipped: a group that commits the
      * offset behind the last record of a transaction would otherwise seem to wait at its marker for ever.
      */
-    private static Next next(PartitionRuntime partition, long offset, long highWatermark) throws IOException {
+    private static Next next(PartitionRuntime partition, long offset, long end) throws IOException {
         long behindMarkers = offset;
         long next = offset;
-        for (int batches = 0; batches < BATCHES_MAX && next < highWatermark; batches++) {
-            if (!(partition.read(next, 1, highWatermark) instanceof LogRead.Batches found)) {
+        for (int batches = 0; batches < BATCHES_MAX && next < end; batches++) {
+            if (!(partition.read(next, 1, end) instanceof LogRead.Batches found)) {
                 break;
             }
             for (ByteBuffer slice : found.slices()) {

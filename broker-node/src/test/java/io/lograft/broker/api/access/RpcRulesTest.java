@@ -56,7 +56,9 @@ class RpcRulesTest {
         Consumer<String> abortAs = user -> RpcRules.of(TransactionServiceGrpc.getAbortTransactionMethod())
                 .judge(
                         new Judging<>(access.caller(user, ""), answer -> {}),
-                        AbortTransactionRequest.newBuilder().setTransactionalId("billing-1").build());
+                        AbortTransactionRequest.newBuilder()
+                                .setTransactionalId("billing-1")
+                                .build());
 
         abortAs.accept("admin");
 
