@@ -41,7 +41,7 @@ public final class ExampleClients {
                     .notIdempotent());
         }
         if (isBuilt("python")) {
-            String python = run(EXAMPLES.resolve("../python-with").toString(), "confluent_kafka", "kafka");
+            String python = python();
             clients.add(new ExampleClient("confluent-kafka", python, program("python/with_confluent.py")));
             clients.add(
                     new ExampleClient("kafka-python", python, program("python/with_kafka_python.py")).notIdempotent());
@@ -66,11 +66,15 @@ public final class ExampleClients {
         return true;
     }
 
-    private static String run(String... command) throws IOException, InterruptedException {
-        return Shell.inRoot().run(BUILD_MAX, command).orFail().strip();
+    /** The interpreter that has the clients for Python. */
+    static String python() throws IOException, InterruptedException {
+        return Shell.inRoot()
+                .run(BUILD_MAX, program("../python-with"), "confluent_kafka", "kafka")
+                .orFail()
+                .strip();
     }
 
-    private static String program(String path) {
+    static String program(String path) {
         return EXAMPLES.resolve(path).toString();
     }
 
@@ -80,16 +84,26 @@ public final class ExampleClients {
     }
 
     public static String[] java(String classPath, String mainClass) {
+        return jvm(JAVA.resolve("classes") + File.pathSeparator + classPath, "128m", mainClass);
+    }
+
+    /** The command that runs the example of a framework, which has a directory and libraries of its own. */
+    static String[] framework(String name, String mainClass) {
+        Path target = EXAMPLES.resolve(name).resolve("target");
+        return jvm(target.resolve("classes") + File.pathSeparator + target.resolve("lib") + "/*", "256m", mainClass);
+    }
+
+    private static String[] jvm(String classPath, String heap, String mainClass) {
         return new String[] {
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
             "-XX:-UsePerfData",
-            "-Xmx128m",
+            "-Xmx" + heap,
             "--enable-native-access=ALL-UNNAMED",
             "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
             "-cp",
-            JAVA.resolve("classes") + File.pathSeparator + classPath,
+            classPath,
             mainClass
         };
     }

@@ -1,0 +1,221 @@
+package io.lograft.it.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.lograft.client.Lograft;
+import io.lograft.client.NewTopic;
+import io.lograft.it.Eventually;
+import io.lograft.it.ReplicatedTopics;
+import io.lograft.it.SharedCluster;
+import io.lograft.it.Shell;
+import io.lograft.testing.FreePorts;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The examples that use transactions. Each framework goes through the kills of {@link ExactlyOnceRun}. The clients for
+ * Node.js and Python commit and abort. A case can be run alone: {@code bin/test ExactlyOnceTest#flink}.
+ */
+@Tag("kafka")
+@Tag("programs")
+class ExactlyOnceTest {
+    /** What the applications print stays here. */
+    private static final Path PRINTED = Path.of("target", "exactly-once");
+
+    private static final int PARTITIONS = 3;
+    private static final Duration LONG = Duration.ofMinutes(3);
+
+    @RegisterExtension
+    final SharedCluster cluster = new SharedCluster(3);
+
+    @TempDir
+    Path directory;
+
+    private String address;
+    private Admin admin;
+    private KafkaProducer<String, String> producer;
+
+    @BeforeEach
+    void connect() {
+        address = cluster.brokers().kafkaBootstrap();
+        Map<String, Object> settings = Map.of("bootstrap.servers", address);
+        admin = Admin.create(settings);
+        producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+    }
+
+    @AfterEach
+    void disconnect() {
+        producer.close(Duration.ZERO);
+        admin.close(Duration.ZERO);
+    }
+
+    @Test
+    void streams() throws Exception {
+        assumeTrue(ExampleClients.isBuilt("java"));
+        count("streams", ExampleClients.java("StreamsCount"));
+    }
+
+    @Test
+    void flink() throws Exception {
+        assumeTrue(ExampleClients.isBuilt("flink"));
+        count("flink", ExampleClients.framework("flink", "FlinkCount"));
+    }
+
+    private void count(String name, String[] command) throws IOException {
+        String input = name + "-in";
+        create(input, PARTITIONS);
+        try (OutputTopic output = new OutputTopic(address, create(name, PARTITIONS));
+                KilledProgram application = start(name, command, address, input, name, directory.toString())) {
+            survive(application, (key, number) -> producer.send(new ProducerRecord<>(input, key, key)), output);
+        }
+    }
+
+    @Test
+    void spring() throws Exception {
+        assumeTrue(ExampleClients.isBuilt("spring"));
+        create("spring-in", PARTITIONS);
+        try (OutputTopic output = new OutputTopic(address, create("spring", PARTITIONS));
+                KilledProgram application = start(
+                        "spring",
+                        ExampleClients.framework("spring", "SpringCopy"),
+                        "--spring.kafka.bootstrap-servers=" + address,
+                        "--input=spring-in",
+                        "--output=spring")) {
+            survive(
+                    application,
+                    (key, number) -> producer.send(new ProducerRecord<>("spring-in", key, Integer.toString(number))),
+                    output);
+        }
+    }
+
+    @Test
+    void connectSource() throws Exception {
+        assumeTrue(ExampleClients.isBuilt("java"));
+        Path lines = Files.createFile(directory.resolve("lines.txt"));
+        String listener = "http://127.0.0.1:" + FreePorts.forBrokers(1);
+        List<String> settings =
+                new ArrayList<>(Files.readAllLines(Path.of(ExampleClients.program("connect/worker.properties"))));
+        settings.addAll(List.of(
+                "bootstrap.servers=" + address,
+                "listeners=" + listener,
+                "plugin.discovery=service_load",
+                "offset.storage.partitions=" + PARTITIONS,
+                "status.storage.partitions=" + PARTITIONS));
+        Path worker = Files.write(directory.resolve("worker.properties"), settings);
+        try (OutputTopic output = new OutputTopic(address, create("lines", PARTITIONS));
+                KilledProgram application = start(
+                        "connect",
+                        ExampleClients.framework("java", "org.apache.kafka.connect.cli.ConnectDistributed"),
+                        worker.toString())) {
+            registerSource(application, listener, lines);
+            survive(
+                    application,
+                    (key, number) -> Files.writeString(lines, key + " " + number + "\n", StandardOpenOption.APPEND),
+                    output);
+        }
+    }
+
+    private static void registerSource(KilledProgram worker, String listener, Path lines) throws IOException {
+        String connector = Files.readString(Path.of(ExampleClients.program("connect/file-source.json")))
+                .replace("lines.txt", lines.toString());
+        HttpRequest request = HttpRequest.newBuilder(URI.create(listener + "/connectors/lines/config"))
+                .header("Content-Type", "application/json")
+                .PUT(HttpRequest.BodyPublishers.ofString(connector))
+                .timeout(LONG)
+                .build();
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            Eventually.holds(LONG, () -> "the connector is registered; Connect said\n" + worker.tail(), () -> {
+                worker.assertAlive();
+                HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+                if (response.statusCode() / 100 != 2) {
+                    throw new IOException(response.body());
+                }
+                return true;
+            });
+        }
+    }
+
+    @Test
+    void kafkaJs() throws Exception {
+        assumeTrue(ExampleClients.isBuilt("node"));
+        commitsAndAborts("kafkajs", "node", "node/transactions.mjs");
+    }
+
+    @Test
+    void librdkafka() throws Exception {
+        assumeTrue(ExampleClients.isBuilt("python"));
+        commitsAndAborts("librdkafka", ExampleClients.python(), "python/transactions.py");
+    }
+
+    /** KafkaJS delivers a1 if the broker lists the first two aborted transactions in the order of their markers. */
+    private void commitsAndAborts(String name, String interpreter, String program) throws Exception {
+        try (OutputTopic output = new OutputTopic(address, create(name, 1))) {
+            String printed = Shell.inRoot()
+                    .run(LONG, interpreter, ExampleClients.program(program), address, name, name)
+                    .orFail();
+
+            assertThat(printed.lines().filter(line -> line.startsWith("read "))).containsExactly("read a3", "read a4");
+            Eventually.holds(LONG, "no transaction is open", () -> {
+                output.poll();
+                return output.isReadToEnd();
+            });
+            assertThat(output.all())
+                    .map(ConsumerRecord::value)
+                    .containsExactly("a1", "b1", "b2", "a2", "a3", "b3", "a4", "receipt");
+            assertThat(output.committed()).map(ConsumerRecord::value).containsExactly("a3", "a4", "receipt");
+            long afterA4 = output.committed().get(1).offset() + 1;
+            Eventually.holds(
+                    LONG,
+                    "the group's offset is " + afterA4,
+                    () -> admin.listConsumerGroupOffsets(name)
+                                    .partitionsToOffsetAndMetadata()
+                                    .get()
+                                    .get(new TopicPartition(name, 0))
+                                    .offset()
+                            == afterA4);
+        }
+    }
+
+    private List<TopicPartition> create(String topic, int partitions) {
+        try (Lograft lograft = Lograft.connect(cluster.bootstrap())) {
+            ReplicatedTopics.create(
+                    lograft.admin(),
+                    NewTopic.of(topic).withPartitions(partitions).withReplication(3));
+        }
+        return IntStream.range(0, partitions)
+                .mapToObj(partition -> new TopicPartition(topic, partition))
+                .toList();
+    }
+
+    private static KilledProgram start(String name, String[] command, String... arguments) throws IOException {
+        return new KilledProgram(PRINTED.resolve(name + ".out"), command, arguments);
+    }
+
+    private void survive(KilledProgram application, ExactlyOnceRun.Input input, OutputTopic output) throws IOException {
+        new ExactlyOnceRun(cluster.brokers(), admin, application, input, output).run();
+    }
+}
