@@ -27,13 +27,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
  * committed output with the input. For the Nth input of a key, the application has to write that key and N. For one thread.
  */
 final class ExactlyOnceRun {
-    /** The committed records that count as progress, before and after each kill. */
-    private static final int STEP = Integer.getInteger("kafka.step", 400);
-
     private static final int KEYS = 10;
-    /** The input stays at most so many records ahead of the committed output. */
-    private static final int BACKLOG_MAX = 200;
-
     private static final int KILLS_MAX = 3;
     private static final Duration STALL_MAX = Duration.ofMinutes(3);
 
@@ -57,23 +51,24 @@ final class ExactlyOnceRun {
         this.output = output;
     }
 
-    void run() throws IOException {
-        awaitProgress("after the start");
+    /** {@code step}: how many records the application has to commit before and after each kill. */
+    void run(int step) throws IOException {
+        awaitProgress(step, "after the start");
 
-        int coordinator = freezeInTransaction();
+        int coordinator = freezeInTransaction(step);
         brokers.kill(List.of(coordinator));
         application.thaw();
-        awaitProgress("without broker " + coordinator);
+        awaitProgress(step, "without broker " + coordinator);
 
         // Flink commits a transaction after the restart if its checkpoint was complete, so a kill may abort nothing.
         long abortedBefore = output.abortedCount();
         for (int kills = 0; kills < KILLS_MAX && output.abortedCount() == abortedBefore; kills++) {
-            freezeInTransaction();
+            freezeInTransaction(step);
             application.killAndRestart();
             if (!brokers.isAlive(coordinator)) {
                 brokers.restart(List.of(coordinator));
             }
-            awaitProgress("after the application's restart");
+            awaitProgress(step, "after the application's restart");
         }
         assertThat(output.abortedCount())
                 .as("aborted records, which would be duplicates without transactions")
@@ -90,20 +85,21 @@ final class ExactlyOnceRun {
     }
 
     /** Waits for the output of input that is written from now on, because older output may come from before the kill. */
-    private void awaitProgress(String when) {
-        int goal = expected.size() + STEP;
+    private void awaitProgress(int step, String when) {
+        int goal = expected.size() + step;
         while (output.committed().size() < goal) {
             int before = output.committed().size();
             await("more output is committed " + when, () -> {
-                feed();
+                feed(step / 2);
                 return output.committed().size() > before;
             });
         }
     }
 
-    private void feed() throws IOException {
+    /** The input stays only a little ahead of the committed output, so a slow machine gets no more records than a fast one. */
+    private void feed(int backlogMax) throws IOException {
         output.poll();
-        if (expected.size() - output.committed().size() < BACKLOG_MAX) {
+        if (expected.size() - output.committed().size() < backlogMax) {
             int number = expected.size() / KEYS + 1;
             for (int key = 0; key < KEYS; key++) {
                 input.write("key-" + key, number);
@@ -113,11 +109,11 @@ final class ExactlyOnceRun {
     }
 
     /** Freezes the application while a transaction with records in the output is open, and returns its coordinator. */
-    private int freezeInTransaction() {
+    private int freezeInTransaction(int step) {
         AtomicInteger coordinator = new AtomicInteger();
         await("the application is frozen inside a transaction", () -> {
             application.thaw();
-            feed();
+            feed(step / 2);
             application.freeze();
             Optional<String> open = openTransaction();
             // A commit may have been on its way at the first look.

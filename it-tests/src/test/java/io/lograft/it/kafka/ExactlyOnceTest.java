@@ -47,6 +47,7 @@ class ExactlyOnceTest {
     private static final Path PRINTED = Path.of("target", "exactly-once");
 
     private static final int PARTITIONS = 3;
+    private static final int STEP = 400;
     private static final Duration LONG = Duration.ofMinutes(3);
 
     @RegisterExtension
@@ -90,7 +91,7 @@ class ExactlyOnceTest {
         create(input, PARTITIONS);
         try (OutputTopic output = new OutputTopic(address, create(name, PARTITIONS));
                 KilledProgram application = start(name, command, address, input, name, directory.toString())) {
-            survive(application, (key, number) -> producer.send(new ProducerRecord<>(input, key, key)), output);
+            runOf(application, output, (key, number) -> producer.send(new ProducerRecord<>(input, key, key))).run(STEP);
         }
     }
 
@@ -105,10 +106,10 @@ class ExactlyOnceTest {
                         "--spring.kafka.bootstrap-servers=" + address,
                         "--input=spring-in",
                         "--output=spring")) {
-            survive(
-                    application,
-                    (key, number) -> producer.send(new ProducerRecord<>("spring-in", key, Integer.toString(number))),
-                    output);
+            ExactlyOnceRun.Input input =
+                    (key, number) -> producer.send(new ProducerRecord<>("spring-in", key, Integer.toString(number)));
+            // Each record is a transaction of its own.
+            runOf(application, output, input).run(STEP / 5);
         }
     }
 
@@ -132,10 +133,9 @@ class ExactlyOnceTest {
                         ExampleClients.framework("java", "org.apache.kafka.connect.cli.ConnectDistributed"),
                         worker.toString())) {
             registerSource(application, listener, lines);
-            survive(
-                    application,
-                    (key, number) -> Files.writeString(lines, key + " " + number + "\n", StandardOpenOption.APPEND),
-                    output);
+            ExactlyOnceRun.Input input =
+                    (key, number) -> Files.writeString(lines, key + " " + number + "\n", StandardOpenOption.APPEND);
+            runOf(application, output, input).run(STEP);
         }
     }
 
@@ -215,7 +215,7 @@ class ExactlyOnceTest {
         return new KilledProgram(PRINTED.resolve(name + ".out"), command, arguments);
     }
 
-    private void survive(KilledProgram application, ExactlyOnceRun.Input input, OutputTopic output) throws IOException {
-        new ExactlyOnceRun(cluster.brokers(), admin, application, input, output).run();
+    private ExactlyOnceRun runOf(KilledProgram application, OutputTopic output, ExactlyOnceRun.Input input) {
+        return new ExactlyOnceRun(cluster.brokers(), admin, application, input, output);
     }
 }
