@@ -88,10 +88,12 @@ class ExactlyOnceTest {
 
     private void count(String name, String[] command) throws IOException {
         String input = name + "-in";
+        String state = directory.resolve("state").toString();
         create(input, PARTITIONS);
         try (OutputTopic output = new OutputTopic(address, create(name, PARTITIONS));
-                KilledProgram application = start(name, command, address, input, name, directory.toString())) {
-            runOf(application, output, (key, number) -> producer.send(new ProducerRecord<>(input, key, key))).run(STEP);
+                KilledProgram application = start(name, command, address, input, name, state)) {
+            runOf(application, output, (key, number) -> producer.send(new ProducerRecord<>(input, key, key)))
+                    .run(STEP);
         }
     }
 
@@ -211,8 +213,8 @@ class ExactlyOnceTest {
                 .toList();
     }
 
-    private static KilledProgram start(String name, String[] command, String... arguments) throws IOException {
-        return new KilledProgram(PRINTED.resolve(name + ".out"), command, arguments);
+    private KilledProgram start(String name, String[] command, String... arguments) throws IOException {
+        return new KilledProgram(PRINTED.resolve(name + ".out"), directory, command, arguments);
     }
 
     private ExactlyOnceRun runOf(KilledProgram application, OutputTopic output, ExactlyOnceRun.Input input) {

@@ -17,8 +17,8 @@ final class KilledProgram implements AutoCloseable {
     private final Path output;
     private Process process;
 
-    /** Starts the application. Its output replaces the file's content. */
-    KilledProgram(Path output, String[] command, String... arguments) throws IOException {
+    /** Starts a JVM. Its output replaces the file's content. A killed JVM leaves its temporary files in {@code scratch}. */
+    KilledProgram(Path output, Path scratch, String[] command, String... arguments) throws IOException {
         Files.createDirectories(output.getParent());
         this.output = Files.write(output, List.of());
         this.builder = new ProcessBuilder(
@@ -26,6 +26,7 @@ final class KilledProgram implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectInput(new File("/dev/null"))
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
+        builder.environment().put("JDK_JAVA_OPTIONS", "\"-Djava.io.tmpdir=" + scratch + "\"");
         this.process = builder.start();
     }
 
