@@ -69,6 +69,8 @@
     <!-- Coverage-guided fuzzing; in the profile "fuzz" of the broker only. -->
     <jazzer.version>0.30.0</jazzer.version>
     <kafka.version>4.3.1</kafka.version>
+    <!-- The first version in which Kafka's TransactionsTest can run against another cluster than its own. -->
+    <kafka.transaction.tests.version>4.4.0</kafka.transaction.tests.version>
     <!-- Kafka's own tests use these two, ours do not. -->
     <mockito.version>5.20.0</mockito.version>
     <log4j.version>2.25.4</log4j.version>
@@ -140,6 +142,7 @@
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version><classifier>test</classifier></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients-integration-tests</artifactId><version>${kafka.version}</version><classifier>test</classifier></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server-common</artifactId><version>${kafka.version}</version><classifier>test</classifier></dependency>
+      <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId><version>${kafka.transaction.tests.version}</version><classifier>test</classifier></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-test-common-runtime</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.mockito</groupId><artifactId>mockito-core</artifactId><version>${mockito.version}</version></dependency>

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.clients.TransactionsWithMaxInFlightOneTest;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.test.api.ClusterConfig;
 
@@ -30,6 +31,7 @@ record ClusterShape(
             "default.replication.factor", "1",
             "min.insync.replicas", "1",
             "offsets.topic.num.partitions", "1",
+            "transaction.state.log.num.partitions", "3",
             "group.min.session.timeout.ms", "100",
             "group.initial.rebalance.delay.ms", "10");
 
@@ -41,7 +43,8 @@ record ClusterShape(
             "log.cleanup.policy",
             "message.max.bytes",
             "num.partitions",
-            "producer.id.expiration.ms");
+            "producer.id.expiration.ms",
+            "transactional.id.expiration.ms");
 
     static ClusterShape of(ClusterConfig config, Class<?> test) {
         Map<String, String> settings = new TreeMap<>(COMMON);
@@ -57,11 +60,11 @@ record ClusterShape(
             }
         });
         Protection protection = protection(config, test);
-        // The tests of ACLs expect every broker to know a change at once, so they get no more brokers than they ask
-        // for.
-        int brokersMin = protection == Protection.OPEN ? BROKERS_MIN : 1;
+        // These get no more brokers than they ask for. The tests of ACLs expect every broker to know a change at once,
+        // and the other one counts the brokers.
+        boolean isExact = protection != Protection.OPEN || test == TransactionsWithMaxInFlightOneTest.class;
         return new ClusterShape(
-                Math.max(brokersMin, config.numBrokers()),
+                isExact ? config.numBrokers() : Math.max(BROKERS_MIN, config.numBrokers()),
                 config.numDisksPerBroker() > 1,
                 Map.copyOf(settings),
                 Map.copyOf(racks),

@@ -1,41 +1,34 @@
 package io.lograft.suite;
 
-import java.util.AbstractMap;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.Collection;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import kafka.server.KafkaBroker;
 import org.apache.kafka.test.NoRetryException;
 
-/** Brokers of other processes: how many there are and their ids can be asked, their inside cannot. */
-final class ForeignBrokers extends AbstractMap<Integer, KafkaBroker> {
-    private final Set<Entry<Integer, KafkaBroker>> entries;
+/** Brokers of other processes. A test can ask for their ids and whether they run, but cannot look into them. */
+final class ForeignBrokers {
+    private ForeignBrokers() {}
 
-    ForeignBrokers(Collection<Integer> ids) {
-        entries = ids.stream().map(Foreign::new).collect(Collectors.toUnmodifiableSet());
+    static Map<Integer, KafkaBroker> of(Collection<Integer> ids, IntPredicate isAlive) {
+        Map<Integer, KafkaBroker> brokers = new TreeMap<>();
+        ids.forEach(id -> brokers.put(id, broker(id, isAlive)));
+        return brokers;
     }
 
-    @Override
-    public Set<Entry<Integer, KafkaBroker>> entrySet() {
-        return entries;
-    }
-
-    private record Foreign(Integer id) implements Map.Entry<Integer, KafkaBroker> {
-        @Override
-        public Integer getKey() {
-            return id;
-        }
-
-        @Override
-        public KafkaBroker getValue() {
+    private static KafkaBroker broker(int id, IntPredicate isAlive) {
+        InvocationHandler answers = (broker, method, arguments) -> {
+            if (method.getName().equals("isShutdown")) {
+                return !isAlive.test(id);
+            }
             // Kafka's tests go on asking after any other exception.
-            throw new NoRetryException(new UnsupportedOperationException("the test needs a broker's inside"));
-        }
-
-        @Override
-        public KafkaBroker setValue(KafkaBroker broker) {
-            throw new UnsupportedOperationException("a broker is a process of its own");
-        }
+            throw new NoRetryException(
+                    new UnsupportedOperationException("the test needs a broker's inside: " + method.getName()));
+        };
+        return (KafkaBroker)
+                Proxy.newProxyInstance(KafkaBroker.class.getClassLoader(), new Class<?>[] {KafkaBroker.class}, answers);
     }
 }

@@ -53,7 +53,14 @@ class KafkaSuiteTest {
     private void check(KafkaTests.Found test) {
         Optional<String> reason = known.reason(test.name());
         Assumptions.assumeTrue(reason.isEmpty() || Boolean.getBoolean("kafka.known"), reason::get);
+        long startNs = System.nanoTime();
         Optional<Throwable> failure = tests.run(test, reason.isEmpty() ? TIMEOUT : TIMEOUT_WHERE_KNOWN_TO_FAIL);
+        // Shows the progress of a long run, and whether a known failure still fails for the reason that is listed.
+        System.out.printf(
+                "%s (%d s): %s%n",
+                test.name(),
+                Duration.ofNanos(System.nanoTime() - startNs).toSeconds(),
+                failure.map(Throwable::toString).orElse("passed"));
         if (reason.isEmpty()) {
             if (failure.isPresent()) {
                 throw new AssertionError(test.name() + ": " + failure.get(), failure.get());

@@ -7,6 +7,7 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectUniqu
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -15,6 +16,7 @@ import org.apache.kafka.clients.consumer.PlaintextConsumerFetchTest;
 import org.apache.kafka.common.test.api.ClusterTemplate;
 import org.apache.kafka.common.test.api.ClusterTest;
 import org.apache.kafka.common.test.api.ClusterTests;
+import org.apache.kafka.tiered.storage.integration.TransactionsTest;
 import org.apache.kafka.tools.TopicCommandTest;
 import org.junit.platform.engine.DiscoverySelector;
 import org.junit.platform.engine.support.descriptor.MethodSource;
@@ -35,7 +37,11 @@ final class KafkaTests {
 
     /** All that there are. */
     List<Found> all() throws URISyntaxException {
-        return found(selectClasspathRoots(Set.of(jar(PlaintextConsumerFetchTest.class), jar(TopicCommandTest.class))));
+        List<DiscoverySelector> selectors = new ArrayList<>(
+                selectClasspathRoots(Set.of(jar(PlaintextConsumerFetchTest.class), jar(TopicCommandTest.class))));
+        // The rest of its jar tests Kafka's storage, or repeats tests of the clients.
+        selectors.add(selectClass(TransactionsTest.class));
+        return found(selectors);
     }
 
     /** Those of a class, or a method: {@code CLASS#METHOD}. */

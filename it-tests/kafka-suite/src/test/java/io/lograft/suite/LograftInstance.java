@@ -46,14 +46,12 @@ final class LograftInstance implements ClusterInstance {
 
     @Override
     public Map<Integer, KafkaBroker> brokers() {
-        return new ForeignBrokers(cluster.brokers().ids());
+        return ForeignBrokers.of(cluster.brokers().ids(), cluster.brokers()::isAlive);
     }
 
     @Override
     public Map<Integer, KafkaBroker> aliveBrokers() {
-        return new ForeignBrokers(cluster.brokers().ids().stream()
-                .filter(cluster.brokers()::isAlive)
-                .toList());
+        return ForeignBrokers.of(liveIds(), cluster.brokers()::isAlive);
     }
 
     @Override
@@ -186,11 +184,12 @@ final class LograftInstance implements ClusterInstance {
         }
     }
 
+    private List<Integer> liveIds() {
+        return cluster.brokers().ids().stream().filter(cluster.brokers()::isAlive).toList();
+    }
+
     private List<InetSocketAddress> liveAddresses() {
-        List<String> live = cluster.brokers().ids().stream()
-                .filter(cluster.brokers()::isAlive)
-                .map(cluster::address)
-                .toList();
+        List<String> live = liveIds().stream().map(cluster::address).toList();
         return ClientUtils.parseAndValidateAddresses(live, ClientDnsLookup.USE_ALL_DNS_IPS);
     }
 
