@@ -185,7 +185,9 @@ final class LograftInstance implements ClusterInstance {
     }
 
     private List<Integer> liveIds() {
-        return cluster.brokers().ids().stream().filter(cluster.brokers()::isAlive).toList();
+        return cluster.brokers().ids().stream()
+                .filter(cluster.brokers()::isAlive)
+                .toList();
     }
 
     private List<InetSocketAddress> liveAddresses() {

@@ -111,7 +111,9 @@ final class RunningCluster {
     private void clean() {
         List<Integer> stopped =
                 brokers.ids().stream().filter(id -> !brokers.isAlive(id)).toList();
-        brokers.restart(stopped);
+        brokers.launch(stopped);
+        // A test that has run out of time may have left a broker that is still starting.
+        brokers.awaitReady(brokers.ids());
         Eventually.holds(CLEAN_MAX, "topics and groups of the last test are gone", () -> {
             Collection<String> topics = admin.listTopics().names().get();
             admin.deleteTopics(topics).all().get();
