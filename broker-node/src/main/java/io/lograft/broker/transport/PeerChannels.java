@@ -29,6 +29,11 @@ public final class PeerChannels implements AutoCloseable {
         this.addresses = addresses;
     }
 
+    /** Channels to the same brokers that share no connection with these. The caller closes them. */
+    public PeerChannels separate() {
+        return new PeerChannels(dialer, addresses);
+    }
+
     /** The channel to a broker; empty where the metadata know no such broker. */
     public synchronized Optional<ManagedChannel> channelTo(BrokerId broker) {
         Optional<InetSocketAddress> address = addresses.apply(broker);

@@ -1,6 +1,8 @@
 package io.lograft.broker.app.listeners;
 
 import io.grpc.BindableService;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
@@ -21,10 +23,12 @@ import io.lograft.broker.transport.CallBudgets;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.broker.transport.RelayRegistry;
 import io.lograft.broker.transport.RequestGuard;
+import io.lograft.model.BrokerId;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -40,7 +44,9 @@ public final class Endpoints implements AutoCloseable {
     private final NetworkConfig network;
     private final NodeSecurity security;
     private final List<BindableService> services;
-    private final PeerChannels peers;
+    /** A broker closes a connection whose calls hold too much memory, and that must not be the one of replication. */
+    private final PeerChannels relays;
+
     private final MicrometerMetrics metrics;
     private final BrokerReadiness readiness;
     private final ThreadPerTask httpThreads;
@@ -65,7 +71,7 @@ public final class Endpoints implements AutoCloseable {
         this.network = network;
         this.security = security;
         this.services = List.copyOf(services);
-        this.peers = peers;
+        this.relays = peers.separate();
         this.metrics = metrics;
         this.readiness = readiness;
         this.httpThreads = new ThreadPerTask("http", fatal);
@@ -83,7 +89,7 @@ public final class Endpoints implements AutoCloseable {
                 .intercept(gate)
                 .intercept(budgets)
                 .intercept(metrics.grpcInterceptor())
-                .fallbackHandlerRegistry(new RelayRegistry(peers::channelTo))
+                .fallbackHandlerRegistry(new RelayRegistry(this::relayChannel))
                 .addService(health.getHealthService())
                 .addService(ProtoReflectionServiceV1.newInstance())
                 .addService(olderReflection());
@@ -103,6 +109,14 @@ public final class Endpoints implements AutoCloseable {
                 "gRPC listens at {}, HTTP at {}",
                 new HostPort(network.grpc().host(), grpcPort()),
                 new HostPort(network.http().host(), httpPort()));
+    }
+
+    /** After a long outage gRPC would wait up to two minutes before it connects to a broker that is back. */
+    private Optional<ManagedChannel> relayChannel(BrokerId broker) {
+        Optional<ManagedChannel> channel = relays.channelTo(broker);
+        channel.filter(found -> found.getState(false) == ConnectivityState.TRANSIENT_FAILURE)
+                .ifPresent(ManagedChannel::resetConnectBackoff);
+        return channel;
     }
 
     /**
@@ -178,5 +192,6 @@ public final class Endpoints implements AutoCloseable {
                 Thread.currentThread().interrupt();
             }
         }
+        relays.close();
     }
 }

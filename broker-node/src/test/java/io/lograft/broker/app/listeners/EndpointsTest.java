@@ -1,12 +1,15 @@
 package io.lograft.broker.app.listeners;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.ConfigLoader;
@@ -20,6 +23,7 @@ import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
+import io.lograft.proto.v1.DescribeClusterRequest;
 import io.lograft.proto.v1.MetadataServiceGrpc;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -43,7 +47,7 @@ class EndpointsTest {
 
     private final NodeSecurity security = open();
     private final GrpcTransport transport = security.transport();
-    private final PeerChannels peers = new PeerChannels(transport, broker -> Optional.empty());
+    private final PeerChannels peers = new PeerChannels(transport, broker -> Optional.of(ownAddress()));
     private final MicrometerMetrics metrics = new MicrometerMetrics();
     private final BrokerReadiness readiness = new BrokerReadiness(new BrokerId(1));
     private final HostPort anyPort = new HostPort("127.0.0.1", 0);
@@ -84,6 +88,24 @@ class EndpointsTest {
         endpoints.stopping();
         assertThat(health("")).isEqualTo(ServingStatus.NOT_SERVING);
         assertThat(health(SERVICE)).isEqualTo(ServingStatus.NOT_SERVING);
+    }
+
+    @Test
+    void relayedCallsDoNotUseTheConnectionOfReplication() {
+        peers.channelTo(new BrokerId(2)).orElseThrow().shutdownNow();
+        var describe = MetadataServiceGrpc.getDescribeClusterMethod();
+        var relayed = describe.toBuilder()
+                .setFullMethodName("relay.2." + describe.getFullMethodName())
+                .build();
+
+        // The service behind the relay implements nothing, and says so.
+        assertThatThrownBy(() -> ClientCalls.blockingUnaryCall(
+                        channel, relayed, CallOptions.DEFAULT, DescribeClusterRequest.getDefaultInstance()))
+                .hasMessageContaining("Method " + describe.getFullMethodName() + " is unimplemented");
+    }
+
+    private InetSocketAddress ownAddress() {
+        return InetSocketAddress.createUnresolved("127.0.0.1", endpoints.grpcPort());
     }
 
     @Test
