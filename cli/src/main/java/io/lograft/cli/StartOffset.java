@@ -2,11 +2,13 @@ package io.lograft.cli;
 
 import io.lograft.client.Admin;
 import io.lograft.client.Consumer;
+import io.lograft.client.LastRecords;
 import io.lograft.client.LograftException;
 import io.lograft.client.OffsetAndTimestamp;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
@@ -81,10 +83,12 @@ sealed interface StartOffset {
 
     /** A number of records before the end of each partition, or at its start if it has fewer. */
     record Last(long count) implements StartOffset {
+        private static final Duration SEARCH_MAX = Duration.ofSeconds(10);
+
         @Override
         public void seek(Consumer consumer, Admin admin, Collection<TopicPartition> partitions) {
             Map<TopicPartition, Long> starts = consumer.beginningOffsets(partitions);
-            consumer.endOffsets(partitions).forEach((p, end) -> consumer.seek(p, Math.max(starts.get(p), end - count)));
+            LastRecords.find(consumer, count, starts, consumer.endOffsets(partitions), SEARCH_MAX).forEach(consumer::seek);
         }
     }
 

@@ -238,6 +238,24 @@ class ConsumeCommandTest {
     }
 
     @Test
+    void theLastRecordsAreCountedWithoutMarkersAndAbortedRecords() throws InterruptedException {
+        fake.createTopic("orders", 2);
+        write(0, "a", "b", "c");
+        fake.appendAbortedTransaction(FIRST);
+        write(0, "d");
+        fake.appendAbortedTransaction(FIRST);
+        write(1, "x");
+        fake.appendAbortedTransaction(SECOND);
+
+        Running one = new Running("consume", "orders", "--last", "1", "--until-end");
+        Running three = new Running("consume", "orders", "--last", "3", "--max-messages", "4");
+
+        assertThat(List.of(one.await(), three.await())).containsOnly(0);
+        assertThat(one.lines()).containsExactly("d", "x");
+        assertThat(three.lines()).containsExactly("b", "c", "d", "x");
+    }
+
+    @Test
     void anOffsetBehindAnOpenTransactionIsInTheLog() throws InterruptedException {
         fake.createTopic("orders", 1);
         write(0, "a", "b", "c");

@@ -4,6 +4,7 @@ import io.lograft.broker.report.Json;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.ConsumerRecord;
+import io.lograft.client.LastRecords;
 import io.lograft.client.Lograft;
 import io.lograft.client.OffsetAndTimestamp;
 import io.lograft.client.OffsetReset;
@@ -120,7 +121,14 @@ final class RecordScan {
                     .filter(log -> log.lastStableOffset() > log.logStart())
                     .count();
             long each = Math.max(1, HITS_MAX / Math.max(1, used));
-            logs.forEach((partition, log) -> next.put(partition, log.lastStableOffset() - each));
+            Map<TopicPartition, Long> starts = new TreeMap<>();
+            Map<TopicPartition, Long> ends = new TreeMap<>();
+            logs.forEach((partition, log) -> {
+                starts.put(partition, log.logStart());
+                ends.put(partition, log.lastStableOffset());
+            });
+            consumer.assign(logs.keySet());
+            next.putAll(LastRecords.find(consumer, each, starts, ends, TIME_MAX.dividedBy(2)));
         }
     }
 

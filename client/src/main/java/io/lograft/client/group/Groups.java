@@ -28,6 +28,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 
 /**
  * An operator's calls about consumer groups. Finds their coordinators by itself; a call that fails for a passing reason
@@ -93,23 +94,11 @@ public final class Groups {
     /** The same without waiting. */
     public CompletableFuture<Map<String, OptionalLong>> lagsAsync(Collection<String> groupIds) {
         long offsetsMs = Math.min(timeoutMs, OFFSETS_MS_MAX);
-        Map<String, CompletableFuture<Map<TopicPartition, Long>>> committed = new TreeMap<>();
-        CompletableFuture<?> before = CompletableFuture.completedFuture(null);
-        int count = 0;
-        for (String groupId : groupIds) {
-            CompletableFuture<Map<TopicPartition, Long>> answer = before.thenCompose(
-                    done -> committedAsync(groupId, offsetsMs).exceptionally(unknown -> null));
-            committed.put(groupId, answer);
-            if (++count % GROUPS_AT_A_TIME == 0) {
-                before = CompletableFuture.allOf(committed.values().toArray(CompletableFuture[]::new));
-            }
-        }
-        return CompletableFuture.allOf(committed.values().toArray(CompletableFuture[]::new))
-                .thenCompose(all -> {
+        return inWaves(groupIds, groupId -> committedAsync(groupId, offsetsMs).exceptionally(unknown -> null))
+                .thenCompose(committed -> {
                     Map<TopicPartition, OffsetLookup.Question> starts = new HashMap<>();
                     Map<TopicPartition, OffsetLookup.Question> ends = new HashMap<>();
                     committed.values().stream()
-                            .map(CompletableFuture::join)
                             .filter(Objects::nonNull)
                             .flatMap(offsets -> offsets.keySet().stream())
                             .forEach(partition -> {
@@ -118,13 +107,54 @@ public final class Groups {
                             });
                     return session.offsets()
                             .askEach(starts, offsetsMs)
-                            .thenCombine(session.offsets().askEach(ends, offsetsMs), (first, last) -> {
-                                Map<String, OptionalLong> lags = new TreeMap<>();
-                                committed.forEach((groupId, offsets) -> lags.put(
-                                        groupId, GroupProgress.lag(offsets.join(), first.found(), last.found())));
-                                return lags;
-                            });
+                            .thenCombine(
+                                    session.offsets().askEach(ends, offsetsMs),
+                                    (first, last) -> inWaves(
+                                            committed.keySet(),
+                                            groupId -> lag(committed.get(groupId), first.found(), last.found())))
+                            .thenCompose(lags -> lags);
                 });
+    }
+
+    /** Counts from the next record, as {@link #describe} does: markers before it are no lag. */
+    private CompletableFuture<OptionalLong> lag(
+            Map<TopicPartition, Long> committed,
+            Map<TopicPartition, OffsetLookup.Answer> starts,
+            Map<TopicPartition, OffsetLookup.Answer> ends) {
+        OptionalLong atMost = GroupProgress.lag(committed, starts, ends);
+        if (atMost.orElse(0) == 0) {
+            return CompletableFuture.completedFuture(atMost);
+        }
+        return nextRecords(new GroupProgress(committed, Map.of()), ends).thenApply(next -> {
+            Map<TopicPartition, OffsetLookup.Answer> from = new HashMap<>(next.found());
+            committed.keySet().forEach(partition -> from.putIfAbsent(partition, starts.get(partition)));
+            return GroupProgress.lag(committed, from, ends);
+        });
+    }
+
+    private CompletableFuture<OffsetLookup.Answers> nextRecords(
+            GroupProgress progress, Map<TopicPartition, OffsetLookup.Answer> ends) {
+        Map<TopicPartition, OffsetLookup.Question> ages = new HashMap<>();
+        progress.behind(ends).forEach((partition, offset) -> ages.put(partition, new OffsetLookup.AgeOf(offset)));
+        return session.offsets().askEach(ages, Math.min(timeoutMs, OFFSETS_MS_MAX));
+    }
+
+    /** Asks about each group, but only about so many at once. */
+    private static <T> CompletableFuture<Map<String, T>> inWaves(
+            Collection<String> groupIds, Function<String, CompletableFuture<T>> question) {
+        Map<String, CompletableFuture<T>> answers = new TreeMap<>();
+        CompletableFuture<?> before = CompletableFuture.completedFuture(null);
+        for (String groupId : groupIds) {
+            answers.put(groupId, before.thenCompose(done -> question.apply(groupId)));
+            if (answers.size() % GROUPS_AT_A_TIME == 0) {
+                before = CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new));
+            }
+        }
+        return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new)).thenApply(all -> {
+            Map<String, T> found = new TreeMap<>();
+            answers.forEach((groupId, answer) -> found.put(groupId, answer.join()));
+            return found;
+        });
     }
 
     /** A group, its members, and how far it is behind. Throws with UNKNOWN_GROUP where there is none of this id. */
@@ -153,14 +183,8 @@ public final class Groups {
         Map<TopicPartition, OffsetLookup.Question> ends = new HashMap<>();
         progress.partitions().forEach(partition -> ends.put(partition, new OffsetLookup.Latest()));
         long offsetsMs = Math.min(timeoutMs, OFFSETS_MS_MAX);
-        return session.offsets().askEach(ends, offsetsMs).thenCompose(latest -> {
-            Map<TopicPartition, OffsetLookup.Question> ages = new HashMap<>();
-            progress.behind(latest.found())
-                    .forEach((partition, offset) -> ages.put(partition, new OffsetLookup.AgeOf(offset)));
-            return session.offsets()
-                    .askEach(ages, offsetsMs)
-                    .thenApply(age -> GroupReplies.description(group, progress, latest.found(), age.found()));
-        });
+        return session.offsets().askEach(ends, offsetsMs).thenCompose(latest -> nextRecords(progress, latest.found())
+                .thenApply(age -> GroupReplies.description(group, progress, latest.found(), age.found())));
     }
 
     /** A group's committed offsets in topics that exist; nothing where there is no such group. */

@@ -259,7 +259,7 @@ final class FakeBroker {
             }
             if (query.hasAgeOfOffset()) {
                 // As if a record had been written every second, the last one right now.
-                long offset = Math.max(query.getAgeOfOffset(), partition.logStart);
+                long offset = partition.nextRecord(Math.max(query.getAgeOfOffset(), partition.logStart));
                 return answer.setOffset(offset)
                         .setAgeMs(Math.max(0, partition.logEnd - 1 - offset) * 1_000)
                         .build();

@@ -124,6 +124,21 @@ public final class FakePartition {
         return all.flip();
     }
 
+    /** The first offset from this one on that is not in a marker or an empty batch. */
+    long nextRecord(long offset) {
+        long next = offset;
+        for (byte[] bytes : batches) {
+            RecordBatch batch = RecordBatch.of(bytes);
+            if (batch.lastOffset() >= next) {
+                if (!batch.header().isControl() && batch.header().recordCount() > 0) {
+                    break;
+                }
+                next = batch.nextOffset();
+            }
+        }
+        return next;
+    }
+
     /** Forgets producers, as after their state expired. */
     void forgetProducers() {
         producers.clear();

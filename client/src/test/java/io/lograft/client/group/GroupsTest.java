@@ -151,6 +151,21 @@ class GroupsTest {
     }
 
     @Test
+    void markersBeforeTheNextRecordAreNoLag() {
+        write(ORDERS_0, 2);
+        brokers.appendAbortedTransaction(ORDERS_0);
+        write(ORDERS_1, 3);
+        fake.group("done", "consumer", 2);
+        fake.committed("done", ORDERS_0, 2);
+        fake.group("late", "consumer", 1);
+        fake.committed("late", ORDERS_0, 2);
+        fake.committed("late", ORDERS_1, 1);
+
+        assertThat(groups.lags(List.of("done", "late")))
+                .isEqualTo(Map.of("done", OptionalLong.of(0), "late", OptionalLong.of(2)));
+    }
+
+    @Test
     void assignmentsOfClassicGroupsAreRead() {
         fake.group("g", "classic", 1);
         fake.member("g", "m", ORDERS_0, ORDERS_2);
