@@ -45,6 +45,8 @@ public final class TransactionalProducer implements AutoCloseable {
     private static final long CLOSE_MS_MAX = 5_000;
     private static final Failure ABORTED = new Failure(
             ErrorCode.TRANSACTION_ABORTED, "the transaction was aborted before the record was acknowledged");
+    private static final Failure THROWN =
+            new Failure(ErrorCode.INVALID_REQUEST, "a record is missing, because sending it threw an exception");
 
     private final Producer producer;
     private final TransactionCalls calls;
@@ -93,7 +95,10 @@ public final class TransactionalProducer implements AutoCloseable {
         }
     }
 
-    /** Sends a record in the transaction. You need not look at the future: if the record fails, so does the commit. */
+    /**
+     * Sends a record in the transaction. You need not look at the future: if the record fails, so does the commit. The
+     * commit also fails if a partitioner or an interceptor throws here.
+     */
     public CompletableFuture<RecordMetadata> send(ProducerRecord record) {
         enter();
         try {
@@ -102,7 +107,7 @@ public final class TransactionalProducer implements AutoCloseable {
             AtomicReference<Failure> failed = failedRecord;
             CompletableFuture<RecordMetadata> written = new CompletableFuture<>();
             // The callback is there before the record can fail, so a flush cannot end before the failure is noted.
-            producer.send(record, (metadata, failure) -> {
+            sendOrFail(record, (metadata, failure) -> {
                 if (failure == null) {
                     written.complete(metadata);
                 } else {
@@ -113,6 +118,18 @@ public final class TransactionalProducer implements AutoCloseable {
             return written;
         } finally {
             guard.leave();
+        }
+    }
+
+    private void sendOrFail(ProducerRecord record, SendCallback callback) {
+        boolean isTaken = false;
+        try {
+            producer.send(record, callback);
+            isTaken = true;
+        } finally {
+            if (!isTaken) {
+                progress.writeFailed(THROWN);
+            }
         }
     }
 
