@@ -88,7 +88,8 @@ sealed interface StartOffset {
         @Override
         public void seek(Consumer consumer, Admin admin, Collection<TopicPartition> partitions) {
             Map<TopicPartition, Long> starts = consumer.beginningOffsets(partitions);
-            LastRecords.find(consumer, count, starts, consumer.endOffsets(partitions), SEARCH_MAX).forEach(consumer::seek);
+            LastRecords.find(consumer, count, starts, consumer.endOffsets(partitions), SEARCH_MAX)
+                    .forEach(consumer::seek);
         }
     }
 

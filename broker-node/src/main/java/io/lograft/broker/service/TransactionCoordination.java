@@ -18,6 +18,7 @@ import io.lograft.broker.transaction.TransactionOverview;
 import io.lograft.broker.transaction.TransactionReply;
 import io.lograft.broker.transaction.TransactionReply.Refused;
 import io.lograft.broker.transaction.TransactionRequest;
+import io.lograft.broker.transaction.TransactionSearch;
 import io.lograft.broker.transaction.TransactionShard;
 import io.lograft.broker.transaction.TransactionalProducerIds;
 import io.lograft.broker.transaction.TransactionalWrite;
@@ -28,13 +29,11 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
 import io.lograft.record.TransactionMarker.Outcome;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -152,13 +151,12 @@ public final class TransactionCoordination {
         return handle(new TransactionRequest.Describe(transactionalId));
     }
 
-    /** The ids that are coordinated here and pass the filter, sorted. Fails if not all of them can be told now. */
-    public CompletableFuture<List<TransactionOverview>> list(Predicate<TransactionOverview> filter) {
-        return coordinators
-                .list(filter)
-                .thenApply(found -> found.stream()
-                        .sorted(Comparator.comparing(TransactionOverview::transactionalId))
-                        .toList());
+    /**
+     * The ids that are coordinated here and that the search wants, sorted. Fails if not all of them can be told now, and
+     * with an IllegalArgumentException if they are too many.
+     */
+    public CompletableFuture<List<TransactionOverview>> list(String user, TransactionSearch search) {
+        return coordinators.list(user, search);
     }
 
     /** An operator's abort. Answers with {@code Described}, which shows the transaction as it was, or {@code Refused}. */

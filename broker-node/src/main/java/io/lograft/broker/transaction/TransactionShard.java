@@ -6,7 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * All transactional ids of one partition of {@code __transaction_state}, at its leader. First every record of the
@@ -32,6 +31,9 @@ public final class TransactionShard {
 
     /** Requests get their turn between two ticks, however many ids expire at once. */
     private static final int DUE_IN_A_TICK_MAX = 1_000;
+
+    /** Requests get their turn between two slices of a listing. */
+    private static final int IDS_IN_A_SLICE = 200;
 
     private final TransactionSettings settings;
     private final long idBytesMax;
@@ -194,11 +196,14 @@ public final class TransactionShard {
         }
     }
 
-    /** The transactional ids here that pass a filter, in no order. */
-    public List<TransactionOverview> list(Predicate<TransactionOverview> filter) {
-        return ids.all().stream()
-                .map(id -> TransactionOverview.of(id.name, id.image()))
-                .filter(filter)
-                .toList();
+    /** One step of a listing, which looks at the next few ids after this one. The first step is after "". */
+    public TransactionSearch.Slice list(TransactionSearch search, String after) {
+        List<TransactionalId> next = ids.candidates(search, after, IDS_IN_A_SLICE);
+        return new TransactionSearch.Slice(
+                next.stream()
+                        .map(id -> TransactionOverview.of(id.name, id.image()))
+                        .filter(search::wants)
+                        .toList(),
+                next.size() < IDS_IN_A_SLICE ? Optional.empty() : Optional.of(next.getLast().name));
     }
 }

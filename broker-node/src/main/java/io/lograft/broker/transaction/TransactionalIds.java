@@ -1,22 +1,30 @@
 package io.lograft.broker.transaction;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
  * The transactional ids of one shard, by name, by producer id and by deadline. All changes of an id pass through here,
- * so that the three agree. Owned by: the shard's loop.
+ * so that the indexes agree. Owned by: the shard's loop.
  */
 final class TransactionalIds {
     /** The measured memory of an idle id, without the characters of its name. */
     private static final int ID_BYTES = 500;
 
-    private final Map<String, TransactionalId> byName = new HashMap<>();
+    private final NavigableMap<String, TransactionalId> byName = new TreeMap<>();
+    /** Those whose stored image has an open transaction, or owes markers. */
+    private final NavigableMap<String, TransactionalId> unfinished = new TreeMap<>();
+
     private final Map<Long, TransactionalId> byProducerId = new HashMap<>();
     private final NavigableSet<TransactionalId> byDeadline = new TreeSet<>(
             Comparator.<TransactionalId>comparingLong(id -> id.dueMs).thenComparing(id -> id.name));
@@ -40,6 +48,27 @@ final class TransactionalIds {
         return byName.values();
     }
 
+    /** The first ids after this name that the search may want, sorted. */
+    List<TransactionalId> candidates(TransactionSearch search, String after, int countMax) {
+        NavigableMap<String, TransactionalId> index = search.isOpenOnly() ? unfinished : byName;
+        if (search.isByProducerId()) {
+            index = new TreeMap<>();
+            for (Long producerId : search.producerIds()) {
+                TransactionalId id = byProducerId.get(producerId);
+                if (id != null) {
+                    index.put(id.name, id);
+                }
+            }
+        }
+        // A stream would first count the whole tail.
+        Iterator<TransactionalId> tail = index.tailMap(after, false).values().iterator();
+        List<TransactionalId> first = new ArrayList<>();
+        while (first.size() < countMax && tail.hasNext()) {
+            first.add(tail.next());
+        }
+        return first;
+    }
+
     TransactionalId put(String name, TransactionalIdImage image) {
         TransactionalId id = byName.computeIfAbsent(name, absent -> {
             sizeBytes += ID_BYTES + name.length();
@@ -48,6 +77,12 @@ final class TransactionalIds {
         id.stored().producerIds().forEach(byProducerId::remove);
         id.store(image);
         image.producerIds().forEach(producerId -> byProducerId.put(producerId, id));
+        if (image.open().isPresent()
+                || image.ended().stream().anyMatch(ended -> !ended.owed().isEmpty())) {
+            unfinished.put(id.name, id);
+        } else {
+            unfinished.remove(name);
+        }
         return id;
     }
 
@@ -57,6 +92,7 @@ final class TransactionalIds {
             sizeBytes -= ID_BYTES + name.length();
             id.stored().producerIds().forEach(byProducerId::remove);
             byDeadline.remove(id);
+            unfinished.remove(name);
         }
     }
 

@@ -24,6 +24,7 @@ import io.lograft.record.TransactionMarker.Outcome;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -453,13 +454,38 @@ final class TransactionShardTest {
             scene.writeMarkers();
             scene.isWallSound = false;
             scene.pass(DAY_MS);
-            assertThat(scene.shard.list(any -> true)).hasSize(1);
+            assertThat(scene.shard
+                            .list(new TransactionSearch(false, Set.of(), any -> true), "")
+                            .found())
+                    .hasSize(1);
 
             scene.isWallSound = true;
             scene.pass(DAY_MS);
             scene.failOver();
             assertThat(code(scene.add(producer, A))).isEqualTo(ErrorCode.UNKNOWN_TRANSACTIONAL_ID);
             assertThat(scene.shard.nextDeadlineMs()).isEqualTo(Long.MAX_VALUE);
+        }
+
+        @Test
+        void openTransactionsAndProducerIdsAreFoundInOneSliceAmongManyIds() {
+            for (int i = 0; i < 1_000; i++) {
+                scene.log.add(new TransactionRecord(
+                        "-" + i,
+                        Optional.of(TransactionalIdImage.first(1_000_000 + i, TIMEOUT_MS)
+                                .updatedAt(scene.wallMs))));
+            }
+            scene.failOver();
+            ProducerEpoch producer = scene.init();
+            scene.add(producer, A);
+            TransactionSearch open = new TransactionSearch(true, Set.of(), any -> true);
+            TransactionSearch byProducer = new TransactionSearch(false, Set.of(producer.producerId()), any -> true);
+
+            assertThat(List.of(scene.shard.list(open, ""), scene.shard.list(byProducer, "")))
+                    .containsOnly(new TransactionSearch.Slice(List.of(scene.describe()), Optional.empty()));
+            scene.end(producer, COMMIT, CLASSIC);
+            assertThat(scene.shard.list(open, "").found()).hasSize(1);
+            scene.writeMarkers();
+            assertThat(scene.shard.list(open, "").found()).isEmpty();
         }
 
         @Test
@@ -473,7 +499,10 @@ final class TransactionShardTest {
             assertThat(scene.shard.nextDeadlineMs()).isGreaterThan(7 * DAY_MS);
             scene.pass(7 * DAY_MS);
             assertThat(scene.effects).hasSize(1_000);
-            assertThat(scene.shard.list(any -> true)).isEmpty();
+            assertThat(scene.shard
+                            .list(new TransactionSearch(false, Set.of(), any -> true), "")
+                            .found())
+                    .isEmpty();
         }
     }
 

@@ -150,11 +150,12 @@ public final class Groups {
                 before = CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new));
             }
         }
-        return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new)).thenApply(all -> {
-            Map<String, T> found = new TreeMap<>();
-            answers.forEach((groupId, answer) -> found.put(groupId, answer.join()));
-            return found;
-        });
+        return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
+                .thenApply(all -> {
+                    Map<String, T> found = new TreeMap<>();
+                    answers.forEach((groupId, answer) -> found.put(groupId, answer.join()));
+                    return found;
+                });
     }
 
     /** A group, its members, and how far it is behind. Throws with UNKNOWN_GROUP where there is none of this id. */
@@ -183,8 +184,10 @@ public final class Groups {
         Map<TopicPartition, OffsetLookup.Question> ends = new HashMap<>();
         progress.partitions().forEach(partition -> ends.put(partition, new OffsetLookup.Latest()));
         long offsetsMs = Math.min(timeoutMs, OFFSETS_MS_MAX);
-        return session.offsets().askEach(ends, offsetsMs).thenCompose(latest -> nextRecords(progress, latest.found())
-                .thenApply(age -> GroupReplies.description(group, progress, latest.found(), age.found())));
+        return session.offsets()
+                .askEach(ends, offsetsMs)
+                .thenCompose(latest -> nextRecords(progress, latest.found())
+                        .thenApply(age -> GroupReplies.description(group, progress, latest.found(), age.found())));
     }
 
     /** A group's committed offsets in topics that exist; nothing where there is no such group. */

@@ -3,6 +3,9 @@ package io.lograft.broker.api.transaction;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.broker.access.Caller;
 import io.lograft.broker.api.ClusterFacts;
 import io.lograft.broker.api.group.GroupRequests;
 import io.lograft.broker.api.group.GroupResponses;
@@ -15,6 +18,8 @@ import io.lograft.broker.transaction.Participant;
 import io.lograft.broker.transaction.TransactionFlow;
 import io.lograft.broker.transaction.TransactionReply;
 import io.lograft.broker.transaction.TransactionRequest;
+import io.lograft.broker.transaction.TransactionSearch;
+import io.lograft.broker.transport.Callers;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.AbortTransactionRequest;
@@ -43,14 +48,13 @@ import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.WireBytes;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Serves transactions. Safe for use by several threads. */
 public final class TransactionServiceApi extends TransactionServiceGrpc.TransactionServiceImplBase {
-    private static final int LISTED_MAX = 100_000;
-
     private final TransactionCoordination transactions;
     private final LocalReplicas replicas;
     private final ClusterState state;
@@ -176,12 +180,15 @@ public final class TransactionServiceApi extends TransactionServiceGrpc.Transact
 
     @Override
     public void listTransactions(ListTransactionsRequest request, StreamObserver<ListTransactionsResponse> client) {
-        serve(client, () -> transactions.list(found -> !request.getOpenOnly() || found.startedAtMs() >= 0), found -> {
-            if (found.size() > LISTED_MAX) {
-                throw GrpcErrors.exception(
-                        ErrorCode.INVALID_REQUEST,
-                        "this broker has more than " + LISTED_MAX + " transactional ids; list only the open ones");
-            }
+        Optional<Caller> caller = Callers.current();
+        String user = caller.map(who -> who.identity().name()).orElse("");
+        // Ids that the caller may not see must not count towards the limit of a listing.
+        TransactionSearch search = new TransactionSearch(
+                request.getOpenOnly(),
+                Set.of(),
+                id -> caller.isEmpty()
+                        || caller.get().may(Operation.DESCRIBE, Resource.transactionalId(id.transactionalId())));
+        serve(client, () -> transactions.list(user, search), found -> {
             ListTransactionsResponse.Builder response = ListTransactionsResponse.newBuilder();
             found.forEach(one -> response.addTransactions(TransactionMessages.status(one, state.self())));
             return response.build();

@@ -13,10 +13,13 @@ import io.lograft.broker.transaction.Participant;
 import io.lograft.broker.transaction.ProducerEpoch;
 import io.lograft.broker.transaction.TransactionOverview;
 import io.lograft.broker.transaction.TransactionReply;
+import io.lograft.broker.transaction.TransactionSearch;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -46,6 +49,11 @@ public final class TransactionAdminHandlers {
                     Stream.of("PrepareEpochFence", "Dead"))
             .collect(Collectors.toUnmodifiableSet());
 
+    private static final Set<String> IDLE_STATES = Set.of(
+            TransactionOverview.State.EMPTY.label(),
+            TransactionOverview.State.COMPLETE_COMMIT.label(),
+            TransactionOverview.State.COMPLETE_ABORT.label());
+
     private final KafkaCluster cluster;
     private final TransactionCoordination transactions;
 
@@ -67,27 +75,35 @@ public final class TransactionAdminHandlers {
             return;
         }
         call.answerWith(transactions
-                .list(filter(request, call.caller()))
+                .list(call.caller().identity().name(), search(request, call.caller()))
                 .handle((found, failure) -> failure == null
                         ? response.setTransactionStates(found.stream()
                                 .map(TransactionAdminHandlers::listed)
                                 .toList())
-                        : response.setErrorCode(KafkaErrors.code(call.api(), ErrorCode.COORDINATOR_NOT_AVAILABLE))));
+                        : response.setErrorCode(listingError(call, failure))));
     }
 
-    private static Predicate<TransactionOverview> filter(ListTransactionsRequestData request, Caller caller) {
+    /** A client would ask again for ever if a listing that is too long got a retriable code. */
+    private static short listingError(Call call, Throwable failure) {
+        return failure.getCause() instanceof IllegalArgumentException
+                ? Errors.INVALID_REQUEST.code()
+                : KafkaErrors.code(call.api(), ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    }
+
+    private static TransactionSearch search(ListTransactionsRequestData request, Caller caller) {
         Set<String> states = Set.copyOf(request.stateFilters());
-        Set<Long> producerIds = Set.copyOf(request.producerIdFilters());
         String pattern = KafkaFields.orEmpty(request.transactionalIdPattern());
         Predicate<String> ids = pattern.isEmpty() ? any -> true : TopicPattern.matcher(pattern);
         long nowMs = System.currentTimeMillis();
-        return each -> (states.isEmpty() || states.contains(each.state().label()))
-                && (producerIds.isEmpty()
-                        || producerIds.contains(each.producer().producerId()))
-                && (request.durationFilter() < 0
-                        || (each.startedAtMs() >= 0 && nowMs - each.startedAtMs() > request.durationFilter()))
-                && ids.test(each.transactionalId())
-                && caller.may(Operation.DESCRIBE, Resource.transactionalId(each.transactionalId()));
+        Predicate<TransactionOverview> filter =
+                each -> (states.isEmpty() || states.contains(each.state().label()))
+                        && (request.durationFilter() < 0
+                                || (each.startedAtMs() >= 0 && nowMs - each.startedAtMs() > request.durationFilter()))
+                        && ids.test(each.transactionalId())
+                        && caller.may(Operation.DESCRIBE, Resource.transactionalId(each.transactionalId()));
+        boolean isOpenOnly =
+                request.durationFilter() >= 0 || (!states.isEmpty() && Collections.disjoint(states, IDLE_STATES));
+        return new TransactionSearch(isOpenOnly, new HashSet<>(request.producerIdFilters()), filter);
     }
 
     private static ListTransactionsResponseData.TransactionState listed(TransactionOverview transaction) {

@@ -17,6 +17,7 @@ import io.lograft.broker.transaction.TransactionEnding;
 import io.lograft.broker.transaction.TransactionOverview;
 import io.lograft.broker.transaction.TransactionReply;
 import io.lograft.broker.transaction.TransactionRequest;
+import io.lograft.broker.transaction.TransactionSearch;
 import io.lograft.broker.transaction.TransactionSettings;
 import io.lograft.broker.transaction.TransactionShard;
 import io.lograft.broker.transaction.TransactionalProducerIds;
@@ -31,7 +32,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -42,6 +42,7 @@ public final class TransactionCoordinators {
     private final CoordinatorRuntime<TransactionCore, TransactionRequest, TransactionReply> runtime;
     private final TransactionPeers peers;
     private final BindableService peerService;
+    private final TransactionListings listings;
     private final Map<TransactionEnding, Long> endedCounts = new ConcurrentHashMap<>();
 
     /**
@@ -95,6 +96,8 @@ public final class TransactionCoordinators {
                 local.loops(),
                 local.isClockSound(),
                 cluster.image());
+        listings =
+                new TransactionListings((search, after) -> runtime.collect(core -> List.of(core.list(search, after))));
     }
 
     /** One broker may come to lead all partitions, and their ids must then fit in half of its heap. */
@@ -148,8 +151,8 @@ public final class TransactionCoordinators {
                 });
     }
 
-    /** The ids that are coordinated here and pass the filter. Fails as {@link CoordinatorRuntime#collect} does. */
-    public CompletableFuture<List<TransactionOverview>> list(Predicate<TransactionOverview> filter) {
-        return runtime.collect(core -> core.list(filter));
+    /** See {@link TransactionListings#list}. Also fails as {@link CoordinatorRuntime#collect} does. */
+    public CompletableFuture<List<TransactionOverview>> list(String user, TransactionSearch search) {
+        return listings.list(user, search);
     }
 }

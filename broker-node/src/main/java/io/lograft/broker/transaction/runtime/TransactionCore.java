@@ -8,22 +8,20 @@ import io.lograft.broker.coordinator.ShardRecord;
 import io.lograft.broker.coordinator.ShardTurn;
 import io.lograft.broker.transaction.TransactionEffect;
 import io.lograft.broker.transaction.TransactionEnding;
-import io.lograft.broker.transaction.TransactionOverview;
 import io.lograft.broker.transaction.TransactionRecord;
 import io.lograft.broker.transaction.TransactionReply;
 import io.lograft.broker.transaction.TransactionRequest;
+import io.lograft.broker.transaction.TransactionSearch;
 import io.lograft.broker.transaction.TransactionShard;
 import io.lograft.broker.transaction.TransactionalProducerIds;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /** A {@link TransactionShard} with its codec, as the coordinator runtime drives it. Owned by: the shard's loop. */
 public final class TransactionCore implements ShardCore<TransactionRequest, TransactionReply> {
@@ -103,8 +101,8 @@ public final class TransactionCore implements ShardCore<TransactionRequest, Tran
         return shard.nextDeadlineMs();
     }
 
-    public Collection<TransactionOverview> list(Predicate<TransactionOverview> filter) {
-        return shard.list(filter);
+    public TransactionSearch.Slice list(TransactionSearch search, String after) {
+        return shard.list(search, after);
     }
 
     private void decide(
