@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LauncherTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String LAUNCHER = Shell.ROOT.resolve("bin/lograft").toString();
+    private static final String IMAGE_LISTENERS = "grpc://:7400,raft://:7401,http://:7402,kafka://:9092";
 
     @TempDir
     Path directory;
@@ -105,6 +106,40 @@ class LauncherTest {
                         .orFail())
                 .endsWith(
                         " io.lograft.cli.kafka.KafkaTools kafka-topics.sh --list --bootstrap-server localhost:9092\n");
+    }
+
+    @Test
+    void theImagesDefaultsGiveWayToTheVariablesOfAComposeFile() throws Exception {
+        assertThat(listenersAfter("KAFKA_LISTENERS=PLAINTEXT://:29092", ""))
+                .isEqualTo("| PLAINTEXT://:29092,grpc://:7400,http://:7402");
+        assertThat(listenersAfter("KAFKA_ADVERTISED_LISTENERS=INSIDE://kafka:29092,HOST://localhost:9092", ""))
+                .isEqualTo("| INSIDE://:29092,HOST://:9092,grpc://:7400,http://:7402");
+    }
+
+    @Test
+    void theImageKeepsItsDefaultsIfTheBrokerWillIgnoreKafkasVariables() throws Exception {
+        String kafkas = "KAFKA_LISTENERS=PLAINTEXT://:29092";
+        String kept = IMAGE_LISTENERS + " |";
+        assertThat(listenersAfter(kafkas + " LOGRAFT_KAFKA_VARIABLES_ENABLE=false", ""))
+                .isEqualTo(kept);
+        assertThat(listenersAfter(kafkas + " LOGRAFT_ADVERTISED_ADDRESS=broker-1:7400", ""))
+                .isEqualTo(kept);
+        assertThat(listenersAfter(kafkas, "-c broker.properties")).isEqualTo(kept);
+
+        Files.createFile(directory.resolve("meta.properties"));
+        assertThat(listenersAfter(kafkas, "")).as("data of an older version").isEqualTo(kept);
+        Files.createFile(directory.resolve(".kafka-variables"));
+        assertThat(listenersAfter(kafkas, "")).as("data of this version").startsWith("| PLAINTEXT://:29092");
+    }
+
+    /** The listeners that the image hands to a broker: in Lograft's form, then a bar, then in Kafka's form. */
+    private String listenersAfter(String variables, String options) throws Exception {
+        String defaults = "LOGRAFT_LISTENERS=" + IMAGE_LISTENERS + " LOGRAFT_LOG_DIRS=" + directory;
+        return image(
+                        "echo \"$LOGRAFT_LISTENERS | $KAFKA_CFG_LISTENERS\"",
+                        "-c '" + defaults + " " + variables + " sh docker/lograft broker start " + options + "'")
+                .orFail()
+                .strip();
     }
 
     private Shell.Result container(String script, String line) throws Exception {
