@@ -18,12 +18,17 @@ import org.apache.kafka.common.requests.ResponseHeader;
 final class BrokerMetadata {
     private BrokerMetadata() {}
 
-    /** Number of the topic's partitions that have a leader; 0 where the broker does not know the topic. */
-    static long ledPartitions(InetSocketAddress broker, String topic) throws IOException {
-        return ask(broker, List.of(topic)).topicMetadata().stream()
+    /**
+     * The number of the topic's partitions that have a leader, or no live replica that could become one. It is 0 if the
+     * broker does not know the topic.
+     */
+    static long settledPartitions(InetSocketAddress broker, String topic) throws IOException {
+        MetadataResponse metadata = ask(broker, List.of(topic));
+        return metadata.topicMetadata().stream()
                 .filter(each -> each.error() == Errors.NONE)
                 .flatMap(each -> each.partitionMetadata().stream())
-                .filter(partition -> partition.leaderId.isPresent())
+                .filter(partition -> partition.leaderId.isPresent()
+                        || partition.replicaIds.stream().noneMatch(metadata.brokersById()::containsKey))
                 .count();
     }
 

@@ -180,7 +180,7 @@ final class LograftInstance implements ClusterInstance {
             Eventually.holds(
                     TOPIC_MAX,
                     broker + " knows " + count + " partitions of " + topic,
-                    () -> BrokerMetadata.ledPartitions(broker, topic) == count);
+                    () -> BrokerMetadata.settledPartitions(broker, topic) == count);
         }
     }
 
