@@ -67,7 +67,7 @@ public final class ExampleClients {
     }
 
     /** The interpreter that has the clients for Python. */
-    static String python() throws IOException, InterruptedException {
+    public static String python() throws IOException, InterruptedException {
         return Shell.inRoot()
                 .run(BUILD_MAX, program("../python-with"), "confluent_kafka", "kafka")
                 .orFail()

@@ -6,7 +6,6 @@ import io.lograft.it.kafka.ExampleClients;
 import io.lograft.it.transactions.TransactionWorker.Client;
 import java.io.File;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,11 +34,7 @@ final class ClientLibraries {
             String script = Shell.ROOT
                     .resolve("it-tests/src/test/transactions/commanded_client.py")
                     .toString();
-            String python = Shell.inRoot()
-                    .run(Duration.ofMinutes(1), "examples/python-with", "confluent_kafka")
-                    .orFail()
-                    .strip();
-            add(clients, "librdkafka", brokers.kafkaBootstrap(), python, script);
+            add(clients, "librdkafka", brokers.kafkaBootstrap(), ExampleClients.python(), script);
         }
         return clients;
     }
