@@ -186,6 +186,9 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule TRANSACTION_SERVICE = mayUseOnly(
             "api.transaction",
+            "io.lograft.access",
+            ROOT + "access",
+            ROOT + "transport",
             ROOT + "api",
             ROOT + "api.group",
             ROOT + "service",
