@@ -1,17 +1,13 @@
 package io.lograft.cli.explain;
 
+import io.lograft.broker.report.Explanations;
 import io.lograft.cli.CliContext;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.group.GroupDescription;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.TopicPartition;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -49,9 +45,7 @@ public final class ExplainGroupCommand implements Callable<Integer> {
             GroupDescription before = describe(admin);
             Thread.sleep(passed.toMillis());
             GroupDescription now = admin.groups().describe(group);
-            List<Finding> findings = new ArrayList<>(new TransactionInquiry(admin).aboutGroup(now, passed));
-            findings.addAll(GroupFindings.of(before, now, passed, starts(admin, now)));
-            Finding.print(context, "group " + group, findings);
+            context.print(FindingsResult.of("group " + group, new Explanations(admin).ofGroup(before, now, passed)));
         }
         return 0;
     }
@@ -74,14 +68,5 @@ public final class ExplainGroupCommand implements Callable<Integer> {
                     failed.reason() + causes + "; lograft group reset-offsets sets where it begins",
                     failed);
         }
-    }
-
-    /** Only of partitions whose leaders answer: the others have a finding of their own. */
-    private static Map<TopicPartition, Long> starts(Admin admin, GroupDescription group) {
-        List<TopicPartition> led = group.partitions().stream()
-                .filter(partition -> partition.logEnd().isPresent())
-                .map(GroupDescription.Partition::topicPartition)
-                .toList();
-        return led.isEmpty() ? new HashMap<>() : admin.beginningOffsets(led);
     }
 }

@@ -1,5 +1,6 @@
 package io.lograft.cli.explain;
 
+import io.lograft.broker.report.Explanations;
 import io.lograft.cli.CliContext;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
@@ -7,7 +8,6 @@ import io.lograft.client.LograftException;
 import io.lograft.client.TopicDescription;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -43,10 +43,11 @@ public final class ExplainPartitionCommand implements Callable<Integer> {
                     .findFirst()
                     .orElseThrow(() -> new LograftException(
                             ErrorCode.UNKNOWN_PARTITION, "no partition " + number + " of topic '" + topic + "'"));
-            List<Finding> findings = new ArrayList<>(
-                    PartitionFindings.of(described, partition, admin.describeCluster(), admin.describeFencing()));
-            findings.addAll(new TransactionInquiry(admin).aboutPartition(topic, partition));
-            Finding.print(context, asked.toString(), findings);
+            context.print(FindingsResult.of(
+                    asked.toString(),
+                    new Explanations(admin)
+                            .ofPartitions(described, List.of(partition))
+                            .get(number)));
         }
         return 0;
     }

@@ -1,4 +1,4 @@
-package io.lograft.cli.explain;
+package io.lograft.broker.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

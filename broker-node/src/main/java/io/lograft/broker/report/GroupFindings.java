@@ -1,4 +1,4 @@
-package io.lograft.cli.explain;
+package io.lograft.broker.report;
 
 import io.lograft.client.group.GroupDescription;
 import io.lograft.client.group.GroupDescription.Partition;
@@ -60,7 +60,8 @@ final class GroupFindings {
         if (!ownerless.isEmpty() && isSettled(now)) {
             findings.add(new Finding(
                     "has records that wait in " + Amount.some(ownerless) + ", which no member reads",
-                    "subscribe a member to them, or delete these offsets"));
+                    "subscribe a member to them, or delete these offsets",
+                    ownerless));
         }
     }
 
@@ -90,7 +91,8 @@ final class GroupFindings {
             findings.add(new Finding(
                     "was too slow for " + Amount.some(lost) + ": " + Amount.of(records, "record")
                             + " were deleted before it read them",
-                    "keep records longer (retention.ms, retention.bytes), or read faster"));
+                    "keep records longer (retention.ms, retention.bytes), or read faster",
+                    lost));
         }
     }
 
@@ -114,7 +116,8 @@ final class GroupFindings {
                                 .toList()) + ": member " + id
                         + (members.containsKey(id) ? " at " + members.get(id).host() : "")
                         + " committed nothing there in the " + passed.toSeconds() + " s of this check",
-                "check that consumer: it is busy with a record, or does not commit")));
+                "check that consumer: it is busy with a record, or does not commit",
+                partitions.stream().map(Partition::topicPartition).toList())));
     }
 
     /** The partition with its committed offset, and the age of the record that waits there. */
@@ -135,7 +138,8 @@ final class GroupFindings {
             TopicPartition first = silent.get(0);
             findings.add(new Finding(
                     "cannot be checked in " + Amount.some(silent) + ", whose leaders do not answer",
-                    "lograft partition explain " + first.topic() + " " + first.partition()));
+                    "lograft partition explain " + first.topic() + " " + first.partition(),
+                    silent));
         }
     }
 

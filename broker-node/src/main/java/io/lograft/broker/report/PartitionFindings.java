@@ -1,4 +1,4 @@
-package io.lograft.cli.explain;
+package io.lograft.broker.report;
 
 import io.lograft.client.BrokerFencing;
 import io.lograft.client.ClusterDescription;

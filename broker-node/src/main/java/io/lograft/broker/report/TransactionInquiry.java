@@ -1,6 +1,5 @@
-package io.lograft.cli.explain;
+package io.lograft.broker.report;
 
-import io.lograft.broker.report.ClusterJson;
 import io.lograft.client.Admin;
 import io.lograft.client.LograftException;
 import io.lograft.client.TopicDescription;

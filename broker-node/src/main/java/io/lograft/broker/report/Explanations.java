@@ -1,0 +1,47 @@
+package io.lograft.broker.report;
+
+import io.lograft.client.Admin;
+import io.lograft.client.BrokerFencing;
+import io.lograft.client.ClusterDescription;
+import io.lograft.client.TopicDescription;
+import io.lograft.client.group.GroupDescription;
+import io.lograft.model.TopicPartition;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Asks the cluster why a group or a partition is in trouble, for {@code explain} and the console. Blocks. */
+public record Explanations(Admin admin) {
+
+    /** Compares two samples of a group, between which {@code passed} has gone by. */
+    public List<Finding> ofGroup(GroupDescription before, GroupDescription now, Duration passed) {
+        List<Finding> findings = new ArrayList<>(new TransactionInquiry(admin).aboutGroup(now, passed));
+        findings.addAll(GroupFindings.of(before, now, passed, starts(now)));
+        return findings;
+    }
+
+    /** Only of partitions whose leaders answer: the others have a finding of their own. */
+    private Map<TopicPartition, Long> starts(GroupDescription group) {
+        List<TopicPartition> led = group.partitions().stream()
+                .filter(partition -> partition.logEnd().isPresent())
+                .map(GroupDescription.Partition::topicPartition)
+                .toList();
+        return led.isEmpty() ? Map.of() : admin.beginningOffsets(led);
+    }
+
+    /** The findings by the numbers of the partitions, which come from {@link Admin#describeReplicas}. */
+    public Map<Integer, List<Finding>> ofPartitions(
+            TopicDescription topic, List<TopicDescription.Partition> partitions) {
+        ClusterDescription cluster = admin.describeCluster();
+        List<BrokerFencing> fencing = admin.describeFencing();
+        Map<Integer, List<Finding>> byNumber = new LinkedHashMap<>();
+        for (TopicDescription.Partition partition : partitions) {
+            List<Finding> findings = new ArrayList<>(PartitionFindings.of(topic, partition, cluster, fencing));
+            findings.addAll(new TransactionInquiry(admin).aboutPartition(topic.name(), partition));
+            byNumber.put(partition.number(), findings);
+        }
+        return byNumber;
+    }
+}

@@ -1,0 +1,27 @@
+package io.lograft.broker.report;
+
+import io.lograft.model.TopicPartition;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Something that is not as it should be.
+ *
+ * @param what a sentence for a person, without its subject, and with the cause where that is known
+ * @param next what to do about it; empty where it passes by itself
+ * @param partitions those of a group's partitions that it is about
+ */
+public record Finding(String what, String next, List<TopicPartition> partitions) {
+
+    Finding(String what, String next) {
+        this(what, next, List.of());
+    }
+
+    static Finding passing(String what) {
+        return new Finding(what, "");
+    }
+
+    public Map<String, Object> json() {
+        return Json.object("what", what, "next", next.isEmpty() ? null : next);
+    }
+}
