@@ -11,6 +11,7 @@ import io.lograft.client.Producer;
 import io.lograft.client.ProducerOptions;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.TopicDescription;
+import io.lograft.client.TransactionalProducer;
 import io.lograft.model.TopicPartition;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,6 +110,30 @@ class SmallDiskTest {
     }
 
     @Test
+    void compactionFreesADiskThatFilledUpBehindAnOpenTransaction() throws Exception {
+        mountAt(ClusterProcesses.logDirectory(directory, 1));
+        one.start(directory, "log.cleaner.backoff.ms=200", "transaction.state.log.num.partitions=1");
+        try (Lograft cluster = Lograft.connect(one.bootstrap())) {
+            cluster.admin()
+                    .createTopic(NewTopic.of(TOPIC)
+                            .withPartitions(1)
+                            .withConfig("cleanup.policy", "compact")
+                            .withConfig("segment.bytes", String.valueOf(8 << 20)));
+            TransactionalProducer sleeper = cluster.transactionalProducer("sleeper");
+            sleeper.begin();
+            sleeper.send(ProducerRecord.of(TOPIC, "held", "value")).join();
+            Eventually.holds(SOON, "the disk fills up", () -> isRefused(cluster, "x".repeat(900_000), 10));
+            Eventually.holds(
+                    SOON, "the disk counts as full", () -> victim(cluster, 1).fullDirectories() == 1);
+
+            sleeper.commit();
+
+            Eventually.holds(SOON, "there is room", () -> victim(cluster, 1).fullDirectories() == 0);
+            assertThat(isRefused(cluster)).isFalse();
+        }
+    }
+
+    @Test
     void aDirectoryThatBreaksTakesOnlyItsReplicasOffline() throws Exception {
         Path spare = ClusterProcesses.spareDirectory(directory, VICTIM);
         mountAt(spare);
@@ -172,9 +197,15 @@ class SmallDiskTest {
     }
 
     private static boolean isRefused(Lograft cluster) throws InterruptedException {
+        return isRefused(cluster, "value", 1);
+    }
+
+    private static boolean isRefused(Lograft cluster, String value, int times) throws InterruptedException {
         try (Producer producer = cluster.producer(
                 ProducerOptions.builder().deliveryTimeout(Duration.ofSeconds(5)).build())) {
-            producer.send(ProducerRecord.of(TOPIC, "key", "value")).get(60, TimeUnit.SECONDS);
+            for (int i = 0; i < times; i++) {
+                producer.send(ProducerRecord.of(TOPIC, "key", value)).get(60, TimeUnit.SECONDS);
+            }
             return false;
         } catch (ExecutionException refused) {
             return refused.getCause() instanceof LograftException;

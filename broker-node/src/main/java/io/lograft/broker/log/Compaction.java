@@ -42,6 +42,13 @@ public final class Compaction {
         /** Bytes were read or written; pauses as long as it has to. False if the compaction is to be given up. */
         boolean moved(long bytes);
 
+        /**
+         * Asks for room on the disk before these bytes are written.
+         *
+         * @throws io.lograft.broker.log.io.DiskFullException if there is none
+         */
+        default void takeRoom(int bytes) throws IOException {}
+
         /** Runs a replacement on the partition's loop ({@link PartitionLog#replace}), and waits for it. */
         boolean replace(Replacement replacement) throws IOException;
     }
@@ -343,6 +350,7 @@ public final class Compaction {
                 throw new IOException(segment.log().path() + ": a compacted segment would be too large: "
                         + segment.sizeBytes() + " bytes and " + buffer.remaining() + " more");
             }
+            host.takeRoom(buffer.remaining());
             bytesWritten += buffer.remaining();
             isGivenUp |= !host.moved(buffer.remaining());
             segment.write(buffer, input.nowMs());

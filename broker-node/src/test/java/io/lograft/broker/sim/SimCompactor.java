@@ -72,7 +72,7 @@ final class SimCompactor {
             boolean ignoresCommits = cluster.mutation() == Mutation.COMPACTED_ABOVE_HIGH_WATERMARK;
             Optional<CompactionPolicy.Plan> due = log.compactionPlan(
                             ignoresCommits ? log.logEndOffset() : highWatermark, wallMs())
-                    .filter(plan -> plan.isDue() && !partition.areFilesHeld() && !partition.isDiskShort());
+                    .filter(plan -> plan.isDue() && !partition.areFilesHeld());
             if (due.isEmpty()) {
                 return false;
             }
@@ -113,6 +113,13 @@ final class SimCompactor {
         @Override
         public boolean moved(long bytes) {
             return true;
+        }
+
+        @Override
+        public void takeRoom(int bytes) throws IOException {
+            if (!partition.diskRoom().takeForCompaction(bytes)) {
+                throw new DiskFullException("no room in the reserve", null);
+            }
         }
 
         @Override

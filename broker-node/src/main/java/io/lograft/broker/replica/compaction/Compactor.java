@@ -41,7 +41,10 @@ import org.slf4j.LoggerFactory;
 public final class Compactor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
     private static final long LOOP_LOOK_MS = 200;
+    private static final long ROOM_WAIT_MS = 5_000;
     private static final long SET_ASIDE_MS_MAX = 3_600_000;
+    /** Shorter, so that compaction resumes soon after an operator has made room. */
+    private static final long FULL_DISK_PAUSE_MS_MAX = 300_000;
 
     /**
      * The compactor's limits.
@@ -122,8 +125,7 @@ public final class Compactor implements AutoCloseable {
             if (plan.isDue()
                     && isFirst
                     && !isSetAside(candidate.partition())
-                    && !candidate.partition().areFilesHeld()
-                    && !candidate.partition().isDiskShort()) {
+                    && !candidate.partition().areFilesHeld()) {
                 most = candidate;
             }
         }
@@ -261,6 +263,16 @@ public final class Compactor implements AutoCloseable {
             }
 
             @Override
+            public void takeRoom(int bytes) throws IOException {
+                try {
+                    awaitRoom(partition, bytes);
+                } catch (InterruptedException e) {
+                    // The compaction asks moved() next, and gives up there.
+                    Thread.currentThread().interrupt();
+                }
+            }
+
+            @Override
             public boolean replace(Compaction.Replacement replacement) throws IOException {
                 try {
                     return answered(partition.withLog((log, highWatermark) ->
@@ -274,10 +286,21 @@ public final class Compactor implements AutoCloseable {
         };
     }
 
+    /** The segments that this run has replaced count as free only after the disk's next measurement. */
+    private void awaitRoom(PartitionRuntime partition, int bytes) throws DiskFullException, InterruptedException {
+        long untilMs = clock.nowMs() + ROOM_WAIT_MS;
+        while (!partition.diskRoom().takeForCompaction(bytes)) {
+            if (clock.nowMs() >= untilMs || isStopped(TimeUnit.MILLISECONDS.toNanos(LOOP_LOOK_MS))) {
+                throw new DiskFullException("the disk is full, and the records that stay do not fit its reserve", null);
+            }
+        }
+    }
+
     private void failed(PartitionRuntime partition, IOException failure) {
         SetAside former = setAside.get(partition.id());
+        long pauseMaxMs = failure instanceof DiskFullException ? FULL_DISK_PAUSE_MS_MAX : SET_ASIDE_MS_MAX;
         long pauseMs =
-                Math.min(SET_ASIDE_MS_MAX, former == null ? Math.max(1, settings.backoffMs()) : 2 * former.pauseMs());
+                Math.min(pauseMaxMs, former == null ? Math.max(1, settings.backoffMs()) : 2 * former.pauseMs());
         setAside.put(partition.id(), new SetAside(clock.nowMs() + pauseMs, pauseMs));
         figures.failed();
         if (failure instanceof DiskFullException) {

@@ -94,6 +94,14 @@ public final class DiskRoom {
         return takeSpare(bytes, quarterBytes);
     }
 
+    /**
+     * Takes room for what a compaction writes. It may be the only way to make room on a full disk, so it gets the first
+     * quarter of the reserve there.
+     */
+    public boolean takeForCompaction(int bytes) {
+        return !isShort || takeFromQuarterOfReserve(bytes);
+    }
+
     /** A refused append takes nothing, however often it is repeated. */
     private boolean takeSpare(int bytes, long keptBytes) {
         long neededBytes = keptBytes + bytes;

@@ -527,9 +527,9 @@ public final class PartitionRuntime {
         return areFilesHeld;
     }
 
-    /** True while records are refused for want of room. Any thread. */
-    public boolean isDiskShort() {
-        return context.ports().room().isShort();
+    /** The free space of the replica's disk. Any thread. */
+    public DiskRoom diskRoom() {
+        return context.ports().room();
     }
 
     /** Flushes and closes the log of a replica that has stopped; the last checkpoint. Blocks for a few fsyncs. */

@@ -21,6 +21,18 @@ final class DiskRoomTest {
     }
 
     @Test
+    void aCompactionOnAFullDiskLeavesRoomForTheEndsOfTransactions() {
+        DiskRoom room = new DiskRoom();
+        room.measured(10_000, 20_000);
+        assertThat(room.takeForCompaction(5_000)).isTrue();
+
+        room.measured(1_000, 20_000);
+        assertThat(room.takeForCompaction(250)).isTrue();
+        assertThat(room.takeForCompaction(1)).isFalse();
+        assertThat(room.takeFromHalfOfReserve(250)).isTrue();
+    }
+
+    @Test
     void whatIsRefusedFromTheFirstQuarterOfTheReserveLeavesTheSecond() {
         DiskRoom room = new DiskRoom();
         room.measured(1_000, 20_000);
