@@ -173,6 +173,50 @@ class ExactlyOnceTest {
         commitsAndAborts("librdkafka", ExampleClients.python(), "python/transactions.py");
     }
 
+    @Test
+    void javaAndSaramaSkipAbortedTransactionsThatOverlap() throws Exception {
+        String topic = "overlap";
+        List<TopicPartition> partitions = create(topic, 1);
+        try (KafkaProducer<String, String> a = begin("overlap-a");
+                KafkaProducer<String, String> b = begin("overlap-b");
+                KafkaProducer<String, String> c = begin("overlap-c");
+                OutputTopic output = new OutputTopic(address, partitions)) {
+            a.send(new ProducerRecord<>(topic, "a1")).get();
+            b.send(new ProducerRecord<>(topic, "b1")).get();
+            c.send(new ProducerRecord<>(topic, "c1")).get();
+            b.send(new ProducerRecord<>(topic, "b2")).get();
+            a.send(new ProducerRecord<>(topic, "a2")).get();
+            b.abortTransaction();
+            a.abortTransaction();
+            c.commitTransaction();
+            a.beginTransaction();
+            a.send(new ProducerRecord<>(topic, "last")).get();
+            a.commitTransaction();
+
+            Eventually.holds(LONG, "no transaction is open", () -> {
+                output.poll();
+                return output.isReadToEnd();
+            });
+            assertThat(output.committed()).map(ConsumerRecord::value).containsExactly("c1", "last");
+        }
+
+        assumeTrue(ExampleClients.isBuilt("go"));
+        String printed = Shell.inRoot()
+                .run(LONG, ExampleClients.program("go/target/committed"), address, topic, "2")
+                .orFail();
+        assertThat(printed.lines()).containsExactly("read c1", "read last");
+    }
+
+    private KafkaProducer<String, String> begin(String transactionalId) {
+        KafkaProducer<String, String> producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", address, "transactional.id", transactionalId),
+                new StringSerializer(),
+                new StringSerializer());
+        producer.initTransactions();
+        producer.beginTransaction();
+        return producer;
+    }
+
     /** KafkaJS delivers a1 if the broker lists the first two aborted transactions in the order of their markers. */
     private void commitsAndAborts(String name, String interpreter, String program) throws Exception {
         try (OutputTopic output = new OutputTopic(address, create(name, 1))) {

@@ -299,8 +299,7 @@ public final class Compactor implements AutoCloseable {
     private void failed(PartitionRuntime partition, IOException failure) {
         SetAside former = setAside.get(partition.id());
         long pauseMaxMs = failure instanceof DiskFullException ? FULL_DISK_PAUSE_MS_MAX : SET_ASIDE_MS_MAX;
-        long pauseMs =
-                Math.min(pauseMaxMs, former == null ? Math.max(1, settings.backoffMs()) : 2 * former.pauseMs());
+        long pauseMs = Math.min(pauseMaxMs, former == null ? Math.max(1, settings.backoffMs()) : 2 * former.pauseMs());
         setAside.put(partition.id(), new SetAside(clock.nowMs() + pauseMs, pauseMs));
         figures.failed();
         if (failure instanceof DiskFullException) {
