@@ -69,6 +69,12 @@ final class ConsumeCommand extends ClusterVerb {
                     "With uncommitted, also print the records of open and aborted transactions. Default: committed.")
     private Isolation isolation;
 
+    @Option(
+            names = "--rack",
+            paramLabel = "R",
+            description = "Read from in-sync replicas with this broker.rack. Default: $LOGRAFT_RACK, or read from leaders.")
+    private String rack;
+
     @Option(names = "--details", description = "In JSON, add timestampType and leaderEpoch to each record.")
     private boolean isDetailed;
 
@@ -148,16 +154,17 @@ final class ConsumeCommand extends ClusterVerb {
         check(timeoutMs == null || timeoutMs > 0, "--timeout-ms " + timeoutMs + " is not positive");
         Duration silenceMax = timeoutMs == null ? null : Duration.ofMillis(timeoutMs);
         long limit = maxMessages == NO_LIMIT ? Long.MAX_VALUE : maxMessages;
+        String ownRack = rack == null ? context.environment().getOrDefault("LOGRAFT_RACK", "") : rack;
         try (RecordPrinter printer = new RecordPrinter(
                 context, recordFormat, isDetailed ? RecordFormat::detailedJson : RecordFormat::json, silenceMax)) {
             if (group == null) {
                 StartOffset unlessTold = isUntilEnd ? StartOffset.BEGINNING : StartOffset.END;
                 PlainReading.Task task = new PlainReading.Task(
-                        topics, partition, from == null ? unlessTold : from, limit, isUntilEnd, isolation);
+                        topics, partition, from == null ? unlessTold : from, limit, isUntilEnd, isolation, ownRack);
                 new PlainReading(task, printer).run(cluster);
             } else {
                 GroupReading.Task task =
-                        new GroupReading.Task(topics, limit, isUntilEnd, reset(from), !isWithoutCommits, isolation);
+                        new GroupReading.Task(topics, limit, isUntilEnd, reset(from), !isWithoutCommits, isolation, ownRack);
                 new GroupReading(task, printer, context).run(cluster, group);
             }
         }

@@ -51,7 +51,8 @@ final class GroupReading {
             boolean isUntilEnd,
             OffsetReset reset,
             boolean commits,
-            Isolation isolation) {}
+            Isolation isolation,
+            String rack) {}
 
     private final Task task;
     private final RecordPrinter printer;
@@ -84,7 +85,7 @@ final class GroupReading {
                 .offsetReset(task.commits() ? task.reset() : OffsetReset.ERROR)
                 .autoCommit(Duration.ZERO)
                 .clientId("lograft consume")
-                .isolation(task.isolation())
+                .isolation(task.isolation()).rack(task.rack())
                 .build();
         context.end()
                 .onSignal(

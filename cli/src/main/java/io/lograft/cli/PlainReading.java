@@ -31,7 +31,8 @@ final class PlainReading {
             StartOffset start,
             long maxMessages,
             boolean isUntilEnd,
-            Isolation isolation) {}
+            Isolation isolation,
+            String rack) {}
 
     private final Task task;
     private final RecordPrinter printer;
@@ -46,7 +47,7 @@ final class PlainReading {
     /** Reads until the limit, the end, or until the output has no reader. */
     void run(Lograft cluster) {
         ConsumerOptions options =
-                ConsumerOptions.builder().isolation(task.isolation()).build();
+                ConsumerOptions.builder().isolation(task.isolation()).rack(task.rack()).build();
         if (!task.isUntilEnd()) {
             try (Consumer consumer = cluster.consumer(options)) {
                 if (task.partition() == null) {

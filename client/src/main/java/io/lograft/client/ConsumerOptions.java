@@ -39,6 +39,8 @@ import java.util.Objects;
  * @param assignor "uniform" or "range", how the coordinator assigns; empty, the default: as the broker has it
  * @param clientId a name for people, shown by descriptions of the group; "java"
  * @param isolation whether records of open and aborted transactions are read; COMMITTED, they are not
+ * @param rack the consumer's rack or zone: it reads from an in-sync replica with this {@code broker.rack}, if there is
+ *     one. Empty, the default: it reads from leaders
  */
 public record ConsumerOptions(
         OffsetReset offsetReset,
@@ -55,7 +57,8 @@ public record ConsumerOptions(
         List<Assignor> assignors,
         String assignor,
         String clientId,
-        Isolation isolation) {
+        Isolation isolation,
+        String rack) {
     private static final Duration TIME_MAX = Duration.ofDays(20);
 
     /** Throws IllegalArgumentException for sizes that are not positive and times that are negative. */
@@ -78,6 +81,12 @@ public record ConsumerOptions(
         Objects.requireNonNull(assignor, "assignor");
         Objects.requireNonNull(clientId, "clientId");
         Objects.requireNonNull(isolation, "isolation");
+        Objects.requireNonNull(rack, "rack");
+    }
+
+    /** Reads from leaders. */
+    public ConsumerOptions(OffsetReset offsetReset, long prefetchBytes, int partitionBytesMax, int pollRecordsMax, boolean verifiesChecksums, Duration autoCommit, Duration maxPollInterval, Duration sessionTimeout, Duration rebalanceTimeout, String groupInstanceId, GroupProtocol groupProtocol, List<Assignor> assignors, String assignor, String clientId, Isolation isolation) {
+        this(offsetReset, prefetchBytes, partitionBytesMax, pollRecordsMax, verifiesChecksums, autoCommit, maxPollInterval, sessionTimeout, rebalanceTimeout, groupInstanceId, groupProtocol, assignors, assignor, clientId, isolation, "");
     }
 
     /** Reads committed records only. */
@@ -154,6 +163,7 @@ public record ConsumerOptions(
         private String assignor = "";
         private String clientId = "java";
         private Isolation isolation = Isolation.COMMITTED;
+        private String rack = "";
 
         private Builder() {}
 
@@ -233,6 +243,11 @@ public record ConsumerOptions(
             return this;
         }
 
+        public Builder rack(String value) {
+            rack = value;
+            return this;
+        }
+
         public ConsumerOptions build() {
             return new ConsumerOptions(
                     offsetReset,
@@ -249,7 +264,8 @@ public record ConsumerOptions(
                     assignors,
                     assignor,
                     clientId,
-                    isolation);
+                    isolation,
+                    rack);
         }
     }
 }

@@ -8,8 +8,8 @@ import io.lograft.wire.CallHeaders;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/** Connects the SDK to its own broker, for the simple API and the console. */
-public record OwnClients(Supplier<String> address, Credentials ofBroker) {
+/** Connects the SDK to its own broker, for the simple API and the console. The simple API reads in the broker's rack. */
+public record OwnClients(Supplier<String> address, Credentials ofBroker, String rack) {
     /** This client has all rights, so the caller must have authorized the request. */
     Lograft asBroker(Duration requestTimeout) {
         return connect(requestTimeout, ofBroker);
@@ -22,7 +22,7 @@ public record OwnClients(Supplier<String> address, Credentials ofBroker) {
 
     /** For calls whose bytes the gate has counted already. */
     OwnClients charged() {
-        return new OwnClients(address, ofBroker.withHeader(CallHeaders.CHARGED.name(), "true"));
+        return new OwnClients(address, ofBroker.withHeader(CallHeaders.CHARGED.name(), "true"), rack);
     }
 
     private Lograft connect(Duration requestTimeout, Credentials credentials) {

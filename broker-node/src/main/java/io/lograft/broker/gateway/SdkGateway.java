@@ -54,6 +54,7 @@ final class SdkGateway implements RecordGateway {
     private final SharedUserClients userClients;
     private final Lazy<Connection> connection;
     private final Transactors transactors;
+    private final String rack;
     private volatile boolean isClosed;
 
     /** One producer for single records, one for those of streams, which must not hold up single ones. */
@@ -62,6 +63,7 @@ final class SdkGateway implements RecordGateway {
     /** Will connect to this broker's own address, {@code host:port}. */
     SdkGateway(OwnClients clients) {
         this.userClients = new SharedUserClients(user -> clients.charged().onBehalfOf(user, REQUEST_TIMEOUT));
+        this.rack = clients.rack();
         this.connection = new Lazy<>(() -> connect(clients.asBroker(REQUEST_TIMEOUT)));
         this.transactors =
                 new Transactors(id -> new Transactor(connection.value().cluster(), id, OPTIONS));
@@ -108,12 +110,12 @@ final class SdkGateway implements RecordGateway {
     public RecordReader reader(SubscribeRequest.Start start, Optional<Identity> user, ReadBudget.Reading memory) {
         checkOpen();
         if (user.isEmpty() || start.getGroup().isEmpty()) {
-            return new SdkReader(connection.value().cluster(), start, memory, () -> {});
+            return new SdkReader(connection.value().cluster(), start, rack, memory, () -> {});
         }
         // The gate cannot know which topics a group will assign.
         SharedUserClients.Lease theirs = userClients.lease(user.get());
         try {
-            return new SdkReader(theirs.cluster(), start, memory, theirs::close);
+            return new SdkReader(theirs.cluster(), start, rack, memory, theirs::close);
         } catch (RuntimeException refused) {
             theirs.close();
             throw refused;
@@ -148,6 +150,7 @@ final class SdkGateway implements RecordGateway {
                 .prefetchBytes(PREFETCH_BYTES)
                 .pollRecordsMax(limits.recordsMax())
                 .isolation(limits.isolation())
+                .rack(rack)
                 .build();
         try (Consumer consumer = connection.value().cluster().consumerWithin(memory, Optional.empty(), options)) {
             List<TopicPartition> only = List.of(partition);

@@ -55,15 +55,15 @@ final class SdkReader implements RecordReader {
     private String membership = "";
 
     /** Takes part in nothing yet; the start message has been checked. */
-    SdkReader(Lograft cluster, SubscribeRequest.Start start, ReadBudget.Reading memory, Runnable closed) {
+    SdkReader(Lograft cluster, SubscribeRequest.Start start, String rack, ReadBudget.Reading memory, Runnable closed) {
         this.memory = memory;
         this.closed = closed;
         this.start = start;
         this.consumer = cluster.consumerWithin(
-                memory, Optional.of(start.getGroup()).filter(group -> !group.isEmpty()), options(start));
+                memory, Optional.of(start.getGroup()).filter(group -> !group.isEmpty()), options(start, rack));
     }
 
-    private static ConsumerOptions options(SubscribeRequest.Start start) {
+    private static ConsumerOptions options(SubscribeRequest.Start start, String rack) {
         int releaseMs = start.getReleaseTimeoutMs() == 0
                 ? SubscribeChecks.RELEASE_TIMEOUT_MS_DEFAULT
                 : start.getReleaseTimeoutMs();
@@ -80,6 +80,7 @@ final class SdkReader implements RecordReader {
                 .sessionTimeout(Duration.ofMillis(start.getSessionTimeoutMs()))
                 .rebalanceTimeout(Duration.ofMillis(releaseMs + REBALANCE_MARGIN_MS))
                 .clientId("subscribe")
+                .rack(rack)
                 .isolation(WireIsolation.of(start.getIsolation()))
                 .build();
     }

@@ -3,7 +3,7 @@ package io.lograft.broker.log;
 import io.lograft.broker.log.io.LogFile;
 
 /**
- * Decides what a follower gives back of the page cache. Its copy has no readers, but would take as much memory as the
+ * Decides what a follower without consumers gives back of the page cache. Its copy would take as much memory as the
  * leader's; and pages that were just freed are cheaper to write to than others. Owned by the partition loop.
  */
 final class FollowerCache {

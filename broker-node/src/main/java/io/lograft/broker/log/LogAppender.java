@@ -23,6 +23,7 @@ final class LogAppender {
     private final PartitionFiles files;
     private final LogStart start;
     private final FlushLedger ledger;
+    private boolean hasFollowerReaders;
 
     LogAppender(TopicPartition name, LogContents contents) {
         this.name = name;
@@ -57,6 +58,10 @@ final class LogAppender {
         return AppendResult.Appended.of(List.of(placed), size);
     }
 
+    void cacheAsFollower(boolean hasReaders) {
+        hasFollowerReaders = hasReaders;
+    }
+
     AppendResult appendAsFollower(ByteBuffer batches, long nowMs) throws IOException {
         List<BatchHeader> headers = new ArrayList<>();
         String damage = BatchFrames.readAll(
@@ -77,18 +82,33 @@ final class LogAppender {
             contents.active().write(batches.slice(at, size), nowMs);
             for (BatchHeader header : run) {
                 contents.note(header, batches, at, nowMs);
+                if (hasFollowerReaders) {
+                    keepCopy(header, batches.slice(at, header.sizeBytes()), nowMs);
+                }
                 at += header.sizeBytes();
             }
-            // A follower has no readers, and the collector would copy its batches from generation to generation.
-            contents.tail().clear();
-            // The cleaner reads a compacted log on every replica, and a new coordinator the whole log of its groups.
-            if (!contents.config().cleanup().compacts()) {
-                ledger.followed(contents.active());
+            if (!hasFollowerReaders) {
+                releaseMemory();
             }
             contents.publish();
             left = left.subList(run.size(), left.size());
         }
         return AppendResult.Appended.of(headers, batches.remaining());
+    }
+
+    /** The memory of a leader's message is used again, so the tail needs a copy. */
+    private void keepCopy(BatchHeader header, ByteBuffer batch, long nowMs) {
+        ByteBuffer copy = ByteBuffer.allocate(batch.remaining()).put(batch).flip();
+        contents.tail().append(new Tail.Entry(header.baseOffset(), header.nextOffset(), copy, nowMs));
+    }
+
+    private void releaseMemory() {
+        // The collector would copy batches that nothing reads from generation to generation.
+        contents.tail().clear();
+        // The cleaner reads a compacted log on every replica, and a new coordinator the whole log of its groups.
+        if (!contents.config().cleanup().compacts()) {
+            ledger.followed(contents.active());
+        }
     }
 
     private void makeRoomFor(int size, long lastOffset, long nowMs) throws IOException {

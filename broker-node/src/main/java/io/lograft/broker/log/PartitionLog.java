@@ -96,11 +96,16 @@ public final class PartitionLog {
 
     /**
      * Appends one or more whole batches as the leader sent them, with offsets and epochs in place. Refuses all of them
-     * unless they continue the log without a gap and their checksums hold. Keeps none of the bytes in memory. If the disk
+     * unless they continue the log without a gap and their checksums hold. Keeps no reference to the buffer. If the disk
      * is full the first of them may have been appended.
      */
     public AppendResult appendAsFollower(ByteBuffer batches, long nowMs) throws IOException {
         return appender.appendAsFollower(batches, nowMs);
+    }
+
+    /** Whether batches from the leader stay in memory and in the page cache, as consumers read them here. */
+    public void cacheAsFollower(boolean hasReaders) {
+        appender.cacheAsFollower(hasReaders);
     }
 
     /** Checks a batch against the producer states, before it is appended as leader. */

@@ -21,6 +21,9 @@ public interface BrokerMetrics {
         public void fetched(int bytes) {}
 
         @Override
+        public void fetchedFromFollower(int bytes) {}
+
+        @Override
         public void deleted(long bytes) {}
 
         @Override
@@ -56,6 +59,9 @@ public interface BrokerMetrics {
 
     /** Batches were pushed to a reader. */
     void fetched(int bytes);
+
+    /** Those of the {@link #fetched} bytes that a follower has sent. */
+    void fetchedFromFollower(int bytes);
 
     /** A segment left its log and was deleted, by retention or a deletion of records. */
     void deleted(long bytes);

@@ -36,6 +36,7 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
     private final Map<ErrorCode, Counter> refusedByReason = new ConcurrentHashMap<>();
     private final Counter replicatedBytes = counter(Metric.REPLICATED_BYTES);
     private final Counter fetchedBytes = counter(Metric.FETCHED_BYTES);
+    private final Counter followerFetchedBytes = counter(Metric.FOLLOWER_FETCHED_BYTES);
     private final Counter deletedSegments = counter(Metric.DELETED_SEGMENTS);
     private final Counter deletedBytes = counter(Metric.DELETED_BYTES);
     private final Counter uncleanElections = counter(Metric.UNCLEAN_ELECTIONS);
@@ -104,6 +105,11 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
     @Override
     public void fetched(int bytes) {
         fetchedBytes.increment(bytes);
+    }
+
+    @Override
+    public void fetchedFromFollower(int bytes) {
+        followerFetchedBytes.increment(bytes);
     }
 
     @Override

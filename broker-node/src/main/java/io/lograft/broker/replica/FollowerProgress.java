@@ -20,7 +20,7 @@ import java.util.List;
 final class FollowerProgress {
     static final long UNKNOWN = -1;
     private static final long NO_STREAM = -1;
-    /** A new high watermark waits so long after the last message for a batch to travel with. */
+    /** A new high watermark waits so long after the last message for a batch to travel with, unless consumers wait for it. */
     static final long MARKS_PAUSE_MS = 20;
 
     private final BrokerId id;
@@ -35,6 +35,7 @@ final class FollowerProgress {
     private long flushedOffset = UNKNOWN;
     private boolean osMode;
     private long recordedLogStart = UNKNOWN;
+    private ReaderState readers = ReaderState.REFUSED;
 
     // As pushed to the follower; "sending" until the shell has confirmed it.
     private long sentOffset;
@@ -113,6 +114,7 @@ final class FollowerProgress {
         logEndOffset = UNKNOWN;
         flushedOffset = UNKNOWN;
         recordedLogStart = UNKNOWN;
+        readers = ReaderState.REFUSED;
         caughtUp = false;
         sentOffset = startOffset;
         sendPending = false;
@@ -156,6 +158,15 @@ final class FollowerProgress {
         osMode = ack.osMode();
         recordedLogStart = ack.recordedLogStart();
         window.acknowledged(logEndOffset);
+        if (readers == ReaderState.PRESENT && ack.readers() == ReaderState.REFUSED) {
+            // Its lease may have expired, and on a quiet partition no other message would renew it.
+            sentHighWatermark = UNKNOWN;
+        }
+        readers = ack.readers();
+    }
+
+    boolean servesReaders() {
+        return isFollowing() && readers != ReaderState.REFUSED;
     }
 
     /** How far it counts, see {@link HighWatermark#position}; {@link #UNKNOWN} before its first acknowledgement. */
@@ -270,12 +281,20 @@ final class FollowerProgress {
         return settings.windowBytes() - window.bytesInFlight();
     }
 
-    boolean needsMarks(long highWatermark, long logStart, long nowMs) {
-        return sentLogStart != logStart || nowMs >= highWatermarkDueMs(highWatermark);
+    boolean needsMarks(long highWatermark, long logStart, ReplicaSettings settings, long nowMs) {
+        return sentLogStart != logStart || nowMs >= highWatermarkDueMs(highWatermark, settings);
     }
 
-    /** The time at which the high watermark needs a message of its own; Long.MAX_VALUE where the follower has it. */
-    long highWatermarkDueMs(long highWatermark) {
+    /**
+     * The time at which the high watermark needs a message of its own; Long.MAX_VALUE for never. A follower with
+     * consumers also gets an unchanged one regularly, which renews its {@link ReadLease}.
+     */
+    long highWatermarkDueMs(long highWatermark, ReplicaSettings settings) {
+        if (readers == ReaderState.PRESENT) {
+            return sentHighWatermark == highWatermark
+                    ? lastSentMs + Math.max(1, settings.lagTimeMaxMs() / ReadLease.RENEWALS)
+                    : lastSentMs;
+        }
         return sentHighWatermark == highWatermark ? Long.MAX_VALUE : lastSentMs + MARKS_PAUSE_MS;
     }
 

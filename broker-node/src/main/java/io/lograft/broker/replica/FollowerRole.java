@@ -35,10 +35,12 @@ final class FollowerRole {
     private final ReplicaLog log;
     private final ReplicaSettings settings;
     private final HighWatermark highWatermark;
+    private final ReadLease lease;
     private final Map<StreamKind, Long> streams = new EnumMap<>(StreamKind.class);
 
     private PartitionConfiguration configuration;
     private BrokerId leader;
+    private boolean isInSync;
     private State state = State.WAITING;
     private StreamKind kind = StreamKind.CATCH_UP;
     private long number;
@@ -67,19 +69,23 @@ final class FollowerRole {
     private long ackedFlushedOffset;
     private boolean ackedOsMode;
     private long ackedLogStart;
+    private ReaderState ackedReaders = ReaderState.REFUSED;
 
     FollowerRole(
             PartitionConfiguration configuration,
             ReplicaLog log,
             ReplicaSettings settings,
             HighWatermark highWatermark,
+            ReadLease lease,
             long lastNumber) {
         this.log = log;
         this.settings = settings;
         this.highWatermark = highWatermark;
+        this.lease = lease;
         this.number = lastNumber;
         this.configuration = configuration;
         this.leader = configuration.leader().orElseThrow();
+        this.isInSync = isInSync(configuration);
         this.pauseMs = settings.followRetryMs();
     }
 
@@ -97,6 +103,7 @@ final class FollowerRole {
         boolean followsOn = newer.leaderEpoch() == configuration.leaderEpoch()
                 && newer.selfBrokerEpoch() == configuration.selfBrokerEpoch();
         configuration = newer;
+        isInSync = isInSync(newer);
         if (followsOn) {
             return;
         }
@@ -170,7 +177,7 @@ final class FollowerRole {
     // ---- following
 
     private void follow(long nowMs, List<ReplicaEffect> effects) {
-        kind = near || isInSync() ? StreamKind.IN_SYNC : StreamKind.CATCH_UP;
+        kind = near || isInSync ? StreamKind.IN_SYNC : StreamKind.CATCH_UP;
         long stream = stream(kind);
         if (stream == NO_STREAM) {
             await();
@@ -276,6 +283,7 @@ final class FollowerRole {
         heardHighWatermark = event.highWatermark();
         heardLogStart = 0;
         near = target >= event.highWatermark();
+        lease.renew(nowMs);
         ackDue = true;
         return Optional.empty();
     }
@@ -294,7 +302,7 @@ final class FollowerRole {
                 .isEmpty();
     }
 
-    private boolean isInSync() {
+    private static boolean isInSync(PartitionConfiguration configuration) {
         return configuration
                 .member(configuration.self())
                 .filter(PartitionConfiguration.Member::inSync)
@@ -319,15 +327,26 @@ final class FollowerRole {
         heardHighWatermark = Math.max(heardHighWatermark, event.highWatermark());
         heardLogStart = Math.max(heardLogStart, event.logStartOffset());
         near = near || event.nextOffset() >= event.highWatermark();
+        if (event.nextOffset() >= event.highWatermark()) {
+            lease.renew(nowMs);
+        }
         if (event.payload() != null) {
             effects.add(new ReplicaEffect.AppendReplicated(
                     event.payload(), event.fromOffset(), event.nextOffset(), event.leaderEpoch()));
         }
     }
 
+    // ---- consumers
+
+    /** Only a log that has been compared with the present leader's may be read: any other may still be truncated. */
+    ReaderState readers() {
+        return settings.readsFromFollowers() && state == State.ACTIVE && isInSync ? lease.state() : ReaderState.REFUSED;
+    }
+
     // ---- the end of a turn
 
     void turnEnded(long nowMs, List<ReplicaEffect> effects) {
+        lease.check(nowMs);
         if (nowMs >= deadlineMs) {
             follow(nowMs, effects);
         }
@@ -361,11 +380,13 @@ final class FollowerRole {
         long flushedOffset = log.flushedOffset();
         boolean osMode = log.flushMode() == FlushMode.OS && configuration.flushMode() == FlushMode.OS;
         long recordedLogStart = log.recordedLogStartOffset();
+        ReaderState readers = readers();
         // Unless the page cache counts, an append is worth a message only once it is flushed.
         boolean isNews = (osMode && endOffset != ackedEndOffset)
                 || flushedOffset != ackedFlushedOffset
                 || osMode != ackedOsMode
-                || recordedLogStart != ackedLogStart;
+                || recordedLogStart != ackedLogStart
+                || readers != ackedReaders;
         if (!ackDue && !isNews) {
             return;
         }
@@ -374,6 +395,7 @@ final class FollowerRole {
         ackedFlushedOffset = flushedOffset;
         ackedOsMode = osMode;
         ackedLogStart = recordedLogStart;
+        ackedReaders = readers;
         effects.add(new ReplicaEffect.SendAck(
                 leader,
                 stream(kind),
@@ -382,10 +404,11 @@ final class FollowerRole {
                 endOffset,
                 flushedOffset,
                 osMode,
-                recordedLogStart));
+                recordedLogStart,
+                readers));
     }
 
     long nextDeadlineMs() {
-        return deadlineMs;
+        return Math.min(deadlineMs, lease.deadlineMs());
     }
 }

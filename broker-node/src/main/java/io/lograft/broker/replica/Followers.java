@@ -1,5 +1,6 @@
 package io.lograft.broker.replica;
 
+import java.util.stream.IntStream;
 import io.lograft.broker.replica.PartitionConfiguration.Member;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
@@ -13,6 +14,7 @@ final class Followers {
     private final ReplicaLog log;
     private PartitionConfiguration configuration;
     private FollowerProgress[] followers = new FollowerProgress[0];
+    private List<ReadReplica> serving = List.of();
 
     Followers(ReplicaLog log) {
         this.log = log;
@@ -68,6 +70,39 @@ final class Followers {
             }
         }
         return null;
+    }
+
+    /** The in-sync followers that serve consumers. This is asked in each turn, so an unchanged list is reused. */
+    List<ReadReplica> serving() {
+        if (!isServingCurrent()) {
+            serving = IntStream.range(0, followers.length)
+                    .filter(this::serves)
+                    .mapToObj(i -> new ReadReplica(followers[i].id(), followers[i].recordedLogStart()))
+                    .toList();
+        }
+        return serving;
+    }
+
+    private boolean isServingCurrent() {
+        int count = 0;
+        for (int i = 0; i < followers.length; i++) {
+            if (serves(i)) {
+                ReadReplica known = count < serving.size() ? serving.get(count) : null;
+                if (known == null
+                        || !known.broker().equals(followers[i].id())
+                        || known.logStartOffset() != followers[i].recordedLogStart()) {
+                    return false;
+                }
+                count++;
+            }
+        }
+        return count == serving.size();
+    }
+
+    private boolean serves(int index) {
+        return followers[index] != null
+                && followers[index].servesReaders()
+                && configuration.replicas().get(index).inSync();
     }
 
     /** The offset up to which a follower has the records in the way that the flush mode demands. */

@@ -214,6 +214,11 @@ final class LeaderRole {
         return least;
     }
 
+    /** The in-sync followers that serve consumers, in assignment order. */
+    List<ReadReplica> readReplicas() {
+        return settings.readsFromFollowers() ? followers.serving() : List.of();
+    }
+
     // ---- the end of a turn
 
     void turnEnded(long nowMs, List<ReplicaEffect> effects) {
@@ -261,7 +266,7 @@ final class LeaderRole {
         }
         long room = follower.windowRoom(settings);
         boolean hasRecords = follower.sentOffset() < log.logEndOffset() && room > 0;
-        boolean hasMarks = follower.needsMarks(highWatermark.offset(), log.logStartOffset(), nowMs);
+        boolean hasMarks = follower.needsMarks(highWatermark.offset(), log.logStartOffset(), settings, nowMs);
         if (!hasRecords && !hasMarks) {
             return;
         }
@@ -282,7 +287,7 @@ final class LeaderRole {
                 Math.min(writes.earliestDeadlineMs(), logStart.earliestDeadlineMs()), handOver.dueMs(configuration));
         for (FollowerProgress follower : followers.all()) {
             if (follower != null && follower.isReadyToSend()) {
-                deadline = Math.min(deadline, follower.highWatermarkDueMs(highWatermark.offset()));
+                deadline = Math.min(deadline, follower.highWatermarkDueMs(highWatermark.offset(), settings));
             }
         }
         return Math.min(deadline, Math.min(isr.nextDeadlineMs(), transactions.nextDeadlineMs()));

@@ -58,6 +58,7 @@ public final class PartitionReplica {
     private String failure;
 
     private final HandOver handOver;
+    private final ReadLease lease;
 
     private long lastFollowNumber;
     /** The log may say commit once it is flushed up to here; -1 where it says what it should. */
@@ -76,6 +77,7 @@ public final class PartitionReplica {
         this.highWatermark = new HighWatermark(Math.clamp(highWatermark, log.logStartOffset(), log.logEndOffset()));
         this.invariants = new ReplicaInvariants(log, this.highWatermark);
         this.handOver = new HandOver(log, settings);
+        this.lease = new ReadLease(settings.lagTimeMaxMs());
         this.lastFollowNumber = firstFollowNumber - 1;
     }
 
@@ -115,6 +117,7 @@ public final class PartitionReplica {
             case MetadataChanged changed -> metadataChanged(changed.configuration(), nowMs, effects);
             case AppendFailed failed -> appendFailed(failed, nowMs, effects);
             case StorageFailed failed -> fail(failed.reason(), effects);
+            case ReplicaEvent.ReadersChanged changed -> lease.readersChanged(changed.arePresent(), nowMs);
             case DrainStarted started -> handOver.drain();
             case FollowReceived follow -> followReceived(follow, nowMs, effects);
             case ToLeader toLeader -> onLeaderSide(toLeader, nowMs, effects);
@@ -218,7 +221,7 @@ public final class PartitionReplica {
             follower.configure(configuration, nowMs, effects);
             return;
         }
-        follower = new FollowerRole(configuration, log, settings, highWatermark, lastFollowNumber);
+        follower = new FollowerRole(configuration, log, settings, highWatermark, lease, lastFollowNumber);
         follower.start(effects);
     }
 
@@ -456,6 +459,16 @@ public final class PartitionReplica {
     /** True while this replica follows a leader. */
     public boolean isFollower() {
         return follower != null;
+    }
+
+    /** True while this replica follows, and consumers may read it up to its high watermark. */
+    public boolean servesAsFollower() {
+        return follower != null && follower.readers() != ReaderState.REFUSED;
+    }
+
+    /** The followers that this leader may send consumers to; empty unless it leads. */
+    public List<ReadReplica> readReplicas() {
+        return leader == null ? List.of() : leader.readReplicas();
     }
 
     /** Why the replica has stopped for good, empty while it has not. */

@@ -147,7 +147,8 @@ public sealed interface ReplicaEffect {
             long logEndOffset,
             long flushedOffset,
             boolean osMode,
-            long recordedLogStart)
+            long recordedLogStart,
+            ReaderState readers)
             implements ToPeer {}
 
     /** Tell the leader that the replica no longer follows on this stream. */

@@ -125,6 +125,9 @@ public sealed interface ReplicaEvent {
         public static final long UP_TO_HIGH_WATERMARK = -1;
     }
 
+    /** Consumers have begun to read from this replica as a follower, or the last of them has left. */
+    record ReadersChanged(boolean arePresent) implements ReplicaEvent {}
+
     /** Retention wants the log to start here; nothing above the high watermark goes, whatever it wants. */
     record RetentionDue(long logStartOffset) implements ToLeader {}
 
@@ -177,8 +180,14 @@ public sealed interface ReplicaEvent {
             long logEndOffset,
             long flushedOffset,
             boolean osMode,
-            long recordedLogStart)
-            implements ToLeader {}
+            long recordedLogStart,
+            ReaderState readers)
+            implements ToLeader {
+        /** Of a follower that serves no consumers. */
+        public FollowerAcked(BrokerId follower, long streamId, int leaderEpoch, long number, long logEndOffset, long flushedOffset, boolean osMode, long recordedLogStart) {
+            this(follower, streamId, leaderEpoch, number, logEndOffset, flushedOffset, osMode, recordedLogStart, ReaderState.REFUSED);
+        }
+    }
 
     /** A follower no longer follows. */
     record UnfollowReceived(BrokerId follower, long streamId, long number) implements ToLeader {}

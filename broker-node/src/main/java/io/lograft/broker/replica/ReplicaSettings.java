@@ -14,6 +14,7 @@ package io.lograft.broker.replica;
  *     {@code lagTimeMaxMs}
  * @param followRetryMs pause before a refused Follow is sent again; doubles up to {@code lagTimeMaxMs}. Short, because
  *     a follower often hears of a new epoch some moments before its leader does, and writes wait for it meanwhile
+ * @param readsFromFollowers followers serve the consumers of their rack ({@code replica.selector=rack})
  */
 public record ReplicaSettings(
         long lagTimeMaxMs,
@@ -22,7 +23,8 @@ public record ReplicaSettings(
         int appendBytesMax,
         int pendingRequestsMax,
         long proposalRetryMs,
-        long followRetryMs) {
+        long followRetryMs,
+        boolean readsFromFollowers) {
 
     public static final ReplicaSettings DEFAULT = new ReplicaSettings(5_000, 1_000, 8 << 20, 1 << 20, 10_000, 500, 5);
 
@@ -34,6 +36,15 @@ public record ReplicaSettings(
         requirePositive("pendingRequestsMax", pendingRequestsMax);
         requirePositive("proposalRetryMs", proposalRetryMs);
         requirePositive("followRetryMs", followRetryMs);
+    }
+
+    /** Only leaders serve consumers. */
+    public ReplicaSettings(long lagTimeMaxMs, long streamlessTimeMaxMs, int windowBytes, int appendBytesMax, int pendingRequestsMax, long proposalRetryMs, long followRetryMs) {
+        this(lagTimeMaxMs, streamlessTimeMaxMs, windowBytes, appendBytesMax, pendingRequestsMax, proposalRetryMs, followRetryMs, false);
+    }
+
+    public ReplicaSettings withReadsFromFollowers() {
+        return new ReplicaSettings(lagTimeMaxMs, streamlessTimeMaxMs, windowBytes, appendBytesMax, pendingRequestsMax, proposalRetryMs, followRetryMs, true);
     }
 
     private static void requirePositive(String name, long value) {

@@ -19,6 +19,11 @@ public interface Leaderships {
         return absence(partition).leaderEpoch();
     }
 
+    /** The rack of a broker; empty for none. */
+    default String rack(BrokerId broker) {
+        return "";
+    }
+
     /**
      * A partition that this broker has no replica of.
      *

@@ -50,7 +50,7 @@ public final class LogServiceFuzz {
 
     /** Nothing listens on this port. Made before the first input, whose time it would take; closed with the process. */
     private static SdkGateway connected() {
-        SdkGateway sdk = new SdkGateway(new OwnClients(() -> "127.0.0.1:1", Credentials.none()));
+        SdkGateway sdk = new SdkGateway(new OwnClients(() -> "127.0.0.1:1", Credentials.none(), ""));
         sdk.writer("", Optional.empty()).close();
         sdk.reader(SubscribeRequest.Start.getDefaultInstance(), Optional.empty(), READING.open(Tenant.at("here")))
                 .close();

@@ -9,13 +9,21 @@ enum SimWorkload {
     /** Transactions of both flows with records and offsets, beside the records of other producers. */
     TRANSACTIONS,
     /** The same in a compacted topic. The coordinators' topics are compacted too. */
-    COMPACTED_TRANSACTIONS;
+    COMPACTED_TRANSACTIONS,
+    /** As {@link #PLAIN}, with consumers that also read from followers. */
+    FOLLOWER_READS,
+    /** As {@link #COMPACTED_TRANSACTIONS}, with consumers that also read from followers. */
+    FOLLOWER_TRANSACTIONS;
+
+    boolean readsFromFollowers() {
+        return this == FOLLOWER_READS || this == FOLLOWER_TRANSACTIONS;
+    }
 
     boolean compacts() {
-        return this == COMPACTED || this == COMPACTED_TRANSACTIONS;
+        return this == COMPACTED || this == COMPACTED_TRANSACTIONS || this == FOLLOWER_TRANSACTIONS;
     }
 
     boolean hasTransactions() {
-        return this == TRANSACTIONS || this == COMPACTED_TRANSACTIONS;
+        return this == TRANSACTIONS || this == COMPACTED_TRANSACTIONS || this == FOLLOWER_TRANSACTIONS;
     }
 }

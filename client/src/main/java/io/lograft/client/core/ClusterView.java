@@ -17,8 +17,13 @@ public record ClusterView(
     /** Nothing is known yet. */
     public static final ClusterView EMPTY = new ClusterView("", 0, -1, Map.of(), Map.of());
 
-    /** A broker's address as it told it. */
-    public record Broker(int id, String host, int port, boolean isFenced) {}
+    /** A broker's address as it told it, and its rack, which is empty for none. */
+    public record Broker(int id, String host, int port, boolean isFenced, String rack) {
+        /** Without a rack. */
+        public Broker(int id, String host, int port, boolean isFenced) {
+            this(id, host, port, isFenced, "");
+        }
+    }
 
     /**
      * A topic with its partitions, in order of their numbers.
@@ -39,11 +44,29 @@ public record ClusterView(
     }
 
     /**
-     * A partition's leader.
+     * A partition's leader and in-sync replicas.
      *
      * @param leader -1 while there is none
      */
-    public record Partition(int leader, int leaderEpoch) {}
+    public record Partition(int leader, int leaderEpoch, List<Integer> isr) {
+        /** Of which only the leader is known. */
+        public Partition(int leader, int leaderEpoch) {
+            this(leader, leaderEpoch, List.of());
+        }
+    }
+
+    /** An in-sync follower in this rack; -1 if there is none, or if the leader is in that rack. */
+    public int followerIn(String rack, Partition partition) {
+        if (rack.isEmpty() || isIn(rack, partition.leader())) {
+            return -1;
+        }
+        return partition.isr().stream().filter(id -> isIn(rack, id)).findFirst().orElse(-1);
+    }
+
+    private boolean isIn(String rack, int brokerId) {
+        Broker broker = brokers.get(brokerId);
+        return broker != null && !broker.isFenced() && broker.rack().equals(rack);
+    }
 
     public Optional<Topic> topic(String name) {
         return Optional.ofNullable(topics.get(name));

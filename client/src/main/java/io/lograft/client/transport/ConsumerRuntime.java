@@ -32,7 +32,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
 /**
- * Runs the readers of one consumer's partitions: keeps a fetch session with each leader's broker, and fills a queue
+ * Runs the readers of one consumer's partitions: keeps a fetch session with each broker that it reads from, and fills a queue
  * that the application's thread empties. The queue is bounded by the credit that was granted. Public methods may be
  * called from any thread; the rest runs on the client loop.
  */
@@ -66,13 +66,15 @@ public final class ConsumerRuntime {
      * @param prefetchBytes the bytes that may be on its way or wait for the application, over all brokers
      * @param maxPartitionBytes greatest size of one partition's data in one answer
      * @param outOfRange where to go from an offset that does not exist; null: report it
+     * @param rack whose followers are read instead of leaders elsewhere; empty for none
      */
     public record Settings(
             long prefetchBytes,
             int maxPartitionBytes,
             LogEdge outOfRange,
             LongPredicate takeMemory,
-            Isolation isolation) {}
+            Isolation isolation,
+            String rack) {}
 
     /** One partition being read. */
     private static final class Lane {
@@ -320,7 +322,7 @@ public final class ConsumerRuntime {
         lane.topicId = topic.id();
         byId.put(new PartitionId(topic.id(), lane.partition.partition()), lane);
         ClusterView.Partition now = topic.partitions().get(lane.partition.partition());
-        lane.reader.on(new ReaderEvent.LeaderIs(now.leader(), now.leaderEpoch()), nowMs, effects);
+        lane.reader.on(new ReaderEvent.LeaderIs(now.leader(), now.leaderEpoch(), view.followerIn(settings.rack(), now)), nowMs, effects);
     }
 
     private void execute(Lane lane, ReaderEffect effect, long nowMs) {
@@ -366,6 +368,7 @@ public final class ConsumerRuntime {
                 .setCurrentLeaderEpoch(assign.leaderEpoch())
                 .setLastReadEpoch(assign.lastReadEpoch())
                 .setNumber(assign.number())
+                .setRack(settings.rack())
                 .setIsolation(WireIsolation.message(settings.isolation()))
                 .build();
     }

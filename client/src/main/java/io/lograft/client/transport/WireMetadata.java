@@ -42,7 +42,7 @@ final class WireMetadata {
     private static ClusterView.Broker broker(BrokerDescription message) {
         BrokerEndpoint endpoint = message.getEndpoint();
         return new ClusterView.Broker(
-                endpoint.getBrokerId(), endpoint.getHost(), endpoint.getPort(), message.getFenced());
+                endpoint.getBrokerId(), endpoint.getHost(), endpoint.getPort(), message.getFenced(), message.getRack());
     }
 
     private static ClusterView.Topic topic(TopicDescription message) {
@@ -57,6 +57,6 @@ final class WireMetadata {
     }
 
     private static ClusterView.Partition partition(PartitionDescription message) {
-        return new ClusterView.Partition(message.getLeader(), message.getLeaderEpoch());
+        return new ClusterView.Partition(message.getLeader(), message.getLeaderEpoch(), List.copyOf(message.getIsrList()));
     }
 }

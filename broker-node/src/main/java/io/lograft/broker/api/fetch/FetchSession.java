@@ -168,7 +168,8 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
                 request.getCurrentLeaderEpoch(),
                 request.getLastReadEpoch(),
                 ReadStart.Style.STREAM,
-                WireIsolation.of(request.getIsolation()));
+                WireIsolation.of(request.getIsolation()),
+                request.getRack());
         ReadCursor cursor = environment.reader().open(id, start, loop, this::wake);
         if (cursor.refusal().isPresent()) {
             tell(request, cursor.refusal().get());

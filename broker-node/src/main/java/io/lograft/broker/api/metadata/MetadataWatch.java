@@ -77,7 +77,9 @@ final class MetadataWatch {
         for (BrokerImage broker : now.brokers().values()) {
             boolean isRoleChanged = controller != sentController
                     && (broker.id().value() == controller || broker.id().value() == sentController);
-            if (isRoleChanged || !broker.equals(sent.brokers().get(broker.id()))) {
+            // A broker announces its rack after it has registered.
+            boolean isRackChanged = !now.rack(broker.id()).equals(sent.rack(broker.id()));
+            if (isRoleChanged || isRackChanged || !broker.equals(sent.brokers().get(broker.id()))) {
                 message.addBrokers(ImageMessages.broker(broker, state));
             }
         }

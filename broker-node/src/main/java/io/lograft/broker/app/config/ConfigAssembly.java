@@ -61,6 +61,7 @@ final class ConfigAssembly {
     private OperationsConfig operations() throws ConfigException {
         return new OperationsConfig(
                 values.optional(SettingTable.RACK).orElse(""),
+                values.value(SettingTable.REPLICA_SELECTOR).equalsIgnoreCase("rack"),
                 values.value(SettingTable.LOGGING_LEVEL),
                 values.value(SettingTable.LOGGING_FORMAT),
                 values.value(SettingTable.HAS_CONSOLE),

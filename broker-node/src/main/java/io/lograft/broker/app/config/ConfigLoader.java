@@ -33,6 +33,7 @@ public final class ConfigLoader {
     private static final Set<String> OTHER_VARIABLES = Set.of(
             "LOGRAFT_BOOTSTRAP",
             "LOGRAFT_SECURITY",
+            "LOGRAFT_RACK",
             "LOGRAFT_HOME",
             "LOGRAFT_VERSION",
             "LOGRAFT_JAVA_HOME",

@@ -244,6 +244,7 @@ public record KafkaServerFile(
         private static Map<String, String> translated(String name, String value, KafkaSettings.Row row) {
             return switch (name) {
                 case "log.cleaner.threads" -> Map.of(row.key(), "false");
+                case "replica.selector.class" -> Map.of(row.key(), "rack");
                 case "log.retention.minutes" -> Map.of(row.key(), value.startsWith("-") ? value : value + "min");
                 case "log.message.timestamp.difference.max.ms", "message.timestamp.difference.max.ms" ->
                     Map.of(

@@ -25,6 +25,9 @@ final class KafkaSettings {
     private static final String NO_SECURITY =
             "security.dir turns on TLS, SASL and ACLs for all listeners; see docs/operations/security.md";
 
+    private static final String SELECTOR_CLASS = "replica.selector.class";
+    private static final String RACK_SELECTOR = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
+
     /** Stands in an advice for the number that the setting has. */
     private static final String NUMBER = "<N>";
 
@@ -113,7 +116,10 @@ final class KafkaSettings {
                     "sasl.*",
                     "security.*",
                     "ssl.*"),
-            missing("consumers read from leaders", Set.of(), "replica.selector.class"),
+            missing(
+                    "there are no plug-ins; with replica.selector=rack, the default, consumers read in their rack",
+                    Set.of(),
+                    SELECTOR_CLASS),
             missing(
                     "quotas are set by \"lograft security quota\"",
                     Set.of(),
@@ -213,6 +219,10 @@ final class KafkaSettings {
         if (name.equals("log.cleaner.threads") && value.strip().equals("0")) {
             String key = SettingTable.CLEANER_ENABLED.key();
             return Optional.of(replaced(key, key + "=false", name));
+        }
+        if (name.equals(SELECTOR_CLASS) && value.strip().equals(RACK_SELECTOR)) {
+            String key = SettingTable.REPLICA_SELECTOR.key();
+            return Optional.of(replaced(key, key + "=rack", name));
         }
         String asked = value.replace(" ", "").toLowerCase(Locale.ROOT);
         return Stream.of(RENAMED, ROWS)

@@ -65,6 +65,7 @@ public final class ClusterMemberSettings {
                 standard.appendBytesMax(),
                 standard.pendingRequestsMax(),
                 standard.proposalRetryMs(),
-                standard.followRetryMs());
+                standard.followRetryMs(),
+                config.operations().readsFromFollowers());
     }
 }

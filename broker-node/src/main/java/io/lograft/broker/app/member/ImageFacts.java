@@ -72,4 +72,9 @@ public final class ImageFacts implements ClusterFacts {
                 known.hasLeader() ? Optional.of(new BrokerId(known.leader())) : Optional.empty(),
                 known.leaderEpoch());
     }
+
+    @Override
+    public String rack(BrokerId broker) {
+        return image.get().rack(broker);
+    }
 }

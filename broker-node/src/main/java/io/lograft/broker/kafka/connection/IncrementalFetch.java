@@ -63,6 +63,7 @@ public final class IncrementalFetch {
             return answer.errorCode() != 0
                     || hasFailed
                     || answer.divergingEpoch().epoch() >= 0
+                    || answer.preferredReadReplica() >= 0
                     || answer.records().sizeInBytes() > 0
                     || answer.highWatermark() != highWatermark
                     || answer.lastStableOffset() != lastStableOffset

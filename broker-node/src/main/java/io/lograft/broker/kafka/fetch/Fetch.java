@@ -140,7 +140,14 @@ final class Fetch {
                 asked.currentLeaderEpoch(),
                 asked.lastFetchedEpoch(),
                 style,
-                KafkaFields.isolation(request.isolationLevel()));
+                KafkaFields.isolation(request.isolationLevel()),
+                request.rackId());
+        if (!start.rack().isEmpty()) {
+            // A client that knows no address of the follower would ask the leader again, and never get a record.
+            environment.reader().followerFor(id, start)
+                    .filter(follower -> environment.cluster().address(follower, call.connection().listener()).isPresent())
+                    .ifPresent(follower -> answer.setPreferredReadReplica(follower.value()));
+        }
         positions.add(new Position(id, environment.reader().open(id, start, loop, watcher), answer, asked));
     }
 
@@ -212,7 +219,11 @@ final class Fetch {
 
     private void read(Position position) {
         ReadCursor cursor = position.cursor;
-        if (cursor.look()) {
+        boolean hasRecords = cursor.look();
+        if (position.answer.preferredReadReplica() >= 0) {
+            // The client gets only the bounds, and at once, so that it can go to the follower.
+            isWaitOver = true;
+        } else if (hasRecords) {
             take(position);
             isFull |= bytesRead > 0 && cursor.isBehind();
         }

@@ -1,5 +1,6 @@
 package io.lograft.broker.replica.runtime;
 
+import io.lograft.model.BrokerId;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.LogRead;
@@ -54,6 +55,8 @@ public final class PartitionRuntime {
     private final FlushDriver flushes;
     private final SegmentDeleter deleter;
     private final RetentionCheck retention;
+    private final BrokerId broker;
+    private final FollowerReaders followerReaders;
     private final Traffic traffic = new Traffic();
     private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
     /** Completes once the replica has stopped and no other thread writes to its files. */
@@ -86,6 +89,8 @@ public final class PartitionRuntime {
         internalTopic = InternalTopic.of(spec.name().topic(), spec.isInternal());
         context = new ReplicaContext(spec.id(), spec.name(), log, turns, ports, this::on);
         driver = new Driver<>(replica::on, this::execute, turns.loop().clock()::nowMs, core.interceptor());
+        broker = spec.configuration().self();
+        followerReaders = new FollowerReaders(context);
         requests = new OpenRequests(context);
         flushes = new FlushDriver(context);
         deleter = new SegmentDeleter(context);
@@ -97,6 +102,16 @@ public final class PartitionRuntime {
 
     public PartitionId id() {
         return context.id();
+    }
+
+    /** The broker that has this replica. Any thread. */
+    public BrokerId broker() {
+        return broker;
+    }
+
+    /** The consumers that read here while the replica follows. Any thread. */
+    public FollowerReaders followerReaders() {
+        return followerReaders;
     }
 
     /** Counts the bytes that clients write and read here. Any thread. */
@@ -358,17 +373,23 @@ public final class PartitionRuntime {
             hasFailed = true;
             requests.failed(replica.failure().get());
         }
-        boolean isLeader = replica.isLeader();
         int epoch =
                 replica.configuration().map(PartitionConfiguration::leaderEpoch).orElse(-1);
         long highWatermark = replica.highWatermark();
         ReadView now =
-                new ReadView(isLeader, epoch, highWatermark, log.logStartOffset(), log.lastStableOffset(highWatermark));
+                new ReadView(role(), epoch, highWatermark, log.logStartOffset(), log.lastStableOffset(highWatermark), replica.readReplicas());
         if (hasViewChanged || !now.equals(view)) {
             view = now;
             hasViewChanged = false;
             watchers.forEach(Runnable::run);
         }
+    }
+
+    private ReadView.Role role() {
+        if (replica.isLeader()) {
+            return ReadView.Role.LEADER;
+        }
+        return replica.servesAsFollower() ? ReadView.Role.FOLLOWER : ReadView.Role.NONE;
     }
 
     private void scheduleTick() {

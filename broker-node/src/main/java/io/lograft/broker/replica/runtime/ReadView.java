@@ -1,19 +1,35 @@
 package io.lograft.broker.replica.runtime;
 
+import io.lograft.broker.replica.ReadReplica;
+import java.util.List;
+
 /**
  * A replica's state for readers on other threads; immutable, published by one volatile write.
  *
- * @param isLeader false: nothing may be read here
  * @param leaderEpoch epoch of the leadership that the view belongs to
  * @param highWatermark records below are committed
  * @param lastStableOffset records below are committed, and so are the markers of their transactions
+ * @param readReplicas of a leader: the followers that it may send consumers to
  */
 public record ReadView(
-        boolean isLeader, int leaderEpoch, long highWatermark, long logStartOffset, long lastStableOffset) {
+        Role role, int leaderEpoch, long highWatermark, long logStartOffset, long lastStableOffset, List<ReadReplica> readReplicas) {
     static final ReadView NOTHING = new ReadView(false, -1, 0, 0);
 
-    /** The view of a log without transactions. */
+    /** Who may read the replica. */
+    public enum Role {
+        LEADER,
+        /** Consumers of its rack may read. Its bounds may lag, so they never show that an offset does not exist. */
+        FOLLOWER,
+        /** Nothing may be read. */
+        NONE
+    }
+
+    /** The view of a log without transactions, which is read only at its leader. */
     public ReadView(boolean isLeader, int leaderEpoch, long highWatermark, long logStartOffset) {
-        this(isLeader, leaderEpoch, highWatermark, logStartOffset, highWatermark);
+        this(isLeader ? Role.LEADER : Role.NONE, leaderEpoch, highWatermark, logStartOffset, highWatermark, List.of());
+    }
+
+    public boolean isLeader() {
+        return role == Role.LEADER;
     }
 }

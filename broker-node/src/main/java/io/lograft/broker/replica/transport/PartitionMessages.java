@@ -1,5 +1,6 @@
 package io.lograft.broker.replica.transport;
 
+import io.lograft.broker.replica.ReaderState;
 import com.google.protobuf.ByteString;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.model.ErrorCode;
@@ -84,6 +85,8 @@ public final class PartitionMessages {
                 .setFlushedOffset(ack.flushedOffset())
                 .setOsMode(ack.osMode())
                 .setLogStartOffset(ack.recordedLogStart())
+                .setServesReaders(ack.readers() != ReaderState.REFUSED)
+                .setHasReaders(ack.readers() == ReaderState.PRESENT)
                 .build();
     }
 

@@ -1,5 +1,6 @@
 package io.lograft.broker.replica.transport;
 
+import io.lograft.broker.replica.ReaderState;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -165,7 +166,7 @@ public final class ReplicationServer extends ReplicationServiceGrpc.ReplicationS
                             ack.getLogEndOffset(),
                             ack.getFlushedOffset(),
                             ack.getOsMode(),
-                            ack.getLogStartOffset()));
+                            ack.getLogStartOffset(), readers(ack)));
         }
 
         private void unfollow(Unfollow unfollow) {
@@ -213,5 +214,12 @@ public final class ReplicationServer extends ReplicationServiceGrpc.ReplicationS
                         .asRuntimeException());
             }
         }
+    }
+
+    private static ReaderState readers(FollowerAck ack) {
+        if (!ack.getServesReaders()) {
+            return ReaderState.REFUSED;
+        }
+        return ack.getHasReaders() ? ReaderState.PRESENT : ReaderState.WELCOME;
     }
 }

@@ -1,5 +1,7 @@
 package io.lograft.broker.service.read;
 
+import java.util.Optional;
+import io.lograft.model.BrokerId;
 import io.lograft.broker.replica.FetchVerdict;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
@@ -12,8 +14,8 @@ import io.lograft.model.PartitionId;
 import java.util.concurrent.Executor;
 
 /**
- * Opens the partitions that this broker leads for reading: finds the replica, and judges the client's offset and epochs.
- * Safe for use by several threads.
+ * Opens partitions for reading: finds the replica, and judges the client's offset and epochs. A client that names a
+ * rack may read from a follower, see {@link RackReads}. Safe for use by several threads.
  */
 public final class PartitionReader {
     private final PartitionRegistry partitions;
@@ -47,6 +49,8 @@ public final class PartitionReader {
         if (partition == null) {
             Leaderships.Absence absence = leaderships.absence(id);
             cursor.refuse(absence.code(), absence.message(), absence.leader(), absence.leaderEpoch());
+        } else if (!start.rack().isEmpty() && !partition.view().isLeader()) {
+            openAtFollower(cursor, partition, start);
         } else if (start.style() == ReadStart.Style.STREAM) {
             ask(
                     cursor,
@@ -60,6 +64,23 @@ public final class PartitionReader {
                     end -> epochEndFound(cursor, partition, start, end));
         }
         return cursor;
+    }
+
+    /**
+     * The follower in the client's rack that should serve it instead of this leader; empty if there is none, or if this
+     * broker does not lead the partition.
+     */
+    public Optional<BrokerId> followerFor(PartitionId id, ReadStart start) {
+        return partitions.find(id).flatMap(partition -> RackReads.followerFor(partition, partition.view(), start, leaderships));
+    }
+
+    private void openAtFollower(ReadCursor cursor, PartitionRuntime partition, ReadStart start) {
+        ReadView view = partition.view();
+        if (RackReads.admits(partition, view, start, leaderships)) {
+            cursor.admitAtFollower(view.leaderEpoch());
+        } else {
+            cursor.sendToLeader();
+        }
     }
 
     private void epochEndFound(ReadCursor cursor, PartitionRuntime partition, ReadStart start, OffsetFinding finding) {

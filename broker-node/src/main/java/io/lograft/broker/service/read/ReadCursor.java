@@ -43,7 +43,9 @@ public final class ReadCursor implements AutoCloseable {
     private long offset;
     private int admittedEpoch;
     private boolean isWatching;
-    /** The leader's state at the last look. */
+    /** Such a cursor is counted among the follower's readers until it ends. */
+    private boolean isAtFollower;
+    /** The replica's state at the last look. */
     private ReadView view = UNSEEN;
 
     /** Collected during one read, which may span segments. */
@@ -92,19 +94,24 @@ public final class ReadCursor implements AutoCloseable {
         return phase != Phase.JUDGING;
     }
 
-    /** Checks the leadership and renews the bounds. True if there are records to {@link #read} now. */
+    /** Checks the replica's role and renews the bounds. True if there are records to {@link #read} now. */
     public boolean look() {
         if (phase == Phase.JUDGING || phase == Phase.ENDED) {
             return false;
         }
         ReadView now = partition.view();
-        if (!now.isLeader() || (style == ReadStart.Style.STREAM && now.leaderEpoch() != admittedEpoch)) {
-            Leaderships.Absence known = leaderships.absence(partition.id());
-            refuse(ErrorCode.NOT_LEADER, name() + " is no longer led here", known.leader(), known.leaderEpoch());
+        if (!isStillServed(now)) {
+            sendToLeader();
             return false;
         }
         view = now;
         return phase == Phase.READING && isBehind();
+    }
+
+    private boolean isStillServed(ReadView now) {
+        return isAtFollower
+                ? now.role() == ReadView.Role.FOLLOWER && now.leaderEpoch() == admittedEpoch
+                : now.isLeader() && (style != ReadStart.Style.STREAM || now.leaderEpoch() == admittedEpoch);
     }
 
     /** True if the last look has shown records that are not read yet. */
@@ -132,6 +139,11 @@ public final class ReadCursor implements AutoCloseable {
                     ? readSegment(offset, size, memory)
                     : new RecordSearch(style == ReadStart.Style.REQUEST)
                             .read(from -> readSegment(from, size, memory), offset, limit());
+            if (isAtFollower && (read instanceof LogRead.OutOfRange || !isStillServed(partition.view()))) {
+                // The leader may still have the offset. And a new leader may have had the log truncated since the look.
+                sendToLeader();
+                return Batches.NONE;
+            }
             switch (read) {
                 case LogRead.Batches batches -> {
                     if (batches.sizeBytes() <= hardBytesMax) {
@@ -144,7 +156,11 @@ public final class ReadCursor implements AutoCloseable {
             }
         } catch (IOException failed) {
             partition.readFailed(failed);
-            refuse(ErrorCode.STORAGE_ERROR, name() + ": " + failed.getMessage());
+            if (isAtFollower) {
+                sendToLeader();
+            } else {
+                refuse(ErrorCode.STORAGE_ERROR, name() + ": " + failed.getMessage());
+            }
         }
         return Batches.NONE;
     }
@@ -211,6 +227,9 @@ public final class ReadCursor implements AutoCloseable {
     /** Counts bytes that were read and are really sent for the partition's metrics. */
     public void countSent(int bytes) {
         partition.traffic().fetched(bytes);
+        if (isAtFollower) {
+            partition.followerReaders().countSent(bytes);
+        }
     }
 
     /** Wakes the front whenever the bounds or the leadership change. A change before this call needs another look. */
@@ -223,6 +242,9 @@ public final class ReadCursor implements AutoCloseable {
 
     @Override
     public void close() {
+        if (isAtFollower && phase != Phase.ENDED) {
+            partition.followerReaders().leave();
+        }
         phase = Phase.ENDED;
         if (isWatching) {
             isWatching = false;
@@ -243,6 +265,17 @@ public final class ReadCursor implements AutoCloseable {
     void admit(int leaderEpoch) {
         admittedEpoch = leaderEpoch;
         phase = Phase.READING;
+    }
+
+    void admitAtFollower(int leaderEpoch) {
+        isAtFollower = true;
+        partition.followerReaders().enter();
+        admit(leaderEpoch);
+    }
+
+    void sendToLeader() {
+        Leaderships.Absence known = leaderships.absence(partition.id());
+        refuse(ErrorCode.NOT_LEADER, name() + " is not led here", known.leader(), known.leaderEpoch());
     }
 
     void diverge(OffsetFinding.Found end) {

@@ -7,8 +7,14 @@ import io.lograft.model.Isolation;
  *
  * @param clientLeaderEpoch the leader epoch that the client knows, -1 for no check
  * @param lastReadEpoch the epoch of what the client has read last, -1 if it has read nothing
+ * @param rack the client's; empty if it names none, and then it reads only from the leader
  */
-public record ReadStart(long offset, int clientLeaderEpoch, int lastReadEpoch, Style style, Isolation isolation) {
+public record ReadStart(long offset, int clientLeaderEpoch, int lastReadEpoch, Style style, Isolation isolation, String rack) {
+
+    /** Reads from the leader. */
+    public ReadStart(long offset, int clientLeaderEpoch, int lastReadEpoch, Style style, Isolation isolation) {
+        this(offset, clientLeaderEpoch, lastReadEpoch, style, isolation, "");
+    }
 
     /** Reads up to the high watermark. */
     public ReadStart(long offset, int clientLeaderEpoch, int lastReadEpoch, Style style) {

@@ -193,7 +193,7 @@ class KafkaServerFileTest {
                 .containsEntry("message.timestamp.after.max.ms", "5");
         assertThat(file.notes())
                 .hasSize(5)
-                .anyMatch(note -> note.startsWith("ignored replica.selector.class: consumers read from leaders"))
+                .anyMatch(note -> note.startsWith("ignored replica.selector.class: there are no plug-ins"))
                 .anyMatch(note -> note.startsWith("ignored unclean.leader.election.enable: "))
                 .anyMatch(note -> note.startsWith("ignored ssl.keystore.location: security.dir turns on TLS"))
                 .contains("ignored, because neither Kafka nor Lograft knows them: my.plugin")
@@ -330,5 +330,13 @@ class KafkaServerFileTest {
         assertThat(ConfigLoader.read(shipped("kraft-4.properties", Machine.FRESH, "num.partitions=7"), environment)
                         .changes())
                 .containsEntry("num.partitions", "7");
+    }
+
+    @Test
+    void kafkasRackSelectorIsTranslated() throws Exception {
+        KafkaServerFile file = written(Machine.FRESH, "node.id=1", "replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector");
+
+        assertThat(file.settings()).containsEntry("replica.selector", "rack");
+        assertThat(file.notes()).noneMatch(note -> note.contains("ignored replica.selector"));
     }
 }

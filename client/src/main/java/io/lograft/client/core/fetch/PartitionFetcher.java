@@ -12,8 +12,10 @@ import java.util.List;
  * IDLE       nothing to read: not positioned yet, paused, or an error is with the application
  * LOOKING_UP the offset of a place in the log was asked for
  * WAITING    positioned, but there is no leader or a pause between attempts
- * READING    assigned to the leader
+ * READING    assigned to the leader, or to a follower in the client's rack
  * </pre>
+ *
+ * <p>Whatever goes wrong at a follower, the leader is asked next. So only a leader resets the position.
  *
  * <p>Owned by: client loop.
  */
@@ -32,6 +34,7 @@ public final class PartitionFetcher {
     }
 
     private final LogEdge outOfRange;
+    private final RackFollower follower = new RackFollower();
     private State state = State.IDLE;
     private int leader = NO_LEADER;
     private int leaderEpoch = -1;
@@ -88,9 +91,14 @@ public final class PartitionFetcher {
     }
 
     private void onLeader(ReaderEvent.LeaderIs now, List<ReaderEffect> effects) {
-        if (now.epoch() < leaderEpoch || (now.broker() == leader && now.epoch() == leaderEpoch)) {
+        if (now.epoch() < leaderEpoch) {
             return;
         }
+        follower.named(now.follower());
+        if (now.broker() == leader && now.epoch() == leaderEpoch) {
+            return;
+        }
+        follower.forgetFailures();
         leader = now.broker();
         leaderEpoch = now.epoch();
         if (leader != NO_LEADER) {
@@ -125,11 +133,18 @@ public final class PartitionFetcher {
             offset = Math.max(offset, fetched.nextOffset());
             lastReadEpoch = fetched.lastEpoch();
             failures = 0;
+            if (follower.is(assignedTo)) {
+                follower.forgetFailures();
+            }
         }
     }
 
     private void onRefused(ReaderEvent.Refused refused, long nowMs, List<ReaderEffect> effects) {
         if (state != State.READING || refused.number() != number) {
+            return;
+        }
+        if (follower.is(assignedTo)) {
+            leaveFollower(nowMs, effects);
             return;
         }
         assignedTo = NO_LEADER; // The leader has forgotten the partition already.
@@ -150,11 +165,22 @@ public final class PartitionFetcher {
     }
 
     private void onStreamBroken(ReaderEvent.StreamBroken broken, long nowMs, List<ReaderEffect> effects) {
-        if (readsAt(broken.broker())) {
+        if (!readsAt(broken.broker())) {
+            return;
+        }
+        if (follower.is(assignedTo)) {
+            leaveFollower(nowMs, effects);
+        } else {
             assignedTo = NO_LEADER;
             state = State.WAITING;
             backOff(nowMs, effects);
         }
+    }
+
+    private void leaveFollower(long nowMs, List<ReaderEffect> effects) {
+        assignedTo = NO_LEADER;
+        state = State.WAITING;
+        effects.add(new ReaderEffect.WakeAt(follower.failed(nowMs)));
     }
 
     private void backOff(long nowMs, List<ReaderEffect> effects) {
@@ -177,11 +203,18 @@ public final class PartitionFetcher {
     }
 
     private void assignIfPossible(long nowMs, List<ReaderEffect> effects) {
-        if (state == State.WAITING && leader != NO_LEADER && nowMs >= blockedUntilMs) {
+        if (leader == NO_LEADER) {
+            return;
+        }
+        int source = follower.orElse(leader, nowMs);
+        if (state == State.READING && assignedTo != source) {
+            stop(State.WAITING, effects);
+        }
+        if (state == State.WAITING && nowMs >= blockedUntilMs) {
             number++;
-            assignedTo = leader;
+            assignedTo = source;
             state = State.READING;
-            effects.add(new ReaderEffect.Assign(leader, offset, leaderEpoch, lastReadEpoch, number));
+            effects.add(new ReaderEffect.Assign(source, offset, leaderEpoch, lastReadEpoch, number));
         }
     }
 }

@@ -10,8 +10,17 @@ public sealed interface ReaderEvent {
         public static final Wake INSTANCE = new Wake();
     }
 
-    /** The partition's leader as metadata have it; broker -1 while there is none. */
-    record LeaderIs(int broker, int epoch) implements ReaderEvent {}
+    /**
+     * The partition's leader as metadata have it; broker -1 while there is none.
+     *
+     * @param follower an in-sync follower in the client's rack, to be read instead of the leader; -1 for none
+     */
+    record LeaderIs(int broker, int epoch, int follower) implements ReaderEvent {
+        /** The leader itself is to be read. */
+        public LeaderIs(int broker, int epoch) {
+            this(broker, epoch, -1);
+        }
+    }
 
     /**
      * Read from this offset on.
@@ -34,7 +43,7 @@ public sealed interface ReaderEvent {
      */
     record Fetched(long number, long nextOffset, int lastEpoch) implements ReaderEvent {}
 
-    /** The leader does not serve the partition any more. */
+    /** The broker does not serve the partition any more. */
     record Refused(long number, Failure failure) implements ReaderEvent {}
 
     /** The stream to a broker broke. */

@@ -1,0 +1,50 @@
+package io.lograft.broker.replica;
+
+/**
+ * Limits how long a follower serves consumers without news from its leader. A follower that is cut off learns neither of
+ * new records nor that it has left the in-sync set, so its consumers would wait for ever.
+ *
+ * <p>The lease runs only while there are consumers, as only then does the leader of a quiet partition send messages.
+ * Owned by: partition loop.
+ */
+final class ReadLease {
+    /** How many messages a leader sends at least in the time of one lease. */
+    static final int RENEWALS = 4;
+
+    private final long durationMs;
+    private boolean hasReaders;
+    private boolean isExpired;
+    private long startMs;
+
+    ReadLease(long durationMs) {
+        this.durationMs = durationMs;
+    }
+
+    void readersChanged(boolean arePresent, long nowMs) {
+        if (arePresent && !hasReaders) {
+            startMs = nowMs;
+        }
+        hasReaders = arePresent;
+    }
+
+    /** The leader has shown that this replica has all committed records. */
+    void renew(long nowMs) {
+        startMs = nowMs;
+        isExpired = false;
+    }
+
+    void check(long nowMs) {
+        isExpired |= nowMs >= deadlineMs();
+    }
+
+    long deadlineMs() {
+        return hasReaders && !isExpired ? startMs + durationMs : Long.MAX_VALUE;
+    }
+
+    ReaderState state() {
+        if (isExpired) {
+            return ReaderState.REFUSED;
+        }
+        return hasReaders ? ReaderState.PRESENT : ReaderState.WELCOME;
+    }
+}

@@ -1,0 +1,67 @@
+package io.lograft.broker.replica.runtime;
+
+import io.lograft.broker.replica.ReplicaEvent;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Counts the consumers that read a replica as a follower, and tells the replica and its log whether there are any. A
+ * Kafka client comes and goes with each request, so consumers count as gone only after a pause. Safe for use by several
+ * threads.
+ */
+public final class FollowerReaders {
+    private static final long PAUSE_MS = 10_000;
+
+    private final ReplicaContext partition;
+    private final AtomicInteger openCount = new AtomicInteger();
+    private final AtomicBoolean arePresent = new AtomicBoolean();
+    private volatile boolean hasAnyLeft;
+
+    FollowerReaders(ReplicaContext partition) {
+        this.partition = partition;
+    }
+
+    /** A consumer begins to read; {@link #leave} must follow. */
+    public void enter() {
+        openCount.incrementAndGet();
+        announce();
+    }
+
+    public void leave() {
+        hasAnyLeft = true;
+        openCount.decrementAndGet();
+    }
+
+    /** Counts bytes that were sent to such a consumer. */
+    public void countSent(int bytes) {
+        partition.ports().metrics().fetchedFromFollower(bytes);
+    }
+
+    private void announce() {
+        if (arePresent.compareAndSet(false, true)) {
+            partition.loop().execute(() -> {
+                tell(true);
+                partition.loop().schedule(PAUSE_MS, this::review);
+            });
+        }
+    }
+
+    private void review() {
+        if (openCount.get() > 0 || hasAnyLeft) {
+            hasAnyLeft = false;
+            partition.loop().schedule(PAUSE_MS, this::review);
+            return;
+        }
+        tell(false);
+        arePresent.set(false);
+        // A consumer that has entered since the check above found the flag still set.
+        if (openCount.get() > 0) {
+            announce();
+        }
+    }
+
+    private void tell(boolean areAnyPresent) {
+        partition.log().cacheAsFollower(areAnyPresent);
+        partition.on(new ReplicaEvent.ReadersChanged(areAnyPresent));
+    }
+}

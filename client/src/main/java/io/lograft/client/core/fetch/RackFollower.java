@@ -1,0 +1,46 @@
+package io.lograft.client.core.fetch;
+
+/**
+ * The follower in the client's rack, and whether to read from it now. After a failure the leader is read for a pause
+ * that doubles, as the follower may never serve: it may be of an older version, or have {@code replica.selector=leader}.
+ *
+ * <p>Owned by: client loop.
+ */
+final class RackFollower {
+    private static final int NONE = -1;
+    private static final long PAUSE_MS_MIN = 100;
+    private static final long PAUSE_MS_MAX = 30_000;
+
+    private int broker = NONE;
+    private long pauseMs = PAUSE_MS_MIN;
+    private long avoidedUntilMs = Long.MIN_VALUE;
+
+    /** Takes the follower that the metadata name, -1 for none. */
+    void named(int follower) {
+        if (follower != broker) {
+            broker = follower;
+            forgetFailures();
+        }
+    }
+
+    /** The broker to read from. */
+    int orElse(int leader, long nowMs) {
+        return broker != NONE && nowMs >= avoidedUntilMs ? broker : leader;
+    }
+
+    boolean is(int other) {
+        return broker != NONE && broker == other;
+    }
+
+    /** Returns the time of the next attempt. */
+    long failed(long nowMs) {
+        avoidedUntilMs = nowMs + pauseMs;
+        pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX);
+        return avoidedUntilMs;
+    }
+
+    void forgetFailures() {
+        pauseMs = PAUSE_MS_MIN;
+        avoidedUntilMs = Long.MIN_VALUE;
+    }
+}
