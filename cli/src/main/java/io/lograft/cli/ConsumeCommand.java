@@ -72,7 +72,8 @@ final class ConsumeCommand extends ClusterVerb {
     @Option(
             names = "--rack",
             paramLabel = "R",
-            description = "Read from in-sync replicas with this broker.rack. Default: $LOGRAFT_RACK, or read from leaders.")
+            description =
+                    "Read from in-sync replicas with this broker.rack. Default: $LOGRAFT_RACK, or read from leaders.")
     private String rack;
 
     @Option(names = "--details", description = "In JSON, add timestampType and leaderEpoch to each record.")
@@ -163,8 +164,8 @@ final class ConsumeCommand extends ClusterVerb {
                         topics, partition, from == null ? unlessTold : from, limit, isUntilEnd, isolation, ownRack);
                 new PlainReading(task, printer).run(cluster);
             } else {
-                GroupReading.Task task =
-                        new GroupReading.Task(topics, limit, isUntilEnd, reset(from), !isWithoutCommits, isolation, ownRack);
+                GroupReading.Task task = new GroupReading.Task(
+                        topics, limit, isUntilEnd, reset(from), !isWithoutCommits, isolation, ownRack);
                 new GroupReading(task, printer, context).run(cluster, group);
             }
         }

@@ -85,7 +85,8 @@ final class GroupReading {
                 .offsetReset(task.commits() ? task.reset() : OffsetReset.ERROR)
                 .autoCommit(Duration.ZERO)
                 .clientId("lograft consume")
-                .isolation(task.isolation()).rack(task.rack())
+                .isolation(task.isolation())
+                .rack(task.rack())
                 .build();
         context.end()
                 .onSignal(

@@ -46,8 +46,10 @@ final class PlainReading {
 
     /** Reads until the limit, the end, or until the output has no reader. */
     void run(Lograft cluster) {
-        ConsumerOptions options =
-                ConsumerOptions.builder().isolation(task.isolation()).rack(task.rack()).build();
+        ConsumerOptions options = ConsumerOptions.builder()
+                .isolation(task.isolation())
+                .rack(task.rack())
+                .build();
         if (!task.isUntilEnd()) {
             try (Consumer consumer = cluster.consumer(options)) {
                 if (task.partition() == null) {

@@ -90,7 +90,8 @@ public final class Consumer implements AutoCloseable {
                 options.partitionBytesMax(),
                 outOfRange,
                 memory::tryTake,
-                options.isolation(), options.rack()));
+                options.isolation(),
+                options.rack()));
         this.warnings = new ConsumerWarnings(session);
         this.questions = new OffsetQuestions(session, requestTimeoutMs);
         this.assigned = new AssignedPartitions(runtime, reset);

@@ -85,8 +85,39 @@ public record ConsumerOptions(
     }
 
     /** Reads from leaders. */
-    public ConsumerOptions(OffsetReset offsetReset, long prefetchBytes, int partitionBytesMax, int pollRecordsMax, boolean verifiesChecksums, Duration autoCommit, Duration maxPollInterval, Duration sessionTimeout, Duration rebalanceTimeout, String groupInstanceId, GroupProtocol groupProtocol, List<Assignor> assignors, String assignor, String clientId, Isolation isolation) {
-        this(offsetReset, prefetchBytes, partitionBytesMax, pollRecordsMax, verifiesChecksums, autoCommit, maxPollInterval, sessionTimeout, rebalanceTimeout, groupInstanceId, groupProtocol, assignors, assignor, clientId, isolation, "");
+    public ConsumerOptions(
+            OffsetReset offsetReset,
+            long prefetchBytes,
+            int partitionBytesMax,
+            int pollRecordsMax,
+            boolean verifiesChecksums,
+            Duration autoCommit,
+            Duration maxPollInterval,
+            Duration sessionTimeout,
+            Duration rebalanceTimeout,
+            String groupInstanceId,
+            GroupProtocol groupProtocol,
+            List<Assignor> assignors,
+            String assignor,
+            String clientId,
+            Isolation isolation) {
+        this(
+                offsetReset,
+                prefetchBytes,
+                partitionBytesMax,
+                pollRecordsMax,
+                verifiesChecksums,
+                autoCommit,
+                maxPollInterval,
+                sessionTimeout,
+                rebalanceTimeout,
+                groupInstanceId,
+                groupProtocol,
+                assignors,
+                assignor,
+                clientId,
+                isolation,
+                "");
     }
 
     /** Reads committed records only. */

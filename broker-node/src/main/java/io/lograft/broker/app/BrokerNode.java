@@ -169,7 +169,8 @@ public final class BrokerNode implements AutoCloseable {
         gauges.ofPartitions(member.registry());
         gauges.ofStorage(member.registry(), storages, member.hosts(), member.clocks());
         gauges.ofMetadata(controller);
-        OwnClients ownClients = new OwnClients(this::ownAddress, security.credentials(), config.operations().rack());
+        OwnClients ownClients = new OwnClients(
+                this::ownAddress, security.credentials(), config.operations().rack());
         ReadBudget readBudget = new ReadBudget(transport.doors().budgets());
         logService = new LogServiceApi(ownClients, transport.doors().budgets(), readBudget, fatal);
         serviceParts = new NodeServices.Parts(

@@ -96,7 +96,11 @@ public enum Metric {
             "Batches from clients that were refused, by error code.",
             "reason"),
     FETCHED_BYTES(Section.RECORDS, Type.COUNTER, "lograft_fetched_bytes", "Bytes that were sent to consumers."),
-    FOLLOWER_FETCHED_BYTES(Section.RECORDS, Type.COUNTER, "lograft_follower_fetched_bytes", "The part of those bytes that this broker sent as a follower."),
+    FOLLOWER_FETCHED_BYTES(
+            Section.RECORDS,
+            Type.COUNTER,
+            "lograft_follower_fetched_bytes",
+            "The part of those bytes that this broker sent as a follower."),
     REPLICATED_BYTES(
             Section.RECORDS,
             Type.COUNTER,

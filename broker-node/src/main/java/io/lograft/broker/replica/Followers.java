@@ -1,10 +1,10 @@
 package io.lograft.broker.replica;
 
-import java.util.stream.IntStream;
 import io.lograft.broker.replica.PartitionConfiguration.Member;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * A leader's followers under the newest configuration, and how far they and the leader have come. Owned by: partition

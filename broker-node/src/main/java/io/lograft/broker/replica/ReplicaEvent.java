@@ -184,8 +184,25 @@ public sealed interface ReplicaEvent {
             ReaderState readers)
             implements ToLeader {
         /** Of a follower that serves no consumers. */
-        public FollowerAcked(BrokerId follower, long streamId, int leaderEpoch, long number, long logEndOffset, long flushedOffset, boolean osMode, long recordedLogStart) {
-            this(follower, streamId, leaderEpoch, number, logEndOffset, flushedOffset, osMode, recordedLogStart, ReaderState.REFUSED);
+        public FollowerAcked(
+                BrokerId follower,
+                long streamId,
+                int leaderEpoch,
+                long number,
+                long logEndOffset,
+                long flushedOffset,
+                boolean osMode,
+                long recordedLogStart) {
+            this(
+                    follower,
+                    streamId,
+                    leaderEpoch,
+                    number,
+                    logEndOffset,
+                    flushedOffset,
+                    osMode,
+                    recordedLogStart,
+                    ReaderState.REFUSED);
         }
     }
 

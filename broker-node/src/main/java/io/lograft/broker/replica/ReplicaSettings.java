@@ -39,12 +39,35 @@ public record ReplicaSettings(
     }
 
     /** Only leaders serve consumers. */
-    public ReplicaSettings(long lagTimeMaxMs, long streamlessTimeMaxMs, int windowBytes, int appendBytesMax, int pendingRequestsMax, long proposalRetryMs, long followRetryMs) {
-        this(lagTimeMaxMs, streamlessTimeMaxMs, windowBytes, appendBytesMax, pendingRequestsMax, proposalRetryMs, followRetryMs, false);
+    public ReplicaSettings(
+            long lagTimeMaxMs,
+            long streamlessTimeMaxMs,
+            int windowBytes,
+            int appendBytesMax,
+            int pendingRequestsMax,
+            long proposalRetryMs,
+            long followRetryMs) {
+        this(
+                lagTimeMaxMs,
+                streamlessTimeMaxMs,
+                windowBytes,
+                appendBytesMax,
+                pendingRequestsMax,
+                proposalRetryMs,
+                followRetryMs,
+                false);
     }
 
     public ReplicaSettings withReadsFromFollowers() {
-        return new ReplicaSettings(lagTimeMaxMs, streamlessTimeMaxMs, windowBytes, appendBytesMax, pendingRequestsMax, proposalRetryMs, followRetryMs, true);
+        return new ReplicaSettings(
+                lagTimeMaxMs,
+                streamlessTimeMaxMs,
+                windowBytes,
+                appendBytesMax,
+                pendingRequestsMax,
+                proposalRetryMs,
+                followRetryMs,
+                true);
     }
 
     private static void requirePositive(String name, long value) {

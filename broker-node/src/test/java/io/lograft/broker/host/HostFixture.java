@@ -47,8 +47,8 @@ import java.util.function.Predicate;
 
 /** A broker's two log directories with their replicas, under virtual time. The test plays the metadata. */
 final class HostFixture implements ControllerLink, ClusterProposals {
-    static final ReplicaHost.Settings SETTINGS =
-            new ReplicaHost.Settings(ReplicaSettings.DEFAULT, 2, new RetentionPace(300_000, () -> true));
+    static final ReplicaHost.Settings SETTINGS = new ReplicaHost.Settings(
+            ReplicaSettings.DEFAULT.withReadsFromFollowers(), 2, new RetentionPace(300_000, () -> true));
     static final BrokerId SELF = new BrokerId(1);
     static final long BROKER_EPOCH = 5;
 

@@ -15,6 +15,7 @@ import io.lograft.broker.group.consumer.ConsumerGroup;
 import io.lograft.broker.group.runtime.GroupCoordinators;
 import io.lograft.broker.kafka.connection.ConnectionSetup;
 import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.service.AccessChanges;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.GroupCoordination;
@@ -136,7 +137,7 @@ public final class ServedBroker implements AutoCloseable {
                         new ProduceLimits(1 << 16, 1 << 20, 60_000, 60_000),
                         new ConnectionSetup.Gather(Duration.ZERO, () -> false),
                         () -> CompletableFuture.completedFuture(7L),
-                        broker.reader(this::leadership, source),
+                        broker.reader(new Cluster(), source),
                         new LeaderOffsets(broker.registry(), this::leadership, barrier, broker.loop()),
                         new LeaderDeletions(state, broker.registry(), this::leadership, barrier),
                         new GroupCoordination(coordinators, offsetsTopic, barrier),
@@ -216,6 +217,24 @@ public final class ServedBroker implements AutoCloseable {
         ErrorCode code =
                 partition.topic().equals(FuzzedBroker.TOPIC) ? ErrorCode.UNKNOWN_PARTITION : ErrorCode.UNKNOWN_TOPIC;
         return new Leaderships.Absence(code, "there is no " + partition, Optional.empty(), -1);
+    }
+
+    private final class Cluster implements Leaderships {
+        @Override
+        public Absence absence(PartitionId partition) {
+            return leadership(partition);
+        }
+
+        @Override
+        public String rack(BrokerId id) {
+            return metadata.image().rack(id);
+        }
+    }
+
+    /** Gives a replica an event, as if from another broker. */
+    public void deliver(PartitionId partition, ReplicaEvent event) {
+        broker.registry().find(partition).orElseThrow().deliver(event);
+        broker.settle();
     }
 
     private Leaderships.Absence ledBy(BrokerId leader, PartitionId partition) {

@@ -42,6 +42,35 @@ class FollowerCacheTest {
     }
 
     @Test
+    void aFollowerWithConsumersKeepsAll() throws IOException {
+        PartitionLog log = log(LogConfig.DEFAULTS);
+        log.cacheAsFollower(true);
+        for (int i = 0; i < 8; i++) {
+            follow(log);
+        }
+        assertThat(evictedMebibytes).isEmpty();
+    }
+
+    @Test
+    void aFollowerWithConsumersServesACopyOfItsLastBatchFromMemory() throws IOException {
+        PartitionLog log = log(LogConfig.DEFAULTS);
+        log.cacheAsFollower(true);
+        ByteBuffer message = Batches.of(500, "value");
+        RecordBatch.at(message, 0).assign(0, 0);
+        ByteBuffer sent = ByteBuffer.allocate(message.remaining())
+                .put(message.duplicate())
+                .flip();
+        log.appendAsFollower(message, 900);
+        message.put(0, new byte[sent.remaining()]);
+
+        LogRead read = log.read(0, 1_000, 1, size -> {
+            throw new AssertionError("the file is read");
+        });
+
+        assertThat(((LogRead.Batches) read).slices()).containsExactly(sent);
+    }
+
+    @Test
     void aLeaderKeepsAll() throws IOException {
         PartitionLog log = log(LogConfig.DEFAULTS);
         for (int i = 0; i < 8; i++) {

@@ -38,8 +38,12 @@ final class ReplicaFixture {
     }
 
     ReplicaFixture(SimLog log, long highWatermark) {
+        this(log, highWatermark, SETTINGS);
+    }
+
+    ReplicaFixture(SimLog log, long highWatermark, ReplicaSettings settings) {
         this.log = log;
-        this.replica = new PartitionReplica(log, SETTINGS, highWatermark, 1);
+        this.replica = new PartitionReplica(log, settings, highWatermark, 1);
     }
 
     ReplicaFixture inMode(FlushMode mode) {

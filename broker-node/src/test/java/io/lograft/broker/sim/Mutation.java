@@ -55,6 +55,10 @@ enum Mutation {
 
     /** A read takes all that the log has, also above the limit that the reader has picked. */
     READS_ABOVE_THE_LIMIT(Invariant.P4, 20),
+    /** A follower serves what it has, also above its high watermark. */
+    FOLLOWER_SERVES_ITS_WHOLE_LOG(Invariant.R4, 20),
+    /** A follower serves a reader of committed records up to its high watermark. */
+    FOLLOWER_IGNORES_THE_STABLE_OFFSET(Invariant.NO_ABORTED_READ, 20),
 
     // ---- producers with names
 
@@ -200,6 +204,12 @@ enum Mutation {
     }
 
     SimWorkload workload() {
+        if (this == FOLLOWER_SERVES_ITS_WHOLE_LOG) {
+            return SimWorkload.FOLLOWER_READS;
+        }
+        if (this == FOLLOWER_IGNORES_THE_STABLE_OFFSET) {
+            return SimWorkload.FOLLOWER_TRANSACTIONS;
+        }
         return switch (breaks) {
             case C1, C2 -> SimWorkload.COMPACTED;
             case NO_ABORTED_READ, NO_LOST_WRITE, ALL_OR_NOTHING, FAILED_STAYS_FAILED, ZOMBIES_FENCED, NOTHING_HANGS ->

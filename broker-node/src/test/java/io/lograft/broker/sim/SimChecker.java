@@ -443,13 +443,19 @@ final class SimChecker {
 
     /** P4: a consumer got a batch. */
     void consumed(PartitionId partition, SimBatch batch) {
-        Truth truth = truth(partition);
+        check(
+                wasCommitted(partition, batch),
+                "P4",
+                () -> "a consumer read " + batch + ", committed is "
+                        + truth(partition).committed.get(batch.header().baseOffset()));
+    }
+
+    /** True also for a batch that was committed and then lost. */
+    boolean wasCommitted(PartitionId partition, SimBatch batch) {
         Position position =
                 new Position(batch.header().baseOffset(), batch.header().leaderEpoch());
-        check(
-                isCommitted(partition, batch) || batch.payload().equals(truth.lost.get(position)),
-                "P4",
-                () -> "a consumer read " + batch + ", committed is " + truth.committed.get(position.baseOffset()));
+        return isCommitted(partition, batch)
+                || batch.payload().equals(truth(partition).lost.get(position));
     }
 
     // ---- at the end

@@ -78,6 +78,7 @@ final class SimCluster {
     private long topics;
     private int nextClient = SimNetwork.FIRST_CLIENT;
     private boolean isHealed;
+    private long followerBatches;
 
     SimCluster(long seed, Mutation mutation, boolean traced) {
         this(seed, mutation.workload(), mutation, traced);
@@ -558,5 +559,18 @@ final class SimCluster {
 
     int freshClient() {
         return nextClient++;
+    }
+
+    boolean readsFromFollowers() {
+        return workload.readsFromFollowers();
+    }
+
+    void countFollowerBatches(int count) {
+        followerBatches += count;
+    }
+
+    /** How many batches consumers have got from followers. */
+    long followerBatches() {
+        return followerBatches;
     }
 }

@@ -32,7 +32,10 @@ final class SimCommittedReader {
         if (!cluster.isHealed() && world.chance(0.02)) {
             position = world.between(0, (int) position);
         }
-        SimProcess process = cluster.process(world.chance(0.9) ? image.leader() : world.between(1, cluster.size()));
+        SimProcess process = cluster.process(
+                world.chance(cluster.readsFromFollowers() ? 0.2 : 0.9)
+                        ? image.leader()
+                        : world.between(1, cluster.size()));
         if (process != null && process.isAlive() && !process.isPaused() && process.replica(partition) != null) {
             take(process.front().fetchCommitted(partition, position));
         }

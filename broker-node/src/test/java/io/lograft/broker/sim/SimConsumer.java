@@ -12,7 +12,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Reads one partition from the start, from whoever leads; what it gets is checked. Where committed records were lost it has
+ * Reads one partition from the start, from the leader or, in runs that have such reads, from followers; what it gets is checked. Where committed records were lost it has
  * to be told, and goes back to where the logs part.
  */
 final class SimConsumer {
@@ -54,7 +54,9 @@ final class SimConsumer {
             return;
         }
         // Now and then a broker that led before or never did.
-        int broker = world.chance(0.1) ? world.between(1, cluster.size()) : known.leader();
+        int broker = world.chance(cluster.readsFromFollowers() ? 0.8 : 0.1)
+                ? world.between(1, cluster.size())
+                : known.leader();
         int epoch = world.chance(0.5) ? known.leaderEpoch() : -1;
         cluster.network().pipe(id, broker).send(() -> arrive(broker, epoch));
     }

@@ -20,7 +20,10 @@ import io.lograft.broker.service.read.ReadCursor;
 import io.lograft.broker.service.read.ReadJudge;
 import io.lograft.broker.service.read.ReadSource;
 import io.lograft.broker.service.read.ReadStart;
+import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.transaction.TransactionFlow;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.Isolation;
 import io.lograft.model.PartitionId;
 import io.lograft.record.SentSequences;
@@ -41,6 +44,8 @@ final class SimFront {
     private static final long PRODUCE_TIMEOUT_MS = 10_000;
     private static final int READ_BYTES_MAX = 2_000;
 
+    private final SimCluster cluster;
+    private final SimProcess process;
     private final ProduceIntake.Environment intakes;
     private final PartitionReader reader;
     private final ReadBuffers buffers = ReadBuffers.onHeap();
@@ -50,7 +55,10 @@ final class SimFront {
 
     SimFront(SimCluster cluster, SimProcess process) {
         PartitionRegistry registry = process.member().registry();
-        Leaderships leaderships = new ImageFacts(() -> cluster.quorum().image());
+        this.cluster = cluster;
+        this.process = process;
+        Leaderships leaderships =
+                new OwnRacks(new ImageFacts(() -> cluster.quorum().image()));
         LeadershipBarrier barrier = () -> CompletableFuture.completedFuture(null);
         intakes = new ProduceIntake.Environment(
                 registry,
@@ -95,11 +103,25 @@ final class SimFront {
     }
 
     Fetched fetch(PartitionId partition, long offset, int leaderEpoch, int lastReadEpoch) {
-        return fetch(partition, new ReadStart(offset, leaderEpoch, lastReadEpoch, ReadStart.Style.STREAM));
+        return fetch(
+                partition,
+                new ReadStart(
+                        offset,
+                        leaderEpoch,
+                        lastReadEpoch,
+                        ReadStart.Style.STREAM,
+                        Isolation.UNCOMMITTED,
+                        clientRack()));
     }
 
     Fetched fetchCommitted(PartitionId partition, long offset) {
-        return fetch(partition, new ReadStart(offset, -1, -1, ReadStart.Style.STREAM, Isolation.COMMITTED));
+        return fetch(
+                partition, new ReadStart(offset, -1, -1, ReadStart.Style.STREAM, Isolation.COMMITTED, clientRack()));
+    }
+
+    /** A consumer that names a rack is in that of the broker that it asks. */
+    private String clientRack() {
+        return cluster.readsFromFollowers() ? Integer.toString(process.id()) : "";
     }
 
     private Fetched fetch(PartitionId partition, ReadStart start) {
@@ -115,7 +137,42 @@ final class SimFront {
                 read.slices().forEach(slice -> batches.addAll(SimBatch.decode(slice)));
                 aborted = read.aborted();
             }
+            if (cluster.readsFromFollowers()
+                    && !process.replica(partition).core().isLeader()) {
+                checkFollower(partition, start, cursor.refusal());
+                cluster.countFollowerBatches(batches.size());
+                batches.forEach(batch -> requireCommitted(partition, batch));
+            }
             return new Fetched(batches, aborted, cursor.refusal());
+        }
+    }
+
+    private void checkFollower(PartitionId partition, ReadStart start, Optional<FetchVerdict.Refused> refusal) {
+        ErrorCode code = refusal.map(FetchVerdict.Refused::code).orElse(ErrorCode.NONE);
+        if (code == ErrorCode.OFFSET_OUT_OF_RANGE || code == ErrorCode.LOG_TRUNCATED) {
+            throw Invariant.P4.broken(
+                    "follower " + process.id() + " of " + partition + " answers " + start + " with " + code);
+        }
+    }
+
+    private void requireCommitted(PartitionId partition, SimBatch batch) {
+        // The batches of a compacted log are not those that were committed. Its readers check them.
+        if (!cluster.compacts() && !cluster.checker().wasCommitted(partition, batch)) {
+            throw Invariant.R4.broken(
+                    "follower " + process.id() + " of " + partition + " shows " + batch + ", which is not committed");
+        }
+    }
+
+    /** Each broker has a rack of its own. */
+    private record OwnRacks(Leaderships facts) implements Leaderships {
+        @Override
+        public Absence absence(PartitionId partition) {
+            return facts.absence(partition);
+        }
+
+        @Override
+        public String rack(BrokerId broker) {
+            return Integer.toString(broker.value());
         }
     }
 
@@ -125,12 +182,10 @@ final class SimFront {
         public LogRead read(
                 PartitionRuntime partition, long offset, ReadLimit size, long limit, IntFunction<ByteBuffer> memory)
                 throws IOException {
-            return LOCAL.read(
-                    partition,
-                    offset,
-                    size,
-                    mutation == Mutation.READS_ABOVE_THE_LIMIT ? Long.MAX_VALUE : limit,
-                    memory);
+            boolean isUnlimited = mutation == Mutation.READS_ABOVE_THE_LIMIT
+                    || (mutation == Mutation.FOLLOWER_SERVES_ITS_WHOLE_LOG
+                            && !partition.view().isLeader());
+            return LOCAL.read(partition, offset, size, isUnlimited ? Long.MAX_VALUE : limit, memory);
         }
 
         @Override
@@ -138,6 +193,8 @@ final class SimFront {
                 PartitionRuntime partition, long offset, ReadLimit size, long limit, IntFunction<ByteBuffer> memory)
                 throws IOException {
             long end = mutation == Mutation.READS_ABOVE_THE_STABLE_OFFSET
+                            || (mutation == Mutation.FOLLOWER_IGNORES_THE_STABLE_OFFSET
+                                    && !partition.view().isLeader())
                     ? partition.view().highWatermark()
                     : limit;
             CommittedRead read = LOCAL.readCommitted(partition, offset, size, end, memory);

@@ -125,7 +125,9 @@ final class SimProcess implements SimThreads.Processor {
         return new ClusterMember.Settings(
                 session,
                 new ReplicaDefaults(-1, log, ProduceRules.of(1 << 20)),
-                ReplicaSettings.DEFAULT,
+                cluster.readsFromFollowers()
+                        ? ReplicaSettings.DEFAULT.withReadsFromFollowers()
+                        : ReplicaSettings.DEFAULT,
                 world.between(1, 2),
                 new ClusterMember.Upkeep(2, world.between(300, 5_000), 1_000, Long.MAX_VALUE));
     }

@@ -20,6 +20,8 @@ class SimulationTest {
     private static final int FIXED_COMPACTED_SEEDS = TestSize.of(4, 40);
     private static final int FIXED_TRANSACTION_SEEDS = TestSize.of(3, 60);
     private static final int FIXED_COMPACTED_TRANSACTION_SEEDS = TestSize.of(2, 30);
+    private static final int FIXED_FOLLOWER_SEEDS = TestSize.of(5, 60);
+    private static final int FIXED_FOLLOWER_TRANSACTION_SEEDS = TestSize.of(1, 20);
 
     @Test
     void noSeedBreaksAPromise() {
@@ -39,6 +41,24 @@ class SimulationTest {
     @Test
     void noSeedBreaksAPromiseOfTransactionsInACompactedTopic() {
         run(SimWorkload.COMPACTED_TRANSACTIONS, FIXED_COMPACTED_TRANSACTION_SEEDS);
+    }
+
+    @Test
+    void noSeedBreaksAPromiseToReadersOfFollowers() {
+        run(SimWorkload.FOLLOWER_READS, FIXED_FOLLOWER_SEEDS);
+    }
+
+    @Test
+    void noSeedBreaksAPromiseOfTransactionsToReadersOfFollowers() {
+        run(SimWorkload.FOLLOWER_TRANSACTIONS, FIXED_FOLLOWER_TRANSACTION_SEEDS);
+    }
+
+    @Test
+    void followersServeConsumers() {
+        SimCluster cluster = new SimCluster(1, SimWorkload.FOLLOWER_READS, Mutation.NONE, false);
+        cluster.run();
+
+        assertThat(cluster.followerBatches()).isGreaterThan(20);
     }
 
     private static void run(SimWorkload workload, int fixedSeeds) {

@@ -322,7 +322,10 @@ public final class ConsumerRuntime {
         lane.topicId = topic.id();
         byId.put(new PartitionId(topic.id(), lane.partition.partition()), lane);
         ClusterView.Partition now = topic.partitions().get(lane.partition.partition());
-        lane.reader.on(new ReaderEvent.LeaderIs(now.leader(), now.leaderEpoch(), view.followerIn(settings.rack(), now)), nowMs, effects);
+        lane.reader.on(
+                new ReaderEvent.LeaderIs(now.leader(), now.leaderEpoch(), view.followerIn(settings.rack(), now)),
+                nowMs,
+                effects);
     }
 
     private void execute(Lane lane, ReaderEffect effect, long nowMs) {

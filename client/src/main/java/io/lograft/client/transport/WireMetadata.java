@@ -57,6 +57,7 @@ final class WireMetadata {
     }
 
     private static ClusterView.Partition partition(PartitionDescription message) {
-        return new ClusterView.Partition(message.getLeader(), message.getLeaderEpoch(), List.copyOf(message.getIsrList()));
+        return new ClusterView.Partition(
+                message.getLeader(), message.getLeaderEpoch(), List.copyOf(message.getIsrList()));
     }
 }

@@ -464,7 +464,8 @@ public final class SettingTable {
             .byDefault(5_000)
             .described("A follower that is behind its leader for this long leaves the ISR.");
 
-    public static final Setting<String> REPLICA_SELECTOR = broker(REPLICATION, "replica.selector", oneOf("rack", "leader"))
+    public static final Setting<String> REPLICA_SELECTOR = broker(
+                    REPLICATION, "replica.selector", oneOf("rack", "leader"))
             .byDefault("rack")
             .described("With rack, a consumer that names its rack reads from an in-sync replica with that broker.rack."
                     + " With leader, this broker serves consumers only as a leader. In a Kafka file,"

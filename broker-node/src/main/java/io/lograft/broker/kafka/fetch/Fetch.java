@@ -144,8 +144,13 @@ final class Fetch {
                 request.rackId());
         if (!start.rack().isEmpty()) {
             // A client that knows no address of the follower would ask the leader again, and never get a record.
-            environment.reader().followerFor(id, start)
-                    .filter(follower -> environment.cluster().address(follower, call.connection().listener()).isPresent())
+            environment
+                    .reader()
+                    .followerFor(id, start)
+                    .filter(follower -> environment
+                            .cluster()
+                            .address(follower, call.connection().listener())
+                            .isPresent())
                     .ifPresent(follower -> answer.setPreferredReadReplica(follower.value()));
         }
         positions.add(new Position(id, environment.reader().open(id, start, loop, watcher), answer, asked));
@@ -235,6 +240,7 @@ final class Fetch {
             FetchVerdict.Refused refused = cursor.refusal().get();
             position.answer.setLogStartOffset(Math.max(refused.logStartOffset(), cursor.logStartOffset()));
             fail(position.answer, refused.code(), refused.leader(), refused.leaderEpoch());
+            position.answer.setPreferredReadReplica(wayBack(refused));
         } else if (cursor.divergence().isPresent()) {
             OffsetFinding.Found end = cursor.divergence().get();
             hasFailure = true;
@@ -242,6 +248,22 @@ final class Fetch {
                     .setEpoch(end.offsetEpoch())
                     .setEndOffset(end.offset()));
         }
+    }
+
+    /**
+     * The leader, for a client that may have been sent to this broker; otherwise -1. Versions of librdkafka such as 2.0
+     * stay at a follower that refuses them for five minutes, unless it names another replica.
+     */
+    private int wayBack(FetchVerdict.Refused refused) {
+        BrokerId self = environment.cluster().self();
+        if (refused.code() != ErrorCode.NOT_LEADER
+                || !request.rackId().equals(environment.cluster().rack(self))) {
+            return -1;
+        }
+        return refused.leader()
+                .filter(leader -> !leader.equals(self))
+                .map(BrokerId::value)
+                .orElse(-1);
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.lograft.broker.replica.runtime;
 
-import io.lograft.model.BrokerId;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.LogRead;
@@ -21,6 +20,7 @@ import io.lograft.broker.transaction.TransactionDecision;
 import io.lograft.broker.transaction.TransactionReply;
 import io.lograft.broker.transaction.TransactionalWrite;
 import io.lograft.broker.validation.ProduceCheck;
+import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
@@ -376,8 +376,13 @@ public final class PartitionRuntime {
         int epoch =
                 replica.configuration().map(PartitionConfiguration::leaderEpoch).orElse(-1);
         long highWatermark = replica.highWatermark();
-        ReadView now =
-                new ReadView(role(), epoch, highWatermark, log.logStartOffset(), log.lastStableOffset(highWatermark), replica.readReplicas());
+        ReadView now = new ReadView(
+                role(),
+                epoch,
+                highWatermark,
+                log.logStartOffset(),
+                log.lastStableOffset(highWatermark),
+                replica.readReplicas());
         if (hasViewChanged || !now.equals(view)) {
             view = now;
             hasViewChanged = false;

@@ -12,7 +12,12 @@ import java.util.List;
  * @param readReplicas of a leader: the followers that it may send consumers to
  */
 public record ReadView(
-        Role role, int leaderEpoch, long highWatermark, long logStartOffset, long lastStableOffset, List<ReadReplica> readReplicas) {
+        Role role,
+        int leaderEpoch,
+        long highWatermark,
+        long logStartOffset,
+        long lastStableOffset,
+        List<ReadReplica> readReplicas) {
     static final ReadView NOTHING = new ReadView(false, -1, 0, 0);
 
     /** Who may read the replica. */

@@ -1,7 +1,7 @@
 package io.lograft.broker.replica.transport;
 
-import io.lograft.broker.replica.ReaderState;
 import com.google.protobuf.ByteString;
+import io.lograft.broker.replica.ReaderState;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;

@@ -1,9 +1,9 @@
 package io.lograft.broker.replica.transport;
 
-import io.lograft.broker.replica.ReaderState;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.lograft.broker.replica.ReaderState;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.StreamKind;
 import io.lograft.model.BrokerId;
@@ -166,7 +166,8 @@ public final class ReplicationServer extends ReplicationServiceGrpc.ReplicationS
                             ack.getLogEndOffset(),
                             ack.getFlushedOffset(),
                             ack.getOsMode(),
-                            ack.getLogStartOffset(), readers(ack)));
+                            ack.getLogStartOffset(),
+                            readers(ack)));
         }
 
         private void unfollow(Unfollow unfollow) {

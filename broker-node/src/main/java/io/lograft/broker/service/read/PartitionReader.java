@@ -1,7 +1,5 @@
 package io.lograft.broker.service.read;
 
-import java.util.Optional;
-import io.lograft.model.BrokerId;
 import io.lograft.broker.replica.FetchVerdict;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
@@ -9,8 +7,10 @@ import io.lograft.broker.replica.runtime.ReadView;
 import io.lograft.broker.service.Leaderships;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.offset.OffsetFinding;
+import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
@@ -71,7 +71,9 @@ public final class PartitionReader {
      * broker does not lead the partition.
      */
     public Optional<BrokerId> followerFor(PartitionId id, ReadStart start) {
-        return partitions.find(id).flatMap(partition -> RackReads.followerFor(partition, partition.view(), start, leaderships));
+        return partitions
+                .find(id)
+                .flatMap(partition -> RackReads.followerFor(partition, partition.view(), start, leaderships));
     }
 
     private void openAtFollower(ReadCursor cursor, PartitionRuntime partition, ReadStart start) {

@@ -22,7 +22,8 @@ final class RackReads {
     }
 
     /** The follower to which a leader sends this client; empty if the leader serves it. */
-    static Optional<BrokerId> followerFor(PartitionRuntime partition, ReadView view, ReadStart start, Leaderships brokers) {
+    static Optional<BrokerId> followerFor(
+            PartitionRuntime partition, ReadView view, ReadStart start, Leaderships brokers) {
         // A client whose place the follower would refuse would be sent back and forth.
         if (start.rack().isEmpty()
                 || isInRack(partition.broker(), start, brokers)

@@ -9,7 +9,8 @@ import io.lograft.model.Isolation;
  * @param lastReadEpoch the epoch of what the client has read last, -1 if it has read nothing
  * @param rack the client's; empty if it names none, and then it reads only from the leader
  */
-public record ReadStart(long offset, int clientLeaderEpoch, int lastReadEpoch, Style style, Isolation isolation, String rack) {
+public record ReadStart(
+        long offset, int clientLeaderEpoch, int lastReadEpoch, Style style, Isolation isolation, String rack) {
 
     /** Reads from the leader. */
     public ReadStart(long offset, int clientLeaderEpoch, int lastReadEpoch, Style style, Isolation isolation) {

@@ -334,7 +334,10 @@ class KafkaServerFileTest {
 
     @Test
     void kafkasRackSelectorIsTranslated() throws Exception {
-        KafkaServerFile file = written(Machine.FRESH, "node.id=1", "replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector");
+        KafkaServerFile file = written(
+                Machine.FRESH,
+                "node.id=1",
+                "replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector");
 
         assertThat(file.settings()).containsEntry("replica.selector", "rack");
         assertThat(file.notes()).noneMatch(note -> note.contains("ignored replica.selector"));
