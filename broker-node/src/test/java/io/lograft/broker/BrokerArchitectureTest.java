@@ -210,6 +210,7 @@ final class BrokerArchitectureTest {
     @ArchTest
     static final ArchRule TRANSPORT = mayUseOnly(
             "transport",
+            ROOT + "usage",
             ROOT + "budget",
             PROTOBUF,
             ROOT + "access",
@@ -224,6 +225,9 @@ final class BrokerArchitectureTest {
 
     @ArchTest
     static final ArchRule METRICS = mayUseOnly("metrics", GRPC, "io.micrometer..");
+
+    @ArchTest
+    static final ArchRule USAGE = mayUseOnly("usage", ROOT + "metrics", WIRE);
 
     @ArchTest
     static final ArchRule HTTP = mayUseOnly(

@@ -245,6 +245,7 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule KAFKAS_CONNECTIONS = kafkaMayUseOnly(
             "kafka.connection",
+            ROOT + "usage",
             ROOT + "access",
             ROOT + "access.login",
             ROOT + "budget",
@@ -397,6 +398,7 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule OPERATIONS = mayUseOnly(
             "api.operations",
+            ROOT + "usage",
             ROOT + "access",
             ROOT + "transport",
             "io.lograft.access",
@@ -429,8 +431,8 @@ final class FrontArchitectureTest {
             LOGGER);
 
     @ArchTest
-    static final ArchRule RIGHTS_KNOW_NO_PROTOCOL =
-            mayUseOnly("access", ROOT + "concurrent", "io.lograft.access", "com.google.gson", METADATA, RECORD);
+    static final ArchRule RIGHTS_KNOW_NO_PROTOCOL = mayUseOnly(
+            "access", ROOT + "usage", ROOT + "concurrent", "io.lograft.access", "com.google.gson", METADATA, RECORD);
 
     @ArchTest
     static final ArchRule SIGN_INS = mayUseOnly(
@@ -448,6 +450,7 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule THE_GATE = mayUseOnly(
             "api.access",
+            ROOT + "usage",
             ROOT + "access",
             ROOT + "access.login",
             ROOT + "api",

@@ -77,6 +77,11 @@ public final class Admin {
         return new Operations(calls);
     }
 
+    /** Clients and their rates, and the brokers' parts of a debug bundle. */
+    public Diagnostics diagnostics() {
+        return new Diagnostics(calls);
+    }
+
     /** Users, rights and quotas. */
     public Access access() {
         return new Access(calls);

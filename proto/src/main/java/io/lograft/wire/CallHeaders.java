@@ -15,6 +15,12 @@ public final class CallHeaders {
     /** The id of a broker that calls without TLS while its cluster becomes secure. */
     public static final Metadata.Key<String> PLAINTEXT_BROKER = key("lograft-broker");
 
+    /** The client's library, as {@code name/version}. gRPC sets it, and appends its own name. */
+    public static final Metadata.Key<String> USER_AGENT = key("user-agent");
+
+    /** Beside {@link #ON_BEHALF_OF}: the user agent of the client for whom a broker calls. */
+    public static final Metadata.Key<String> CALLERS_AGENT = key("lograft-user-agent");
+
     private CallHeaders() {}
 
     /** Throws IllegalArgumentException for an invalid header name. */

@@ -4,6 +4,7 @@ import io.lograft.access.Names;
 import io.lograft.access.Operation;
 import io.lograft.access.Quota;
 import io.lograft.access.Resource;
+import io.lograft.broker.usage.ClientMeter;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
@@ -20,9 +21,21 @@ import java.util.function.Supplier;
  *
  * @param request its kind, for the audit
  * @param isCharged another broker has counted it for quotas already
+ * @param meter where its traffic counts
  */
-public record Caller(Gatekeeper gatekeeper, Identity identity, String clientId, String request, boolean isCharged) {
+public record Caller(
+        Gatekeeper gatekeeper,
+        Identity identity,
+        String clientId,
+        String request,
+        boolean isCharged,
+        ClientMeter meter) {
     private static final double NANOS_PER_PERCENT = 1e7;
+
+    /** A caller whose traffic is not counted. */
+    public Caller(Gatekeeper gatekeeper, Identity identity, String clientId, String request, boolean isCharged) {
+        this(gatekeeper, identity, clientId, request, isCharged, ClientMeter.UNCOUNTED);
+    }
 
     private boolean isJudged() {
         return gatekeeper.mode() != SecurityMode.OPEN && !identity.isBroker();
@@ -152,6 +165,12 @@ public record Caller(Gatekeeper gatekeeper, Identity identity, String clientId, 
                 .ifPresent(quota -> gatekeeper
                         .buckets()
                         .charge(bucket(quota), amount, gatekeeper.clock().nowMs()));
+    }
+
+    /** The caller is held back, or told to wait, for so long. */
+    public void throttled(long ms) {
+        gatekeeper.throttled(ms);
+        meter.throttled(ms);
     }
 
     public void chargeTime(long nanos) {

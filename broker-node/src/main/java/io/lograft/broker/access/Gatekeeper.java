@@ -3,6 +3,8 @@ package io.lograft.broker.access;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.usage.ClientLedger;
+import io.lograft.broker.usage.RequestMeters;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import java.time.Instant;
@@ -48,6 +50,8 @@ public final class Gatekeeper {
     private final Map<String, Long> anonymousMs = new ConcurrentHashMap<>();
     private final LongAdder throttledMs = new LongAdder();
     private final Semaphore heldBytes = new Semaphore(HELD_BYTES_MAX);
+    private final RequestMeters requests = new RequestMeters();
+    private final ClientLedger clients;
     private volatile Known known;
 
     public Gatekeeper(
@@ -61,6 +65,7 @@ public final class Gatekeeper {
         this.image = image;
         this.audit = new Audit(auditLines, clock);
         this.clock = clock;
+        this.clients = new ClientLedger(clock.nowMs(), clock::wallMs);
         this.known = knownOf(ClusterImage.empty());
     }
 
@@ -231,6 +236,16 @@ public final class Gatekeeper {
         return heldBytes;
     }
 
+    /** What was asked of this broker, by kind of request. */
+    public RequestMeters requests() {
+        return requests;
+    }
+
+    /** The same by client. */
+    public ClientLedger clients() {
+        return clients;
+    }
+
     Buckets buckets() {
         return buckets;
     }
@@ -251,10 +266,11 @@ public final class Gatekeeper {
         return anonymousMs.keySet().stream().sorted().toList();
     }
 
-    /** Drops what counts no longer; to be called every second. */
+    /** Drops what counts no longer, and updates the clients' rates; to be called every second. */
     public void tidy() {
         long nowMs = clock.nowMs();
         buckets.forgetFull(nowMs);
+        clients.sample(nowMs);
         audit.endRound();
         known.passesUntilMs().values().removeIf(untilMs -> untilMs <= nowMs);
         anonymousMs.values().removeIf(seenMs -> seenMs < nowMs - ANONYMOUS_MS);

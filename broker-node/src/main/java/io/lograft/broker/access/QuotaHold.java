@@ -41,7 +41,7 @@ public final class QuotaHold {
     public boolean isHeldBack(Caller caller, Quota.Kind kind) {
         long waitMs = Math.min(caller.delayMs(kind), Gatekeeper.LOOK_MS);
         if (waitMs > 0 && isOpen.getAsBoolean() && isAlarmSet.compareAndSet(false, true)) {
-            caller.gatekeeper().throttled(waitMs);
+            caller.throttled(waitMs);
             alarm.after(waitMs, () -> {
                 isAlarmSet.set(false);
                 resumption.run();

@@ -202,7 +202,11 @@ public final class BrokerNode implements AutoCloseable {
                         sharedServices,
                         threads,
                         metrics,
-                        List.of(logService, insight.service(), security.service(session::submit))),
+                        List.of(
+                                logService,
+                                insight.service(),
+                                insight.diagnostics(),
+                                security.service(session::submit))),
                 member.peers(),
                 metrics,
                 readiness,

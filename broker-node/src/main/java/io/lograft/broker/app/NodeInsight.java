@@ -1,7 +1,9 @@
 package io.lograft.broker.app;
 
 import io.grpc.BindableService;
+import io.lograft.broker.access.Gatekeeper;
 import io.lograft.broker.api.offsets.OffsetQueries;
+import io.lograft.broker.api.operations.DiagnosticsServiceApi;
 import io.lograft.broker.api.operations.LeaderQuestions;
 import io.lograft.broker.api.operations.OperationsServiceApi;
 import io.lograft.broker.api.operations.PeerCalls;
@@ -12,6 +14,7 @@ import io.lograft.broker.app.services.SharedServices;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.ThreadPerTask;
 import io.lograft.broker.concurrent.Workers;
 import io.lograft.broker.group.GroupStanding;
 import io.lograft.broker.http.HttpEndpoints;
@@ -50,6 +53,8 @@ final class NodeInsight implements AutoCloseable {
     private final LeaderQuestions leaders;
     private final Workers worker;
     private final OperationsServiceApi service;
+    private final Gatekeeper gatekeeper;
+    private final DiagnosticsServiceApi diagnostics;
 
     NodeInsight(
             NodeServices.Parts parts,
@@ -72,6 +77,14 @@ final class NodeInsight implements AutoCloseable {
                 security::upgradeObstacle,
                 peers,
                 worker);
+        gatekeeper = security.gatekeeper();
+        OwnReport report = new OwnReport(
+                state.self(),
+                () -> settings.ofBroker(state.image()),
+                journal,
+                () -> scrape(HttpEndpoints.Detail.TOPICS),
+                new ThreadPerTask("report", fatal));
+        diagnostics = new DiagnosticsServiceApi(state, gatekeeper.clients(), report::gather, peers, worker);
         metrics.register(Metric.OLDEST_PROBLEM, () -> journal.oldestProblemMs(clock.wallMs()) / 1_000.0);
         metrics.register(Metric.MISSING_VOTERS, () -> voterShortage().missingCount());
         metrics.register(
@@ -108,6 +121,10 @@ final class NodeInsight implements AutoCloseable {
         });
     }
 
+    BindableService diagnostics() {
+        return diagnostics;
+    }
+
     BindableService service() {
         return service;
     }
@@ -123,6 +140,8 @@ final class NodeInsight implements AutoCloseable {
                 : List.of();
         String lags = GroupLags.metrics(groups, image, leaders);
         return metrics.scrape()
+                + gatekeeper.requests().metrics()
+                + gatekeeper.clients().metrics()
                 + lags
                 + backlog.join().metrics(clock.wallMs())
                 + (detail == HttpEndpoints.Detail.TOPICS ? traffic.metrics(image) : "");

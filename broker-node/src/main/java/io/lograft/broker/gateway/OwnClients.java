@@ -17,7 +17,11 @@ public record OwnClients(Supplier<String> address, Credentials ofBroker, String 
 
     /** This client has the user's rights and quotas. */
     public Lograft onBehalfOf(Identity user, Duration requestTimeout) {
-        return connect(requestTimeout, ofBroker.withHeader(CallHeaders.ON_BEHALF_OF.name(), user.text()));
+        // Only the console's calls are listed as a client's, because those of the simple API are charged.
+        return connect(
+                requestTimeout,
+                ofBroker.withHeader(CallHeaders.ON_BEHALF_OF.name(), user.text())
+                        .withHeader(CallHeaders.CALLERS_AGENT.name(), "lograft-console"));
     }
 
     /** For calls whose bytes the gate has counted already. */

@@ -114,6 +114,71 @@ public enum Metric {
     APPEND_TIME(Section.RECORDS, Type.SUMMARY, "lograft_append_seconds", "The time of one append to the page cache."),
     FLUSH_TIME(
             Section.RECORDS, Type.SUMMARY, "lograft_flush_seconds", "The time of one round of fsyncs of a partition."),
+    COMMIT_HISTOGRAM(
+            Section.RECORDS,
+            Type.HISTOGRAM,
+            "lograft_commit_time_seconds",
+            "The times of lograft_commit_seconds as a histogram, which adds up over brokers."),
+    FLUSH_HISTOGRAM(
+            Section.RECORDS,
+            Type.HISTOGRAM,
+            "lograft_flush_time_seconds",
+            "The times of lograft_flush_seconds as a histogram, which adds up over brokers."),
+
+    REQUESTS(
+            Section.REQUESTS,
+            Type.COUNTER,
+            "lograft_requests",
+            "Requests from clients. Each message of a gRPC stream counts.",
+            "protocol",
+            "request"),
+    REQUEST_ERRORS(
+            Section.REQUESTS,
+            Type.COUNTER,
+            "lograft_request_errors",
+            "Kafka responses with an error, by their first error code, and gRPC calls that failed.",
+            "protocol",
+            "request",
+            "error"),
+    REQUEST_TIME(
+            Section.REQUESTS,
+            Type.HISTOGRAM,
+            "lograft_request_seconds",
+            "The time from a request's arrival to its response. gRPC streams are not timed.",
+            "protocol",
+            "request"),
+
+    CLIENT_REQUESTS(
+            Section.CLIENTS, Type.COUNTER, "lograft_client_requests", "The client's requests.", "user", "client_id"),
+    CLIENT_RECEIVED(
+            Section.CLIENTS,
+            Type.COUNTER,
+            "lograft_client_received_bytes",
+            "Bytes of the client's requests.",
+            "user",
+            "client_id"),
+    CLIENT_SENT(
+            Section.CLIENTS,
+            Type.COUNTER,
+            "lograft_client_sent_bytes",
+            "Bytes of the responses to the client.",
+            "user",
+            "client_id"),
+    CLIENT_THROTTLED(
+            Section.CLIENTS,
+            Type.COUNTER,
+            "lograft_client_throttled_seconds",
+            "The time for which the client was held back, or told to wait, because of a quota.",
+            "user",
+            "client_id"),
+    CLIENT_CONNECTIONS(
+            Section.CLIENTS,
+            Type.GAUGE,
+            "lograft_client_connections",
+            "The client's open connections.",
+            "user",
+            "client_id"),
+
     TOPIC_RECORDS(
             Section.TOPICS,
             Type.COUNTER,
@@ -282,6 +347,8 @@ public enum Metric {
         CLUSTER,
         BROKER,
         RECORDS,
+        REQUESTS,
+        CLIENTS,
         TOPICS,
         GROUPS,
         TRANSACTIONS,
@@ -295,7 +362,8 @@ public enum Metric {
     enum Type {
         GAUGE,
         COUNTER,
-        SUMMARY
+        SUMMARY,
+        HISTOGRAM
     }
 
     private final Section section;

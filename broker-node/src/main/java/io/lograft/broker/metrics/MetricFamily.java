@@ -1,7 +1,9 @@
 package io.lograft.broker.metrics;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * The values of one metric for one scrape, in the text format of Prometheus. For topics and groups, which come and go
@@ -22,17 +24,35 @@ public final class MetricFamily {
 
     /** Adds a value with a text for each label, which may hold any characters. */
     public void add(Number value, String... texts) {
-        text.append(name);
-        for (int i = 0; i < labels.size(); i++) {
+        line("", labels, value, texts);
+    }
+
+    /** Adds the buckets, the sum and the count of a histogram. */
+    public void add(TimeHistogram times, String... texts) {
+        List<String> withBound = Stream.concat(labels.stream(), Stream.of("le")).toList();
+        String[] textsWithBound = Arrays.copyOf(texts, texts.length + 1);
+        long count = 0;
+        for (int bucket = 0; bucket < TimeHistogram.BUCKET_COUNT; bucket++) {
+            count += times.count(bucket);
+            textsWithBound[texts.length] = TimeHistogram.boundText(bucket);
+            line("_bucket", withBound, count, textsWithBound);
+        }
+        line("_sum", labels, times.sumSeconds(), texts);
+        line("_count", labels, count, texts);
+    }
+
+    private void line(String suffix, List<String> names, Number value, String[] texts) {
+        text.append(name).append(suffix);
+        for (int i = 0; i < names.size(); i++) {
             String escaped =
                     texts[i].replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
             text.append(i == 0 ? '{' : ',')
-                    .append(labels.get(i))
+                    .append(names.get(i))
                     .append("=\"")
                     .append(escaped)
                     .append('"');
         }
-        text.append(labels.isEmpty() ? " " : "} ").append(value).append('\n');
+        text.append(names.isEmpty() ? " " : "} ").append(value).append('\n');
     }
 
     public String text() {

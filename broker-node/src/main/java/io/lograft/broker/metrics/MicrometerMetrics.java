@@ -44,6 +44,8 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
     private final Timer appendTime = timer(Metric.APPEND_TIME);
     private final Timer flushTime = timer(Metric.FLUSH_TIME);
     private final Timer commitTime = timer(Metric.COMMIT_TIME);
+    private final TimeHistogram flushTimes = new TimeHistogram();
+    private final TimeHistogram commitTimes = new TimeHistogram();
 
     /** Begins to measure the process, too. */
     public MicrometerMetrics() {
@@ -75,7 +77,11 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
 
     /** Everything in the text format of Prometheus. */
     public String scrape() {
-        return registry.scrape();
+        MetricFamily commits = new MetricFamily(Metric.COMMIT_HISTOGRAM);
+        MetricFamily flushes = new MetricFamily(Metric.FLUSH_HISTOGRAM);
+        commits.add(commitTimes);
+        flushes.add(flushTimes);
+        return registry.scrape() + commits.text() + flushes.text();
     }
 
     @Override
@@ -126,11 +132,13 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
     @Override
     public void flushTook(long nanos) {
         flushTime.record(nanos, TimeUnit.NANOSECONDS);
+        flushTimes.record(nanos);
     }
 
     @Override
     public void commitTook(long nanos) {
         commitTime.record(nanos, TimeUnit.NANOSECONDS);
+        commitTimes.record(nanos);
     }
 
     @Override

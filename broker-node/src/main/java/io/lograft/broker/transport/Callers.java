@@ -27,6 +27,7 @@ public final class Callers {
         current().ifPresent(caller -> {
             headers.put(CallHeaders.ON_BEHALF_OF, caller.identity().text());
             headers.put(CallHeaders.CLIENT_ID, caller.clientId());
+            headers.put(CallHeaders.CALLERS_AGENT, caller.meter().software().userAgent());
             if (caller.isCharged()) {
                 headers.put(CallHeaders.CHARGED, "true");
             }

@@ -20,9 +20,12 @@ public final class ProxiedAddresses {
 
     /** The client's address for the connection that the gRPC port has accepted with these two ends. */
     public String hostOf(InetSocketAddress remote, InetSocketAddress local) {
-        return carried.getOrDefault(List.<SocketAddress>of(remote, local), remote)
-                .getAddress()
-                .getHostAddress();
+        return originOf(remote, local).getAddress().getHostAddress();
+    }
+
+    /** The same with the client's port. */
+    public InetSocketAddress originOf(InetSocketAddress remote, InetSocketAddress local) {
+        return carried.getOrDefault(List.<SocketAddress>of(remote, local), remote);
     }
 
     void add(Channel client, Channel carrying) {

@@ -16,6 +16,7 @@ final class MetricReference {
 
             - The names of counters get the suffix `_total`.
             - Summaries have the quantiles 0.5, 0.99 and 0.999.
+            - Histograms have buckets from 0.25 ms to 60 s. Unlike quantiles, they add up over brokers.
             - The metrics of the JVM, the process and the gRPC server have Micrometer's names, and are not listed here.
             """;
 
@@ -41,6 +42,18 @@ final class MetricReference {
                 "Cluster\n\nEvery broker reports these cluster-wide values. Aggregate them with `max()`, not `sum()`.";
             case BROKER -> "Broker";
             case RECORDS -> "Records";
+            case REQUESTS -> """
+                    Requests
+
+                    `protocol` is `kafka` or `grpc`. `request` is Kafka's name of the request, or the gRPC method. Calls between brokers
+                    do not count. The times include all waiting: a `Fetch` waits for records, and a `JoinGroup` for the other members.
+                    Batches that a gRPC stream refuses are in `lograft_refused_batches`.""";
+            case CLIENTS -> """
+                    Clients
+
+                    These cover both protocols. A broker names at most 100 pairs of user and client id, and prefers the busiest. The
+                    rest counts under the client id `(other)`. Aggregate them over brokers with `sum()`. See
+                    [Clients](../operations/monitoring.md#find-a-client-that-floods-the-cluster).""";
             case TOPICS ->
                 "Topics\n\nYou get these only from `/metrics?detail=topic`. Aggregate them over brokers with `sum()`.";
             case GROUPS -> """

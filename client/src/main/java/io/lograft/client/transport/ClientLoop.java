@@ -97,6 +97,7 @@ public final class ClientLoop implements AutoCloseable {
     ManagedChannel channel(ServerAddress address, int connectTimeoutMs, ChannelSecurity security) {
         return security.applyTo(Http2Tuning.applyTo(HostChannels.to(address.host(), address.port()), sockets))
                 .eventLoopGroup(group)
+                .userAgent(userAgent())
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMs)
                 .directExecutor()
                 .disableRetry()
@@ -105,6 +106,13 @@ public final class ClientLoop implements AutoCloseable {
                 .keepAliveTime(10, TimeUnit.SECONDS)
                 .keepAliveTimeout(5, TimeUnit.SECONDS)
                 .build();
+    }
+
+    /** The manifest of an application's own jar may have replaced ours, and its version is not the SDK's. */
+    private static String userAgent() {
+        Package own = ClientLoop.class.getPackage();
+        boolean isOurs = "Lograft".equals(own.getImplementationTitle());
+        return isOurs ? "lograft-java/" + own.getImplementationVersion() : "lograft-java";
     }
 
     /**

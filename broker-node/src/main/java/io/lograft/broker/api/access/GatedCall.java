@@ -43,6 +43,7 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
 
     private final RpcRule<Q, R> rule;
     private final QuotaHold quotaHold;
+    private final GrpcUsage usage;
     private final BooleanSupplier isWayOpen;
     private final Consumer<GatedCall<?, ?>> over;
     private final SynchronizationContext events = new SynchronizationContext((thread, failure) -> fail(failure));
@@ -67,11 +68,13 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
     GatedCall(
             ServerCall<Q, R> call,
             RpcRule<Q, R> rule,
+            GrpcUsage usage,
             EventLoop timers,
             BooleanSupplier isWayOpen,
             Consumer<GatedCall<?, ?>> over) {
         super(call);
         this.rule = rule;
+        this.usage = usage;
         this.quotaHold = new QuotaHold(timers::schedule, () -> !call.isCancelled(), () -> events.execute(this::resume));
         this.isWayOpen = isWayOpen;
         this.over = over;
@@ -143,6 +146,7 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
                 }
             }
             quotaHold.releaseRoom();
+            usage.received(waiting.element());
             Q judged = rule.judge(judging, waiting.remove());
             tell(listener -> listener.onMessage(judged));
         }
@@ -224,6 +228,7 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
         waiting.clear();
         quotaHold.releaseRoom();
         over.accept(this);
+        usage.gone();
         if (service != null) {
             context.run(() -> last.accept(service));
         }
@@ -273,6 +278,7 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
     private synchronized void end(Status status, Metadata trailers) {
         if (!isEnded && !isClosed) {
             isEnded = true;
+            usage.ended(status, trailers);
             super.close(status, trailers);
         }
     }
@@ -298,7 +304,9 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
     @Override
     public synchronized void sendMessage(R message) {
         if (!isEnded) {
-            super.sendMessage(rule.shown(judging, message));
+            R shown = rule.shown(judging, message);
+            usage.sent(shown);
+            super.sendMessage(shown);
         }
     }
 
@@ -311,6 +319,7 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
     private synchronized void closeNow(Status status, Metadata trailers) {
         if (!isEnded) {
             isClosed = true;
+            usage.ended(status, trailers);
             super.close(status, trailers);
         }
     }

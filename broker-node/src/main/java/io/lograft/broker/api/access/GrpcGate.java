@@ -22,6 +22,9 @@ import io.lograft.broker.concurrent.Lazy;
 import io.lograft.broker.transport.CallBudgets;
 import io.lograft.broker.transport.ProxiedAddresses;
 import io.lograft.broker.transport.Seat;
+import io.lograft.broker.usage.ClientKey;
+import io.lograft.broker.usage.ClientMeter;
+import io.lograft.broker.usage.ConnectionMeters;
 import io.lograft.model.ErrorCode;
 import io.lograft.wire.CallHeaders;
 import java.io.InputStream;
@@ -46,7 +49,7 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
      * The facts of a connection. A refused certificate is judged again at each call, as its authority may have come
      * since.
      */
-    private record Peer(String host, boolean isEncrypted, Lazy<Identity> certified) {}
+    private record Peer(String host, boolean isEncrypted, Lazy<Identity> certified, ConnectionMeters meters) {}
 
     private final Gatekeeper gatekeeper;
     private final Logins logins;
@@ -80,16 +83,26 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
 
     @Override
     public Attributes transportReady(Attributes connection) {
-        String host = proxiedAddresses.hostOf(
+        InetSocketAddress origin = proxiedAddresses.originOf(
                 (InetSocketAddress) connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
                 (InetSocketAddress) connection.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR));
+        String host = origin.getAddress().getHostAddress();
+        ConnectionMeters meters = new ConnectionMeters(gatekeeper.clients(), ClientKey.GRPC, host, origin.getPort());
         SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
         Lazy<Identity> certified = new Lazy<>(() -> session == null
                 ? Identity.anonymous(host)
                 : certificates.orElseThrow().identify(session, host));
         return connection.toBuilder()
-                .set(PEER, new Peer(host, session != null, certified))
+                .set(PEER, new Peer(host, session != null, certified, meters))
                 .build();
+    }
+
+    @Override
+    public void transportTerminated(Attributes connection) {
+        // A connection that ends during its handshake has no attributes.
+        if (connection != null && connection.get(PEER) != null) {
+            connection.get(PEER).meters().close();
+        }
     }
 
     @Override
@@ -107,7 +120,8 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
         Peer peer = call.getAttributes().get(PEER);
         OptionalInt claimed = peer.isEncrypted() ? OptionalInt.empty() : claimedBroker(headers);
         BooleanSupplier isWayOpen = () -> claimed.stream().allMatch(mayUsePlaintext);
-        GatedCall<Q, R> gated = new GatedCall<>(call, rule, timers, isWayOpen, open::remove);
+        GrpcUsage usage = new GrpcUsage(gatekeeper, method);
+        GatedCall<Q, R> gated = new GatedCall<>(call, rule, usage, timers, isWayOpen, open::remove);
         open.add(gated);
         if (!isWayOpen.getAsBoolean()) {
             gated.end(new Refusal(
@@ -129,8 +143,9 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
                     boolean isCharged =
                             headers.containsKey(CallHeaders.ON_BEHALF_OF) && headers.containsKey(CallHeaders.CHARGED);
                     String clientId = Objects.toString(headers.get(CallHeaders.CLIENT_ID), "");
+                    ClientMeter meter = usage.identified(who, clientId, headers, peer.meters());
                     gated.start(
-                            new Caller(gatekeeper, who, clientId, method.getBareMethodName(), isCharged),
+                            new Caller(gatekeeper, who, clientId, method.getBareMethodName(), isCharged, meter),
                             () -> next.startCall(gated, headers));
                 });
         return gated.listener();

@@ -21,6 +21,7 @@ import io.lograft.proto.v1.CommitOffsetsRequest;
 import io.lograft.proto.v1.ConsumerHeartbeatRequest;
 import io.lograft.proto.v1.ControllerServiceGrpc;
 import io.lograft.proto.v1.DescribeTransactionRequest;
+import io.lograft.proto.v1.DiagnosticsServiceGrpc;
 import io.lograft.proto.v1.FetchOffsetsRequest;
 import io.lograft.proto.v1.FetchServiceGrpc;
 import io.lograft.proto.v1.FindCoordinatorRequest;
@@ -208,6 +209,10 @@ final class RpcRules {
     private static void operations() {
         users(OperationsServiceGrpc.getListEventsMethod()).onCluster(DESCRIBE);
         users(OperationsServiceGrpc.getListProblemsMethod()).onCluster(DESCRIBE);
+        users(DiagnosticsServiceGrpc.getListClientsMethod()).onCluster(DESCRIBE);
+        users(DiagnosticsServiceGrpc.getDiagnoseBrokerMethod())
+                .onCluster(DESCRIBE)
+                .onCluster(DESCRIBE_CONFIGS);
         users(OperationsServiceGrpc.getDescribeLoadMethod()).shows(Visible::load);
         users(OperationsServiceGrpc.getDescribeSettingsMethod())
                 .checks((call, request) -> call.demand(

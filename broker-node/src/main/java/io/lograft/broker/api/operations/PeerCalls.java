@@ -20,12 +20,17 @@ public record PeerCalls(Function<BrokerId, Optional<? extends Channel>> channels
 
     /** Fails with the status of the call. */
     public <Q, R> CompletableFuture<R> ask(BrokerId broker, MethodDescriptor<Q, R> method, Q request) {
+        return ask(broker, method, request, ANSWER_MS_MAX);
+    }
+
+    /** The same for an answer that takes longer. */
+    <Q, R> CompletableFuture<R> ask(BrokerId broker, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
         Optional<? extends Channel> channel = channels.apply(broker);
         if (channel.isEmpty()) {
             return CompletableFuture.failedFuture(unknown(broker.value()));
         }
         CompletableFuture<R> answer = new CompletableFuture<>();
-        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(ANSWER_MS_MAX, TimeUnit.MILLISECONDS);
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS);
         ClientCalls.asyncUnaryCall(channel.get().newCall(method, options), request, new StreamObserver<R>() {
             @Override
             public void onNext(R value) {

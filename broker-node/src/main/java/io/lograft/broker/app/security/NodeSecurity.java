@@ -175,6 +175,10 @@ public final class NodeSecurity implements AutoCloseable {
         return transport;
     }
 
+    public Gatekeeper gatekeeper() {
+        return gatekeeper;
+    }
+
     public Optional<BrokerTls> tls() {
         return tls;
     }

@@ -34,6 +34,7 @@ public final class Call {
     private final AtomicBoolean isAnswered = new AtomicBoolean();
     private final CompletableFuture<Void> over = new CompletableFuture<>();
     private final CompletableFuture<Void> inTheWay = new CompletableFuture<>();
+    private final long arrivedNs = System.nanoTime();
     private volatile boolean isReady;
     private ApiMessage answer;
     private Caller caller;
@@ -175,6 +176,10 @@ public final class Call {
     /** The call's turn has come. Network loop only. */
     public void begin(long nowMs) {
         begunMs = nowMs;
+    }
+
+    long arrivedNs() {
+        return arrivedNs;
     }
 
     long begunMs() {

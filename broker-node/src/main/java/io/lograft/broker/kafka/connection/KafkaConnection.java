@@ -48,6 +48,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     private final int listener;
     private final SignIn signIn;
     private final Gathering gathering;
+    private final KafkaUsage usage;
     private final ArrayDeque<Call> calls = new ArrayDeque<>();
     private final AtomicBoolean isWriteQueued = new AtomicBoolean();
     private final IncrementalFetch fetchSession = new IncrementalFetch(SESSION_PARTITIONS_MAX);
@@ -77,6 +78,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
             ConnectionSetup.Gather gather) {
         this.gathering = new Gathering(gather.waitMax().toMillis(), gather.areCoresBusy());
         this.signIn = signIn;
+        this.usage = new KafkaUsage(signIn);
         this.handler = handler;
         this.memory = memory;
         this.decoder = decoder;
@@ -168,6 +170,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
             return;
         }
         callBytes += frameBytes;
+        usage.arrived(calls.getLast());
         gather(calls.getLast());
         holdBackOrRead();
         begin();
@@ -304,6 +307,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
             } else {
                 call.over().complete(null);
             }
+            usage.ended(call);
             if (call.api() == ApiKeys.PRODUCE) {
                 gathering.answered(nowMs() - call.begunMs());
             }
@@ -328,6 +332,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
                 isUnderstood ? call.api().responseHeaderVersion(call.version()) : 0,
                 call.amendedAnswer(),
                 isUnderstood ? call.version() : 0);
+        usage.sent(call, parts);
         for (ByteBuf part : parts.subList(0, parts.size() - 1)) {
             context.write(part, context.voidPromise());
         }
@@ -373,6 +378,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
             memory.release(call.frameBytes());
             call.over().complete(null);
         }
+        signIn.meters().close();
     }
 
     /** Ends the connection, with a word in the log where it was not the client that went. */

@@ -114,6 +114,6 @@ public final class RequestCosts {
                 return;
             }
         }
-        call.caller().gatekeeper().throttled(delayMs);
+        call.caller().throttled(delayMs);
     }
 }

@@ -10,6 +10,10 @@ import io.lograft.broker.access.login.Logins;
 import io.lograft.broker.access.login.SaslExchange;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.transport.Seat;
+import io.lograft.broker.usage.ClientKey;
+import io.lograft.broker.usage.ClientMeter;
+import io.lograft.broker.usage.ConnectionMeters;
+import io.lograft.broker.usage.RequestMeters;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
@@ -45,6 +49,7 @@ public final class SignIn {
     private final Gatekeeper gatekeeper;
     private final Channel connection;
     private final String host;
+    private final ConnectionMeters meters;
     private Identity identity;
     private Tenant tenant;
     private boolean isEncrypted;
@@ -63,10 +68,15 @@ public final class SignIn {
         this.host = connection.remoteAddress() instanceof InetSocketAddress internet
                 ? internet.getAddress().getHostAddress()
                 : "";
+        int port = connection.remoteAddress() instanceof InetSocketAddress remote ? remote.getPort() : 0;
+        this.meters = new ConnectionMeters(gatekeeper.clients(), ClientKey.KAFKA, host, port);
         identify(Identity.anonymous(host));
     }
 
     private void identify(Identity who) {
+        if (identity != null && !identity.name().equals(who.name())) {
+            meters.startOver();
+        }
         identity = who;
         tenant = Tenant.of(who);
     }
@@ -81,7 +91,20 @@ public final class SignIn {
     }
 
     public Caller caller(String clientId, String request) {
-        return new Caller(gatekeeper, identity, clientId, request, false);
+        return new Caller(gatekeeper, identity, clientId, request, false, meter(clientId));
+    }
+
+    /** The sign-in itself counts for no client, or each client would be listed as anonymous too. */
+    ClientMeter meter(String clientId) {
+        return isAwaited() ? ClientMeter.UNCOUNTED : meters.of(identity.name(), clientId);
+    }
+
+    ConnectionMeters meters() {
+        return meters;
+    }
+
+    RequestMeters requests() {
+        return gatekeeper.requests();
     }
 
     /** True while the client still has to sign in. */

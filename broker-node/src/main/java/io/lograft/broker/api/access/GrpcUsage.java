@@ -1,0 +1,106 @@
+package io.lograft.broker.api.access;
+
+import com.google.protobuf.Message;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.lograft.broker.access.Gatekeeper;
+import io.lograft.broker.access.Identity;
+import io.lograft.broker.transport.RelayRegistry;
+import io.lograft.broker.usage.ClientKey;
+import io.lograft.broker.usage.ClientMeter;
+import io.lograft.broker.usage.ClientSoftware;
+import io.lograft.broker.usage.ConnectionMeters;
+import io.lograft.broker.usage.RequestMeters;
+import io.lograft.wire.CallHeaders;
+import io.lograft.wire.GrpcErrors;
+
+/**
+ * Counts one gRPC call, by method and by client. Brokers' own calls do not count. Neither do the calls that the simple
+ * API makes for a client, whose own call has been counted. A relayed call counts at the broker that serves it. Safe for
+ * use by several threads.
+ */
+final class GrpcUsage {
+    private final Gatekeeper gatekeeper;
+    private final MethodDescriptor<?, ?> method;
+    private final long startNs = System.nanoTime();
+
+    /** Null while the call does not count. */
+    private volatile RequestMeters.Kind kind;
+
+    private volatile ClientMeter meter = ClientMeter.UNCOUNTED;
+    private volatile boolean isIdentified;
+
+    /** Null unless a broker makes the call for a client. */
+    private ConnectionMeters ofThisCall;
+
+    private boolean isGone;
+
+    GrpcUsage(Gatekeeper gatekeeper, MethodDescriptor<?, ?> method) {
+        this.gatekeeper = gatekeeper;
+        this.method = method;
+    }
+
+    /** The caller is known. Returns its meter. */
+    synchronized ClientMeter identified(Identity who, String clientId, Metadata headers, ConnectionMeters connection) {
+        isIdentified = true;
+        boolean isOnBehalf = headers.containsKey(CallHeaders.ON_BEHALF_OF);
+        if (isGone || who.isBroker() || (isOnBehalf && headers.containsKey(CallHeaders.CHARGED))) {
+            return meter;
+        }
+        if (isOnBehalf) {
+            ofThisCall = new ConnectionMeters(gatekeeper.clients(), ClientKey.GRPC, who.host(), 0);
+            ofThisCall.uses(ClientSoftware.ofUserAgent(headers.get(CallHeaders.CALLERS_AGENT)));
+        } else if (!connection.knowsSoftware()) {
+            connection.uses(ClientSoftware.ofUserAgent(headers.get(CallHeaders.USER_AGENT)));
+        }
+        meter = (isOnBehalf ? ofThisCall : connection).of(who.name(), clientId);
+        if (!method.getFullMethodName().startsWith(RelayRegistry.PREFIX)) {
+            kind = gatekeeper.requests().ofGrpc(method.getBareMethodName());
+        }
+        return meter;
+    }
+
+    void received(Object request) {
+        RequestMeters.Kind counted = kind;
+        if (counted != null) {
+            counted.arrived();
+            meter.received(sizeOf(request));
+        }
+    }
+
+    void sent(Object response) {
+        if (kind != null) {
+            meter.sent(sizeOf(response));
+        }
+    }
+
+    /** A request that could not be decoded is no message. */
+    private static int sizeOf(Object message) {
+        return message instanceof Message decoded ? decoded.getSerializedSize() : 0;
+    }
+
+    /** The broker ends the call. */
+    void ended(Status status, Metadata trailers) {
+        // A caller whose sign-in failed is no client, but the failure counts.
+        RequestMeters.Kind counted = isIdentified ? kind : gatekeeper.requests().ofGrpc(method.getBareMethodName());
+        if (counted == null) {
+            return;
+        }
+        if (method.getType() == MethodDescriptor.MethodType.UNARY) {
+            counted.took(System.nanoTime() - startNs);
+        }
+        if (!status.isOk()) {
+            counted.failed(
+                    GrpcErrors.of(status.asRuntimeException(trailers)).code().name());
+        }
+    }
+
+    /** The call is over, whichever side has ended it. */
+    synchronized void gone() {
+        isGone = true;
+        if (ofThisCall != null) {
+            ofThisCall.close();
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package io.lograft.broker.api.operations;
+
+import io.grpc.stub.StreamObserver;
+import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.usage.ClientFlow;
+import io.lograft.broker.usage.ClientKey;
+import io.lograft.broker.usage.ClientLedger;
+import io.lograft.broker.usage.ClientSoftware;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.model.BrokerId;
+import io.lograft.proto.v1.ClientAtBroker;
+import io.lograft.proto.v1.DiagnoseBrokerRequest;
+import io.lograft.proto.v1.DiagnoseBrokerResponse;
+import io.lograft.proto.v1.DiagnosticsServiceGrpc;
+import io.lograft.proto.v1.ListClientsRequest;
+import io.lograft.proto.v1.ListClientsResponse;
+import io.lograft.wire.GrpcErrors;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Lists the clients of all brokers, and hands out the brokers' parts of a debug bundle. Safe for use by several threads. */
+public final class DiagnosticsServiceApi extends DiagnosticsServiceGrpc.DiagnosticsServiceImplBase {
+    private static final int CONNECTIONS_MAX = 2_000;
+
+    /** The metrics alone may wait five seconds for other brokers. */
+    private static final long REPORT_MS_MAX = 15_000;
+
+    private final ClusterState state;
+    private final ClientLedger ledger;
+    private final Supplier<CompletableFuture<DiagnoseBrokerResponse>> ownReport;
+    private final PeerCalls peers;
+    private final Executor worker;
+
+    /** {@code worker} walks over all connections, which must not hold up a network thread. */
+    public DiagnosticsServiceApi(
+            ClusterState state,
+            ClientLedger ledger,
+            Supplier<CompletableFuture<DiagnoseBrokerResponse>> ownReport,
+            PeerCalls peers,
+            Executor worker) {
+        this.state = state;
+        this.ledger = ledger;
+        this.ownReport = ownReport;
+        this.peers = peers;
+        this.worker = worker;
+    }
+
+    @Override
+    public void listClients(ListClientsRequest request, StreamObserver<ListClientsResponse> client) {
+        ListClientsRequest ownOnly = request.toBuilder().setOwnClientsOnly(true).build();
+        CompletableFuture<ListClientsResponse.Builder> all =
+                CompletableFuture.supplyAsync(() -> ownClients(request.getUser()), worker);
+        for (BrokerImage broker : state.image().brokers().values()) {
+            if (!request.getOwnClientsOnly() && broker.isLive() && !broker.id().equals(state.self())) {
+                CompletableFuture<ListClientsResponse> theirs = peers.ask(
+                                broker.id(), DiagnosticsServiceGrpc.getListClientsMethod(), ownOnly)
+                        .exceptionally(silent -> ListClientsResponse.newBuilder()
+                                .addSilentBrokers(broker.id().value())
+                                .build());
+                all = all.thenCombine(theirs, (sum, more) -> {
+                    int omitted = sum.getOmittedConnections() + more.getOmittedConnections();
+                    return sum.mergeFrom(more).setOmittedConnections(omitted);
+                });
+            }
+        }
+        OperationsServiceApi.answerLater(client, all.thenApply(ListClientsResponse.Builder::build));
+    }
+
+    private ListClientsResponse.Builder ownClients(String user) {
+        Predicate<ClientKey> isWanted = key -> user.isEmpty() || key.user().equals(user);
+        ListClientsResponse.Builder response = ListClientsResponse.newBuilder();
+        ledger.clients().stream()
+                .filter(client -> isWanted.test(client.key()))
+                .forEach(client -> response.addClients(message(client.key(), client.software(), client.flow())
+                        .setConnectionCount(client.connectionCount())));
+        List<ClientLedger.Connection> connections = ledger.connections().stream()
+                .filter(open -> isWanted.test(open.key()))
+                .toList();
+        connections.stream()
+                .limit(CONNECTIONS_MAX)
+                .forEach(open -> response.addConnections(message(open.key(), open.software(), open.rates())
+                        .setPort(open.port())
+                        .setSinceMs(open.sinceMs())));
+        return response.setOmittedConnections(connections.size() - response.getConnectionsCount());
+    }
+
+    private ClientAtBroker.Builder message(ClientKey key, ClientSoftware software, ClientFlow rates) {
+        return ClientAtBroker.newBuilder()
+                .setBrokerId(state.self().value())
+                .setUser(key.user())
+                .setClientId(key.clientId())
+                .setProtocol(key.protocol())
+                .setHost(key.host())
+                .setSoftware(software.name())
+                .setSoftwareVersion(software.version())
+                .setRequestsRate(rates.requests())
+                .setReceivedBytesRate(rates.receivedBytes())
+                .setSentBytesRate(rates.sentBytes())
+                .setThrottledMsRate(rates.throttledMs());
+    }
+
+    /** A fenced broker is asked too: it may still run, and its log then says why it is fenced. */
+    @Override
+    public void diagnoseBroker(DiagnoseBrokerRequest request, StreamObserver<DiagnoseBrokerResponse> client) {
+        int brokerId =
+                request.hasBrokerId() ? request.getBrokerId() : state.self().value();
+        if (brokerId < 0) {
+            client.onError(PeerCalls.unknown(brokerId));
+            return;
+        }
+        // Without the id, a broker that has taken over the address cannot pass the call on again.
+        CompletableFuture<DiagnoseBrokerResponse> report =
+                brokerId == state.self().value()
+                        ? ownReport.get()
+                        : peers.ask(
+                                new BrokerId(brokerId),
+                                DiagnosticsServiceGrpc.getDiagnoseBrokerMethod(),
+                                DiagnoseBrokerRequest.getDefaultInstance(),
+                                REPORT_MS_MAX);
+        // An error would make the client try all other brokers, and wait for each.
+        OperationsServiceApi.answerLater(
+                client,
+                report.exceptionally(silent -> DiagnoseBrokerResponse.newBuilder()
+                        .setBrokerId(brokerId)
+                        .addFailures("no answer: " + GrpcErrors.of(silent).message())
+                        .build()));
+    }
+}

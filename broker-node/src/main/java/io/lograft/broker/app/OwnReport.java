@@ -1,0 +1,122 @@
+package io.lograft.broker.app;
+
+import io.lograft.access.Resource;
+import io.lograft.broker.app.logging.RecentLog;
+import io.lograft.broker.app.process.ProcessReport;
+import io.lograft.broker.monitoring.Journal;
+import io.lograft.broker.report.Secrets;
+import io.lograft.model.BrokerId;
+import io.lograft.model.SettingValue;
+import io.lograft.proto.v1.DiagnoseBrokerResponse;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Gathers this broker's part of a debug bundle. A broker in trouble may hang in one file, most likely the metrics, so
+ * each file has a thread and a time limit of its own. Secrets are hidden here, before they leave the broker. Safe for use
+ * by several threads.
+ */
+final class OwnReport {
+    private static final long FILE_MS_MAX = 10_000;
+
+    /** With the other files, the answer stays below the size of a message that clients accept. */
+    private static final int FILE_LENGTH_MAX = 4 << 20;
+
+    private final BrokerId self;
+    private final Supplier<Map<String, SettingValue>> settings;
+    private final Journal journal;
+    private final Supplier<String> metrics;
+    private final Executor threads;
+
+    /** Callers share a report that is under way, which limits the threads and the memory. Null while there is none. */
+    private CompletableFuture<DiagnoseBrokerResponse> underWay;
+
+    OwnReport(
+            BrokerId self,
+            Supplier<Map<String, SettingValue>> settings,
+            Journal journal,
+            Supplier<String> metrics,
+            Executor threads) {
+        this.self = self;
+        this.settings = settings;
+        this.journal = journal;
+        this.metrics = metrics;
+        this.threads = threads;
+    }
+
+    synchronized CompletableFuture<DiagnoseBrokerResponse> gather() {
+        if (underWay != null) {
+            return underWay;
+        }
+        CompletableFuture<DiagnoseBrokerResponse> report = gatherFiles();
+        underWay = report;
+        return report.whenComplete((done, failure) -> forget());
+    }
+
+    private synchronized void forget() {
+        underWay = null;
+    }
+
+    private CompletableFuture<DiagnoseBrokerResponse> gatherFiles() {
+        Map<String, SettingValue> inUse = settings.get();
+        Secrets secrets = new Secrets(inUse.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, setting -> setting.getValue().text())));
+        Map<String, Supplier<String>> files = Map.of(
+                "process.txt",
+                () -> "lograft " + BrokerNode.version() + "\n" + ProcessReport.summary(),
+                "settings.txt",
+                () -> settingsText(inUse, secrets),
+                "events.txt",
+                this::events,
+                "metrics.txt",
+                metrics,
+                "threads.txt",
+                ProcessReport::threads,
+                "log.txt",
+                RecentLog.OF_PROCESS::text);
+        CompletableFuture<DiagnoseBrokerResponse.Builder> all = CompletableFuture.completedFuture(
+                DiagnoseBrokerResponse.newBuilder().setBrokerId(self.value()));
+        for (Map.Entry<String, Supplier<String>> file : files.entrySet()) {
+            CompletableFuture<DiagnoseBrokerResponse> part = CompletableFuture.supplyAsync(
+                            () -> part(
+                                    file.getKey(), secrets.hide(file.getValue().get())),
+                            threads)
+                    .orTimeout(FILE_MS_MAX, TimeUnit.MILLISECONDS)
+                    .exceptionally(failure -> DiagnoseBrokerResponse.newBuilder()
+                            .addFailures(file.getKey() + ": " + secrets.hide(failure.toString()))
+                            .build());
+            all = all.thenCombine(part, (sum, more) -> sum.mergeFrom(more));
+        }
+        return all.thenApply(DiagnoseBrokerResponse.Builder::build);
+    }
+
+    private static DiagnoseBrokerResponse part(String name, String text) {
+        DiagnoseBrokerResponse.Builder part = DiagnoseBrokerResponse.newBuilder();
+        if (text.length() <= FILE_LENGTH_MAX) {
+            return part.putFiles(name, text).build();
+        }
+        return part.putFiles(name, text.substring(0, text.lastIndexOf('\n', FILE_LENGTH_MAX) + 1))
+                .addFailures(name + ": only the first 4 MiB are included")
+                .build();
+    }
+
+    private static String settingsText(Map<String, SettingValue> inUse, Secrets secrets) {
+        StringBuilder text = new StringBuilder();
+        inUse.forEach((name, value) ->
+                text.append(name + "=" + secrets.ofSetting(name, value.text()) + "  # " + value.origin() + "\n"));
+        return text.toString();
+    }
+
+    /** The caller may see the cluster's settings, but perhaps not those of each topic. */
+    private String events() {
+        return journal.from(0, Resource.CLUSTER::equals).stream()
+                .map(event -> Instant.ofEpochMilli(event.timeMs()) + "  " + event.text() + "\n")
+                .collect(Collectors.joining());
+    }
+}

@@ -1,0 +1,58 @@
+package io.lograft.broker.app.logging;
+
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import ch.qos.logback.core.encoder.Encoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+
+/**
+ * Keeps the end of the broker's log in memory, for a debug bundle. The log itself may be in a file, in the journal or in
+ * a container's output, where the broker cannot read it. Safe for use by several threads.
+ */
+public final class RecentLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
+    public static final RecentLog OF_PROCESS = new RecentLog(1 << 20);
+
+    private final int bytesMax;
+    private final Deque<byte[]> entries = new ArrayDeque<>();
+    private int bytes;
+    private volatile Encoder<ILoggingEvent> encoder;
+
+    RecentLog(int bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    /** Keeps all that is logged from now on. A second call does nothing. */
+    synchronized void listenTo(LoggerContext logging) {
+        if (encoder == null) {
+            encoder = LoggingSetup.text(logging);
+            setContext(logging);
+            start();
+            logging.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(this);
+        }
+    }
+
+    @Override
+    protected void append(ILoggingEvent event) {
+        keep(encoder.encode(event));
+    }
+
+    private synchronized void keep(byte[] entry) {
+        entries.addLast(entry);
+        bytes += entry.length;
+        while (bytes > bytesMax) {
+            bytes -= entries.removeFirst().length;
+        }
+    }
+
+    /** The oldest line first. */
+    public synchronized String text() {
+        return entries.stream()
+                .map(entry -> new String(entry, StandardCharsets.UTF_8))
+                .collect(Collectors.joining());
+    }
+}

@@ -1,0 +1,107 @@
+package io.lograft.broker.kafka.connection;
+
+import java.lang.reflect.Method;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.Message;
+
+/**
+ * Finds the first error code in an answer, at any depth. Kafka's generated classes have no common method for that, but
+ * they name their accessors alike. So new kinds of request need no code here. Produce and Fetch are too frequent for
+ * reflection. Pure.
+ */
+final class AnswerErrors {
+    /** The accessors of a class's error codes, and then those of its lists. */
+    private static final ClassValue<List<Method>> ACCESSORS = new ClassValue<>() {
+        @Override
+        protected List<Method> computeValue(Class<?> type) {
+            return Stream.of(type.getMethods())
+                    .filter(method -> method.getParameterCount() == 0 && (isCode(method) || isList(method)))
+                    .sorted(Comparator.comparing(AnswerErrors::isList).thenComparing(Method::getName))
+                    .toList();
+        }
+    };
+
+    private AnswerErrors() {}
+
+    /** 0 for an answer without errors. */
+    static short first(Message answer) {
+        return switch (answer) {
+            case ProduceResponseData produced -> ofProduce(produced);
+            case FetchResponseData fetched -> ofFetch(fetched);
+            default -> ofAny(answer);
+        };
+    }
+
+    private static short ofProduce(ProduceResponseData answer) {
+        for (ProduceResponseData.TopicProduceResponse topic : answer.responses()) {
+            for (ProduceResponseData.PartitionProduceResponse partition : topic.partitionResponses()) {
+                if (partition.errorCode() != 0) {
+                    return partition.errorCode();
+                }
+            }
+        }
+        return 0;
+    }
+
+    private static short ofFetch(FetchResponseData answer) {
+        for (FetchResponseData.FetchableTopicResponse topic : answer.responses()) {
+            for (FetchResponseData.PartitionData partition : topic.partitions()) {
+                if (partition.errorCode() != 0) {
+                    return partition.errorCode();
+                }
+            }
+        }
+        return answer.errorCode();
+    }
+
+    private static short ofAny(Message part) {
+        for (Method accessor : ACCESSORS.get(part.getClass())) {
+            short code = switch (read(accessor, part)) {
+                case Short own -> own;
+                case Collection<?> items -> ofItems(items);
+                case null, default -> 0;
+            };
+            if (code != 0) {
+                return code;
+            }
+        }
+        return 0;
+    }
+
+    private static short ofItems(Collection<?> items) {
+        for (Object item : items) {
+            if (!(item instanceof Message part)) {
+                return 0;
+            }
+            short code = ofAny(part);
+            if (code != 0) {
+                return code;
+            }
+        }
+        return 0;
+    }
+
+    private static Object read(Method accessor, Message part) {
+        try {
+            return accessor.invoke(part);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot read " + accessor, e);
+        }
+    }
+
+    private static boolean isCode(Method method) {
+        return method.getReturnType() == short.class
+                && (method.getName().equals("errorCode") || method.getName().endsWith("ErrorCode"));
+    }
+
+    /** The accessor of unknown fields would create its list. */
+    private static boolean isList(Method method) {
+        return Collection.class.isAssignableFrom(method.getReturnType())
+                && !method.getName().equals("unknownTaggedFields");
+    }
+}

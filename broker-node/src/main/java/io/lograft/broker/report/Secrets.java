@@ -1,0 +1,74 @@
+package io.lograft.broker.report;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Takes secrets out of the texts of a debug bundle. It knows them by their form, such as {@code password=…} or a URL with
+ * a user, and by the values of the secret settings that it was given. Immutable.
+ */
+public final class Secrets {
+    public static final String HIDDEN = "[hidden]";
+
+    /** For texts of which no settings are known. */
+    public static final Secrets BY_FORM = new Secrets(Map.of());
+
+    /** A shorter value would be found in many words that have nothing to do with it. */
+    private static final int VALUE_LENGTH_MIN = 4;
+
+    /** How the names of secrets end. */
+    private static final String NAME =
+            "(?:password|passphrase|secret|token|credentials?|user\\.info|jaas\\.config|(?:secret|access|api|private)[._-]?key(?:[._-]?id)?)";
+
+    private static final Pattern SECRET_SETTING = Pattern.compile("(?i)" + NAME + "$");
+
+    /** In each of them the first group stays, and the rest is hidden. */
+    private static final List<Pattern> FORMS = Stream.of(
+                    "(?s)(-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----).*?(?:-----END [A-Z ]{0,20}PRIVATE KEY-----|\\z)",
+                    "(?i)(jaas\\.config ?= ?).+",
+                    "(://)[^\\s/\"]{1,1000}(?=@)",
+                    "(://[^\\s?\"]{1,1000}\\?)[^\\s\",]+",
+                    "(?i)(" + NAME + "(?: ?= ?|\": ?)\\\\?\")[^\"\\\\\\n]*",
+                    "(?i)(" + NAME + " ?= ?')[^'\\n]*",
+                    "(?i)(" + NAME + "=)[^\\s\"'\\\\,;]+",
+                    "(\\b(?:Bearer|Basic) )[\\w+/.=~-]{8,}",
+                    "()\\beyJ[\\w-]{8,}+\\.[\\w-]++\\.[\\w-]*")
+            .map(Pattern::compile)
+            .toList();
+
+    /** The longest first, as one may contain another. */
+    private final List<String> values;
+
+    /** Also knows the values of the secret ones among these settings. */
+    public Secrets(Map<String, String> settings) {
+        values = settings.entrySet().stream()
+                .filter(setting -> isSecret(setting.getKey()))
+                .map(Map.Entry::getValue)
+                .filter(value -> value.length() >= VALUE_LENGTH_MIN)
+                .sorted(Comparator.comparingInt(String::length).reversed())
+                .toList();
+    }
+
+    private static boolean isSecret(String setting) {
+        return SECRET_SETTING.matcher(setting).find();
+    }
+
+    /** The value of a setting as it may be shown. */
+    public String ofSetting(String name, String value) {
+        return isSecret(name) && !value.isEmpty() ? HIDDEN : hide(value);
+    }
+
+    public String hide(String text) {
+        String rest = text;
+        for (String value : values) {
+            rest = rest.replace(value, HIDDEN);
+        }
+        for (Pattern form : FORMS) {
+            rest = form.matcher(rest).replaceAll("$1" + HIDDEN);
+        }
+        return rest;
+    }
+}

@@ -1,0 +1,29 @@
+package io.lograft.broker.usage;
+
+/** What tells one client from another. */
+public record ClientKey(String user, String clientId, String protocol, String host) {
+    public static final String KAFKA = "kafka";
+    public static final String GRPC = "grpc";
+
+    /** Stands for all users, client ids or hosts for which there is no room. */
+    static final String OTHER = "(other)";
+
+    private static final int TEXT_LENGTH_MAX = 128;
+
+    /** Clients choose their ids, which may be 32 KiB long. */
+    static String shortened(String text) {
+        if (text.length() <= TEXT_LENGTH_MAX) {
+            return text;
+        }
+        boolean splitsPair = Character.isHighSurrogate(text.charAt(TEXT_LENGTH_MAX - 1));
+        return text.substring(0, splitsPair ? TEXT_LENGTH_MAX - 1 : TEXT_LENGTH_MAX) + "…";
+    }
+
+    ClientKey withOtherIds() {
+        return new ClientKey(user, OTHER, protocol, host);
+    }
+
+    ClientKey withOtherUsers() {
+        return new ClientKey(OTHER, OTHER, protocol, OTHER);
+    }
+}

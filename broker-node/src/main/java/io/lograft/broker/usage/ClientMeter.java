@@ -1,0 +1,84 @@
+package io.lograft.broker.usage;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The counters of one client on one connection. Counted on any thread, and sampled by the {@link ClientLedger}. */
+public final class ClientMeter {
+    /** For brokers, and for requests that count elsewhere. */
+    public static final ClientMeter UNCOUNTED =
+            new ClientMeter(new ClientKey("", "", "", ""), 0, ClientSoftware.UNKNOWN, 0);
+
+    private final ClientKey key;
+    private final int port;
+    private final ClientSoftware software;
+    private final long sinceMs;
+    private final AtomicLong requests = new AtomicLong();
+    private final AtomicLong receivedBytes = new AtomicLong();
+    private final AtomicLong sentBytes = new AtomicLong();
+    private final AtomicLong throttledMs = new AtomicLong();
+    private volatile boolean isClosed;
+
+    /** Guarded by the ledger. */
+    private ClientFlow rates = ClientFlow.NONE;
+
+    ClientMeter(ClientKey key, int port, ClientSoftware software, long sinceMs) {
+        this.key = key;
+        this.port = port;
+        this.software = software;
+        this.sinceMs = sinceMs;
+    }
+
+    public boolean isCounted() {
+        return this != UNCOUNTED;
+    }
+
+    public ClientSoftware software() {
+        return software;
+    }
+
+    /** Counts one request. */
+    public void received(int bytes) {
+        requests.incrementAndGet();
+        receivedBytes.addAndGet(bytes);
+    }
+
+    public void sent(int bytes) {
+        sentBytes.addAndGet(bytes);
+    }
+
+    public void throttled(long ms) {
+        throttledMs.addAndGet(ms);
+    }
+
+    void close() {
+        isClosed = true;
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    /** False for a call that a broker makes for the client, whose connection is at that broker. */
+    boolean isConnection() {
+        return port != 0;
+    }
+
+    ClientKey key() {
+        return key;
+    }
+
+    /** Returns the counts since the last call, and updates the rates. */
+    ClientFlow sample(long passedMs) {
+        ClientFlow counted = new ClientFlow(take(requests), take(receivedBytes), take(sentBytes), take(throttledMs));
+        rates = rates.after(counted, passedMs);
+        return counted;
+    }
+
+    private static double take(AtomicLong counter) {
+        return (double) counter.getAndSet(0);
+    }
+
+    ClientLedger.Connection describe() {
+        return new ClientLedger.Connection(key, software, port, sinceMs, rates);
+    }
+}

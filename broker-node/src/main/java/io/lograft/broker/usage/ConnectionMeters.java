@@ -1,0 +1,82 @@
+package io.lograft.broker.usage;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The meters of one connection. Nearly every connection has one user and one client id, whose meter is found by two
+ * comparisons. Both protocols allow another id in each request, so the number of meters is limited. Safe for use by
+ * several threads.
+ */
+public final class ConnectionMeters {
+    static final int IDS_MAX = 8;
+
+    /** A proxy may sign in as another user in each gRPC call. */
+    private static final int METERS_MAX = 64;
+
+    private record Last(String user, String clientId, ClientMeter meter) {}
+
+    private final ClientLedger ledger;
+    private final String protocol;
+    private final String host;
+    private final int port;
+    private final Map<ClientKey, ClientMeter> meters = new HashMap<>();
+    private volatile Last last;
+    private volatile ClientSoftware software = ClientSoftware.UNKNOWN;
+    private boolean isClosed;
+
+    /** The port is 0 for a call that a broker makes for the client. */
+    public ConnectionMeters(ClientLedger ledger, String protocol, String host, int port) {
+        this.ledger = ledger;
+        this.protocol = protocol;
+        this.host = host;
+        this.port = port;
+    }
+
+    public boolean knowsSoftware() {
+        return !software.name().isEmpty();
+    }
+
+    /** Counts for the meters that are created from now on. */
+    public void uses(ClientSoftware named) {
+        software = named;
+    }
+
+    public ClientMeter of(String user, String clientId) {
+        Last known = last;
+        return known != null
+                        && known.clientId().equals(clientId)
+                        && known.user().equals(user)
+                ? known.meter()
+                : find(user, clientId);
+    }
+
+    private synchronized ClientMeter find(String user, String clientId) {
+        if (isClosed) {
+            // A sign-in may finish after its connection has ended, and nothing would close a new meter.
+            return ClientMeter.UNCOUNTED;
+        }
+        ClientKey key = new ClientKey(user, ClientKey.shortened(clientId), protocol, host);
+        if (!meters.containsKey(key) && meters.size() >= IDS_MAX) {
+            key = key.withOtherIds();
+        }
+        if (!meters.containsKey(key) && meters.size() >= METERS_MAX) {
+            key = key.withOtherUsers();
+        }
+        ClientMeter meter = meters.computeIfAbsent(key, first -> ledger.open(first, port, software));
+        last = new Last(user, clientId, meter);
+        return meter;
+    }
+
+    /** The connection belongs to another user from now on, so it is no longer listed for the former one. */
+    public synchronized void startOver() {
+        meters.values().forEach(ClientMeter::close);
+        meters.clear();
+        last = null;
+    }
+
+    public synchronized void close() {
+        isClosed = true;
+        startOver();
+    }
+}

@@ -1,0 +1,81 @@
+package io.lograft.broker.usage;
+
+import io.lograft.broker.metrics.Metric;
+import io.lograft.broker.metrics.MetricFamily;
+import io.lograft.broker.metrics.TimeHistogram;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The count, errors and times of each kind of request that has been used. Safe for use by several threads. */
+public final class RequestMeters {
+    /** Above the greatest key of a Kafka request. */
+    private static final int KAFKA_KEYS = 256;
+
+    private final AtomicReferenceArray<Kind> kafka = new AtomicReferenceArray<>(KAFKA_KEYS);
+    private final Map<String, Kind> grpc = new ConcurrentHashMap<>();
+
+    /** The meters of one kind of request. */
+    public static final class Kind {
+        private final String protocol;
+        private final String name;
+        private final LongAdder count = new LongAdder();
+        private final Map<String, LongAdder> errors = new ConcurrentHashMap<>();
+        private final TimeHistogram times = new TimeHistogram();
+        private volatile boolean isTimed;
+
+        private Kind(String protocol, String name) {
+            this.protocol = protocol;
+            this.name = name;
+        }
+
+        public void arrived() {
+            count.increment();
+        }
+
+        public void took(long nanos) {
+            times.record(nanos);
+            if (!isTimed) {
+                isTimed = true;
+            }
+        }
+
+        /** The error is the name of a constant, never a client's text. */
+        public void failed(String error) {
+            errors.computeIfAbsent(error, first -> new LongAdder()).increment();
+        }
+    }
+
+    public Kind ofKafka(int key, String name) {
+        if (kafka.get(key) == null) {
+            kafka.compareAndSet(key, null, new Kind(ClientKey.KAFKA, name));
+        }
+        return kafka.get(key);
+    }
+
+    /** Only for methods that the broker serves, so that clients cannot add series. */
+    public Kind ofGrpc(String method) {
+        return grpc.computeIfAbsent(method, name -> new Kind(ClientKey.GRPC, name));
+    }
+
+    /** In the text format of Prometheus. */
+    public String metrics() {
+        MetricFamily counts = new MetricFamily(Metric.REQUESTS);
+        MetricFamily errors = new MetricFamily(Metric.REQUEST_ERRORS);
+        MetricFamily times = new MetricFamily(Metric.REQUEST_TIME);
+        Stream<Kind> ofKafka =
+                IntStream.range(0, KAFKA_KEYS).mapToObj(kafka::get).filter(Objects::nonNull);
+        for (Kind kind : Stream.concat(ofKafka, grpc.values().stream()).toList()) {
+            counts.add(kind.count.sum(), kind.protocol, kind.name);
+            kind.errors.forEach((error, count) -> errors.add(count.sum(), kind.protocol, kind.name, error));
+            if (kind.isTimed) {
+                times.add(kind.times, kind.protocol, kind.name);
+            }
+        }
+        return counts.text() + errors.text() + times.text();
+    }
+}

@@ -1,0 +1,46 @@
+package io.lograft.broker.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class SecretsTest {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "settings: a=1, ssl.key.password=hunter22, b=2",
+                "AWS_SECRET_ACCESS_KEY=hunter22",
+                "basic.auth.user.info=bob:hunter22",
+                "sasl.jaas.config=ScramLoginModule required username=bob pw=hunter22;",
+                "required username=\"bob\" password=\"two hunter22\";",
+                "required password='two hunter22';",
+                "{\"client_secret\": \"hunter22\"}",
+                "client_id=\"password=\\\"hunter22\\\"\"",
+                "cannot reach https://bob:hunter22@registry:8081/schemas",
+                "cannot reach https://bob:a@hunter22@registry:8081/schemas",
+                "https://idp/keys?sig=hunter22 does not answer",
+                "authorization: Bearer hunter22",
+                "refused eyJhbGciOiJIUzI1.hunter22.c2ln",
+                "-----BEGIN EC PRIVATE KEY-----\nhunter22\n-----END EC PRIVATE KEY-----"
+            })
+    void aSecretIsKnownByItsForm(String text) {
+        assertThat(Secrets.BY_FORM.hide(text)).doesNotContain("hunter22").contains(Secrets.HIDDEN);
+    }
+
+    @Test
+    void theValueOfASecretSettingIsHiddenWhereverItStands() {
+        Secrets secrets = new Secrets(Map.of("storage.secret.key", "one, two", "log.dirs", "/data"));
+        assertThat(secrets.hide("/data: 'one, two' was refused")).isEqualTo("/data: '[hidden]' was refused");
+        assertThat(secrets.ofSetting("ssl.key.password", "x")).isEqualTo(Secrets.HIDDEN);
+        assertThat(secrets.ofSetting("ssl.key.password", "")).isEmpty();
+    }
+
+    @Test
+    void otherTextStays() {
+        String text = "wrong password: user bob; listeners=grpc://host:7400,http://host:7402 key=a\n";
+        assertThat(Secrets.BY_FORM.hide(text)).isEqualTo(text);
+    }
+}
