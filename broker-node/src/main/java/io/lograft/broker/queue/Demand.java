@@ -1,0 +1,13 @@
+package io.lograft.broker.queue;
+
+import io.lograft.model.PartitionId;
+import java.util.List;
+
+/**
+ * A worker's request for records. The limits apply to all partitions together.
+ *
+ * @param bytesMax of the batches, unless the first one alone is larger
+ * @param isStrict false if the last batch may be leased whole, beyond {@code recordsMax}
+ * @param waitMs how long to wait if there is no record
+ */
+public record Demand(List<PartitionId> partitions, int recordsMax, int bytesMax, boolean isStrict, long waitMs) {}

@@ -1,0 +1,31 @@
+package io.lograft.broker.queue;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+
+/** What an operator or a group's coordinator asks of one partition of a queue. Each is answered with a status. */
+public sealed interface QueueCommand {
+
+    record Describe() implements QueueCommand {}
+
+    /** Lists the records that hold others up, or the one that holds up this key. */
+    record Explain(Optional<ByteBuffer> key) implements QueueCommand {}
+
+    /** Ends the pauses of all records, or of those with this key. Delays stay. */
+    record Retry(Optional<ByteBuffer> key) implements QueueCommand {}
+
+    /** Offers finished records again, with no attempt counted. Those that the log no longer has are left out. */
+    record Redrive(List<Long> offsets) implements QueueCommand {
+        public static final int OFFSETS_MAX = 256;
+    }
+
+    /** Stores the first offset by {@code share.auto.offset.reset}, unless the partition has state already. */
+    record Start() implements QueueCommand {}
+
+    /** Drops all state, leases too, and continues at this offset. */
+    record Reset(long offset) implements QueueCommand {}
+
+    /** Drops all state, leases too. */
+    record Delete() implements QueueCommand {}
+}

@@ -1,0 +1,27 @@
+package io.lograft.broker.queue;
+
+/**
+ * The settings of a queue that its partitions follow.
+ *
+ * @param leasesMax how many records of a partition may be leased at a time
+ * @param openMax how many unfinished records and keys a partition keeps in memory
+ * @param deadLetterTopic empty if dead records are only counted
+ */
+public record QueuePolicy(
+        ScanRules rules,
+        Retries retries,
+        int leaseMs,
+        boolean allowsRenewal,
+        int leasesMax,
+        int openMax,
+        String deadLetterTopic) {
+
+    /** How often a record is tried, and with which pauses. */
+    public record Retries(int attemptsMax, long backoffMs, long backoffMsMax) {
+
+        /** The pause doubles with each failed attempt. */
+        long pauseMs(int failedAttempts) {
+            return Math.min(Math.max(backoffMs, backoffMsMax), backoffMs << Math.min(failedAttempts - 1, 30));
+        }
+    }
+}

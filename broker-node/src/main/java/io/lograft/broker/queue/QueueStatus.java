@@ -1,0 +1,42 @@
+package io.lograft.broker.queue;
+
+/**
+ * How one partition of a queue stands.
+ *
+ * @param startOffset every record below is finished; -1 if the queue has not started on this partition
+ * @param endOffset of the log, for the queue's isolation level
+ * @param ready records that a worker could get, those that are not scanned yet included
+ * @param waiting records that pause before a retry
+ * @param delayed records whose time has not come
+ * @param behind records that wait for an earlier one of their key
+ * @param dying records whose dead letter is not written yet
+ * @param dead records that were rejected or ran out of attempts, since the start or the last reset
+ * @param expired records that retention deleted before they were finished, in the same time
+ * @param oldestAgeMs of the oldest unfinished record whose time has come; 0 if there is none
+ * @param obstacle why the partition as a whole does not go on, as a sentence for people; empty if it does
+ */
+public record QueueStatus(
+        long startOffset,
+        long endOffset,
+        long ready,
+        long leased,
+        long waiting,
+        long delayed,
+        long behind,
+        long dying,
+        long dead,
+        long expired,
+        long oldestAgeMs,
+        String obstacle) {
+
+    public static final QueueStatus NOT_STARTED = new QueueStatus(-1, -1, 0, 0, 0, 0, 0, 0, 0, 0, 0, "");
+
+    public boolean isStarted() {
+        return startOffset >= 0;
+    }
+
+    /** The number of unfinished records. */
+    public long lag() {
+        return ready + leased + waiting + delayed + behind + dying;
+    }
+}

@@ -1,0 +1,18 @@
+package io.lograft.broker.queue;
+
+import io.lograft.model.ErrorCode;
+import java.util.List;
+
+/**
+ * The answer to a worker's settlements for one partition.
+ *
+ * @param error NONE once the settlements are stored. After REQUEST_TIMED_OUT or NOT_LEADER they may or may not count
+ * @param lost the offsets that a native worker does not hold; its other settlements count
+ */
+public record Settled(ErrorCode error, String message, List<OffsetSpan> lost) {
+    public static final Settled OK = new Settled(ErrorCode.NONE, "", List.of());
+
+    public static Settled refused(ErrorCode error, String message) {
+        return new Settled(error, message, List.of());
+    }
+}

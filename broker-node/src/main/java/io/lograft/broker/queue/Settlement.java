@@ -1,0 +1,28 @@
+package io.lograft.broker.queue;
+
+/**
+ * What a worker says about the records from the first offset to the last.
+ *
+ * @param pauseMs before the next attempt, for a retry; {@link #BY_POLICY} for the queue's own pause
+ * @param reason goes into the dead letter if the record dies now; may be empty
+ */
+public record Settlement(long first, long last, Kind kind, long pauseMs, String reason) {
+    public static final long BY_POLICY = -1;
+
+    public enum Kind {
+        /** The record is done. */
+        ACCEPT,
+        /** The attempt failed. The record is delivered again, unless that was its last attempt. */
+        RETRY,
+        /** The record is dead at once. */
+        REJECT,
+        /** The lease starts again. */
+        RENEW,
+        /** The worker has not begun the record, so no attempt is counted. */
+        UNTRIED
+    }
+
+    public Settlement(long first, long last, Kind kind) {
+        this(first, last, kind, BY_POLICY, "");
+    }
+}

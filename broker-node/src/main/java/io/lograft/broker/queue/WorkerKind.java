@@ -1,0 +1,12 @@
+package io.lograft.broker.queue;
+
+/** What a worker's client can do. */
+public enum WorkerKind {
+    /** Gets one record of a key at a time. Its settlements for a partition count all or not at all. */
+    KAFKA,
+    /**
+     * Gets several records of a key at once, and must run them in order. If one fails, it returns the later ones as
+     * {@link Settlement.Kind#UNTRIED}. Each of its settlements counts by itself.
+     */
+    NATIVE
+}
