@@ -363,6 +363,25 @@ final class BrokerArchitectureTest {
             LOGGER);
 
     @ArchTest
+    static final ArchRule QUEUES_ARE_PURE = classes()
+            .that()
+            .resideInAnyPackage(ROOT + "queue", ROOT + "queue.store")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(
+                    ROOT + "queue",
+                    ROOT + "queue.store",
+                    ROOT + "invariant",
+                    "io.lograft.model",
+                    RECORD,
+                    "java.lang..",
+                    "java.nio",
+                    "java.nio.charset",
+                    "java.util",
+                    "java.util.function",
+                    "java.util.stream");
+
+    @ArchTest
     static final ArchRule DUMPS = mayUseOnly(
             "dump",
             ROOT + "dump.format",

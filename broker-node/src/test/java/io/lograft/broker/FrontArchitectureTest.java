@@ -25,6 +25,7 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule MEANINGS_OF_REQUESTS = mayUseOnly(
             "service",
+            ROOT + "queue",
             ROOT + "access",
             "io.lograft.access",
             ROOT + "concurrent",

@@ -80,7 +80,9 @@ public enum ErrorCode {
     INVALID_TRANSACTION_STATE(130, Action.GIVE_UP),
     TRANSACTION_ABORTED(131, Action.GIVE_UP),
     UNKNOWN_TRANSACTIONAL_ID(132, Action.GIVE_UP),
-    INVALID_TRANSACTION_TIMEOUT(133, Action.GIVE_UP);
+    INVALID_TRANSACTION_TIMEOUT(133, Action.GIVE_UP),
+
+    LEASE_LOST(150, Action.GIVE_UP);
 
     /** How the receiver of a code reacts. */
     public enum Action {

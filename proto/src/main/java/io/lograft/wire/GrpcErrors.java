@@ -172,6 +172,7 @@ public final class GrpcErrors {
                     FENCED_INSTANCE_ID,
                     GROUP_NOT_EMPTY,
                     INVALID_TRANSACTION_STATE,
+                    LEASE_LOST,
                     TRANSACTION_ABORTED,
                     TOPIC_DELETION_DISABLED -> Code.FAILED_PRECONDITION;
         };

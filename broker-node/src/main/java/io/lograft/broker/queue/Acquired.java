@@ -26,7 +26,9 @@ public record Acquired(
     }
 
     public int recordCount() {
-        return spans.stream().mapToInt(span -> (int) (span.last() - span.first() + 1)).sum();
+        return spans.stream()
+                .mapToInt(span -> (int) (span.last() - span.first() + 1))
+                .sum();
     }
 
     public int sizeBytes() {

@@ -23,6 +23,7 @@ import java.util.Set;
  *       the roles, listener names and {@code delete.topic.enable} that brokers announce,
  *       named producers' sequences by user, ACLs that reserve producers' names by prefix,
  *       the topic {@code __transaction_state}, transactional batches and markers,
+ *       the topic {@code __share_group_state}, the settings of queues,
  *       offsets pending in a transaction in the groups' log,
  *       whole subjects as the names of users of an operator's own CA, and
  *       what else refers to {@link #KAFKA_PARITY}</td></tr>

@@ -11,6 +11,7 @@ public enum SettingSection {
     REPLICATION("Replication"),
     GROUPS("Consumer groups"),
     TRANSACTIONS("Transactions"),
+    QUEUES("Queues"),
     OPERATIONS("Operations"),
     SECURITY("Security"),
     COMPATIBILITY("Topic settings for compatibility with Kafka");

@@ -308,6 +308,7 @@ public final class KafkaErrors {
             case INVALID_TRANSACTION_STATE -> Errors.INVALID_TXN_STATE;
             case UNKNOWN_TRANSACTIONAL_ID -> Errors.INVALID_PRODUCER_ID_MAPPING;
             case INVALID_TRANSACTION_TIMEOUT -> Errors.INVALID_TRANSACTION_TIMEOUT;
+            case LEASE_LOST -> Errors.INVALID_RECORD_STATE;
         };
     }
 }
