@@ -82,6 +82,11 @@ public enum ErrorCode {
     UNKNOWN_TRANSACTIONAL_ID(132, Action.GIVE_UP),
     INVALID_TRANSACTION_TIMEOUT(133, Action.GIVE_UP),
 
+    TOPIC_READ_ONLY(140, Action.GIVE_UP),
+    UNKNOWN_MIRROR(141, Action.GIVE_UP),
+    MIRROR_ALREADY_EXISTS(142, Action.GIVE_UP),
+    MIRROR_SOURCE_FAILED(143, Action.GIVE_UP),
+
     LEASE_LOST(150, Action.GIVE_UP);
 
     /** How the receiver of a code reacts. */

@@ -25,6 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
+import io.lograft.broker.validation.WriteBan;
+import io.lograft.metadata.command.TopicLink;
 
 /** Translates a partition's metadata into its replica's configuration. Pure. */
 final class Configurations {
@@ -47,9 +49,15 @@ final class Configurations {
                 topic.flushMode(),
                 partition.lastUncleanEpoch());
         SortedMap<String, String> settings = RuntimeSettings.effective(image, topic, self);
+        Optional<TopicLink> link = image.mirrors().readOnlyLink(topic.id());
+        if (link.flatMap(found -> image.mirrors().named(found.mirror())).filter(mirror -> !mirror.keepsRecords()).isPresent()) {
+            // The log start follows the source's, so the topic's retention begins when it becomes writable.
+            settings.put(SettingTable.RETENTION_MS.topicKey(), "-1");
+            settings.put(SettingTable.RETENTION_BYTES.topicKey(), "-1");
+        }
         LogConfig log = logConfig(defaults.log(), settings);
         ProduceRules rules =
-                defaults.produce().with(settings, log.timestamps() == LogConfig.Timestamps.LOG_APPEND_TIME);
+                defaults.produce().with(settings, log.timestamps() == LogConfig.Timestamps.LOG_APPEND_TIME).under(ban(topic, link));
         return new ReplicaSpec(
                 new PartitionId(topic.id(), partition.partition()),
                 new TopicPartition(topic.name(), partition.partition()),
@@ -58,6 +66,15 @@ final class Configurations {
                 configuration,
                 joining(partition),
                 topic.internal());
+    }
+
+    private static Optional<WriteBan> ban(TopicImage topic, Optional<TopicLink> link) {
+        if (link.isPresent()) {
+            return Optional.of(new WriteBan(link.get().refusalToWrite(topic.name()), true));
+        }
+        return SettingTable.READ_ONLY.ofTopic(topic.configs()).orElse(false)
+                ? Optional.of(new WriteBan("topic " + topic.name() + " has read.only=true", false))
+                : Optional.empty();
     }
 
     /** The followers that a leader fills at a limited rate. */

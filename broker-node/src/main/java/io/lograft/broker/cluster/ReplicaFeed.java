@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import io.lograft.model.TopicId;
 
 /**
  * Brings the replicas of this broker to what the metadata say, from the moment on at which the broker is let in for the
@@ -84,15 +85,19 @@ public final class ReplicaFeed implements ImageListener {
             case MetadataRecord.RemoveSettingsRecord removed -> false;
             case MetadataRecord.AccessRecord access -> false;
             case MetadataRecord.RemoveAccessRecord removed -> false;
-            case MetadataRecord.TopicRecord topic -> {
-                now.topic(topic.id())
-                        .map(TopicImage::partitions)
-                        .orElse(List.of())
-                        .forEach(partition -> concerned.add(new PartitionId(topic.id(), partition.partition())));
-                yield true;
-            }
+            case MetadataRecord.TopicRecord topic -> concernsAll(topic.id(), now, concerned);
+            case MetadataRecord.LinkRecord link -> concernsAll(link.link().topic(), now, concerned);
+            case MetadataRecord.MirroringRecord other -> true;
             case MetadataRecord.RemoveTopicRecord removed -> false;
         };
+    }
+
+    private static boolean concernsAll(TopicId topic, ClusterImage now, Set<PartitionId> concerned) {
+        now.topic(topic)
+                .map(TopicImage::partitions)
+                .orElse(List.of())
+                .forEach(partition -> concerned.add(new PartitionId(topic, partition.partition())));
+        return true;
     }
 
     private Set<PartitionId> ownPartitions(ClusterImage image) {

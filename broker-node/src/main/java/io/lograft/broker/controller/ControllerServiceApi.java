@@ -216,6 +216,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
             case MetadataCommand.AlterTopic alter -> true;
             case MetadataCommand.ChangeTopics several -> true;
             case MetadataCommand.AlterSettings alter -> true;
+            case MetadataCommand.AlterMirror alter -> true;
             case MetadataCommand.AlterAccess alter -> true;
             case MetadataCommand.AlterIsr alter -> true;
             case MetadataCommand.ReportDirectories report -> true;

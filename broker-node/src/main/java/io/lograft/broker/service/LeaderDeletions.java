@@ -9,6 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.image.ClusterImage;
 
 /** Deletes the oldest records of partitions that this broker leads. Safe for use by several threads. */
 public final class LeaderDeletions {
@@ -39,11 +41,17 @@ public final class LeaderDeletions {
      * a deposed leader that does not know yet may have an outdated high watermark. Never completes exceptionally.
      */
     public CompletableFuture<Outcome> delete(PartitionId id, long beforeOffset, long timeoutMs) {
-        Optional<TopicImage> internal = state.image().topic(id.topic()).filter(TopicImage::internal);
+        ClusterImage image = state.image();
+        Optional<TopicImage> internal = image.topic(id.topic()).filter(TopicImage::internal);
         if (internal.isPresent()) {
             return refused(
                     ErrorCode.POLICY_VIOLATION,
                     "'" + internal.get().name() + "' is an internal topic and is compacted");
+        }
+        Optional<TopicLink> link = image.mirrors().readOnlyLink(id.topic());
+        if (link.isPresent()) {
+            String topic = image.topic(id.topic()).orElseThrow().name();
+            return refused(ErrorCode.TOPIC_READ_ONLY, link.get().refusalToWrite(topic));
         }
         return barrier.pass()
                 .handle((passed, failure) -> failure == null

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import io.lograft.broker.validation.WriteBan;
 
 /**
  * Takes batches of another log into the partitions that this broker leads, at the offsets that they have. The leader
@@ -71,6 +72,11 @@ public final class OffsetAppends {
         if (partition.internalTopic().isPresent()) {
             reply.accept(stopped(
                     ErrorCode.INVALID_REQUEST, partition.internalTopic().get().refusalToWrite(partition.name())));
+            return;
+        }
+        Optional<WriteBan> ban = partition.produceCheck().rules().ban();
+        if (ban.isPresent()) {
+            reply.accept(stopped(ErrorCode.TOPIC_READ_ONLY, ban.get().reason()));
             return;
         }
         EventLoop codec = environment.codecs().loopFor(count.getAndIncrement());

@@ -47,9 +47,9 @@ public final class ProduceCheck {
         return rules;
     }
 
-    /** Checks that the bytes are one batch, by its header and checksum. */
+    /** Checks that the topic is writable, and that the bytes are one batch, by its header and checksum. */
     public BatchVerdict checkFrame(ByteBuffer batch) {
-        return validator.checkSingle(batch);
+        return rules.ban().isPresent() ? BatchVerdict.refused(rules.ban().get().fault()) : validator.checkSingle(batch);
     }
 
     /** True where {@link #finish} takes long enough to keep others waiting: it has to decompress or to compress. */

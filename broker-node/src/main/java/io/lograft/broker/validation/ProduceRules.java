@@ -3,6 +3,7 @@ package io.lograft.broker.validation;
 import io.lograft.metadata.setting.SettingTable;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * A topic's rules for the batches that clients send.
@@ -10,9 +11,10 @@ import java.util.Objects;
  * @param batchBytesMax {@code max.message.bytes}: greatest size of a batch, as sent and as it is on disk; at most
  *     {@link #BATCH_BYTES_LIMIT}
  * @param areKeysNeeded true for a compacted topic, which would lose a record without a key
+ * @param ban present for a read-only topic
  */
 public record ProduceRules(
-        int batchBytesMax, CompressionRules compression, TimestampRules timestamps, boolean areKeysNeeded) {
+        int batchBytesMax, CompressionRules compression, TimestampRules timestamps, boolean areKeysNeeded, Optional<WriteBan> ban) {
     /** No batch is larger. The metadata of an earlier version may hold a greater setting. */
     public static final int BATCH_BYTES_LIMIT = SettingTable.BATCH_BYTES_LIMIT;
 
@@ -24,12 +26,17 @@ public record ProduceRules(
 
     /** Records may come without a key. */
     public ProduceRules(int batchBytesMax, CompressionRules compression, TimestampRules timestamps) {
-        this(batchBytesMax, compression, timestamps, false);
+        this(batchBytesMax, compression, timestamps, false, Optional.empty());
     }
 
     /** The same for a compacted topic. */
     public ProduceRules requiringKeys() {
-        return new ProduceRules(batchBytesMax, compression, timestamps, true);
+        return new ProduceRules(batchBytesMax, compression, timestamps, true, ban);
+    }
+
+    /** The same for a topic that may be read-only. */
+    public ProduceRules under(Optional<WriteBan> other) {
+        return new ProduceRules(batchBytesMax, compression, timestamps, areKeysNeeded, other);
     }
 
     /** Nothing but a size. */

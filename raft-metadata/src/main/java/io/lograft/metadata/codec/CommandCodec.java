@@ -91,6 +91,7 @@ public final class CommandCodec {
                         .setValidateOnly(alter.validateOnly());
             case MetadataCommand.AlterAccess alter ->
                 stored.setAlterAccess(AccessItems.change(alter.put(), alter.remove()));
+            case MetadataCommand.AlterMirror alter -> stored.setAlterMirror(MirrorCodec.toProto(alter.change()));
             case MetadataCommand.AlterSettings alter -> stored.setAlterSettings(SettingsCodec.toProto(alter));
             case MetadataCommand.AlterIsr alter ->
                 stored.getAlterIsrBuilder()
@@ -178,6 +179,7 @@ public final class CommandCodec {
                 new MetadataCommand.AlterAccess(
                         AccessItems.entries(stored.getAlterAccess().getPutList()),
                         AccessItems.entries(stored.getAlterAccess().getRemoveList()));
+            case ALTER_MIRROR -> new MetadataCommand.AlterMirror(MirrorCodec.fromProto(stored.getAlterMirror()));
             case ALTER_SETTINGS -> SettingsCodec.fromProto(stored.getAlterSettings());
             case ALTER_ISR ->
                 new MetadataCommand.AlterIsr(stored.getAlterIsr().getProposalsList().stream()

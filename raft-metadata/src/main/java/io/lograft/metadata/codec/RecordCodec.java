@@ -50,6 +50,7 @@ public final class RecordCodec {
                 stored.setRemoveSettings(SettingsCodec.toProto(removed));
             case MetadataRecord.AccessRecord access -> stored.setAccess(AccessItems.item(access.entry()));
             case MetadataRecord.RemoveAccessRecord removed -> stored.setRemoveAccess(AccessItems.item(removed.entry()));
+            case MetadataRecord.MirroringRecord mirroring -> MirrorCodec.write(mirroring, stored);
             case MetadataRecord.TopicRecord topic -> stored.setTopic(topic(topic));
             case MetadataRecord.PartitionRecord partition -> stored.setPartition(partition(partition));
             case MetadataRecord.RemoveTopicRecord removed ->
@@ -95,6 +96,10 @@ public final class RecordCodec {
             case REMOVE_SETTINGS -> SettingsCodec.fromProto(stored.getRemoveSettings());
             case ACCESS -> new MetadataRecord.AccessRecord(AccessItems.entry(stored.getAccess()));
             case REMOVE_ACCESS -> new MetadataRecord.RemoveAccessRecord(AccessItems.entry(stored.getRemoveAccess()));
+            case MIRROR -> new MetadataRecord.MirrorRecord(MirrorCodec.mirror(stored.getMirror()));
+            case REMOVE_MIRROR -> new MetadataRecord.RemoveMirrorRecord(stored.getRemoveMirror().getName());
+            case TOPIC_LINK -> new MetadataRecord.LinkRecord(MirrorCodec.link(stored.getTopicLink()));
+            case REMOVE_TOPIC_LINK -> new MetadataRecord.RemoveLinkRecord(topicId(stored.getRemoveTopicLink().getTopicId()));
             case RECORD_NOT_SET -> throw new UnknownMetadataException("a record that names nothing");
         };
     }

@@ -293,6 +293,14 @@ public sealed interface MetadataCommand {
         }
     }
 
+    /** Changes a mirror, or the link of one of its topics. */
+    record AlterMirror(MirrorChange change) implements MetadataCommand {
+        @Override
+        public int neededVersion() {
+            return MetadataVersion.KAFKA_PARITY;
+        }
+    }
+
     /** Changes in-sync sets; each proposal is decided by itself, in the order of the list. */
     record AlterIsr(List<IsrProposal> proposals) implements MetadataCommand {
         public AlterIsr {

@@ -242,6 +242,59 @@ public sealed interface MetadataRecord {
         }
     }
 
+    /** The records about mirrors. */
+    sealed interface MirroringRecord extends MetadataRecord {}
+
+    /** A mirror. */
+    record MirrorRecord(Mirror mirror) implements MirroringRecord {
+        @Override
+        public String key() {
+            return mirrorKey(mirror.name());
+        }
+    }
+
+    /** A mirror is deleted. */
+    record RemoveMirrorRecord(String name) implements MirroringRecord, Removal {
+        @Override
+        public String key() {
+            return mirrorKey(name);
+        }
+
+        @Override
+        public List<String> removedKeys() {
+            return List.of(key());
+        }
+    }
+
+    /** The link of a topic. */
+    record LinkRecord(TopicLink link) implements MirroringRecord {
+        @Override
+        public String key() {
+            return linkKey(link.topic());
+        }
+    }
+
+    /** A topic with a link is deleted. */
+    record RemoveLinkRecord(TopicId topic) implements MirroringRecord, Removal {
+        @Override
+        public String key() {
+            return linkKey(topic);
+        }
+
+        @Override
+        public List<String> removedKeys() {
+            return List.of(key());
+        }
+    }
+
+    private static String mirrorKey(String name) {
+        return "mirror/name/" + name;
+    }
+
+    private static String linkKey(TopicId topic) {
+        return "mirror/topic/" + topic;
+    }
+
     private static String brokerKey(BrokerId id) {
         return "broker/" + padded(id.value(), 10);
     }

@@ -123,8 +123,10 @@ final class TopicChange {
         }
         TopicId id = topic.get().id();
         int partitionCount = topic.get().partitions().size();
+        List<MetadataRecord> records = new ArrayList<>(List.of(new RemoveTopicRecord(id, partitionCount)));
+        image.mirrors().link(id).ifPresent(link -> records.add(new MetadataRecord.RemoveLinkRecord(id)));
         return new Decision(
-                List.of(new RemoveTopicRecord(id, partitionCount)),
+                records,
                 CommandReply.ok(new CommandReply.TopicOutcome(
                         id, partitionCount, topic.get().replicationFactor())));
     }

@@ -24,7 +24,7 @@ import org.pcollections.TreePMap;
  */
 public final class ClusterImage {
     private static final ClusterImage EMPTY = new ClusterImage(
-            0, "", 0, 0, TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty());
+            0, "", 0, 0, TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), MirrorsImage.NONE);
 
     private final long index;
     private final String clusterId;
@@ -35,6 +35,7 @@ public final class ClusterImage {
     private final TreePMap<String, TopicId> topicIdsByName;
     private final TreePMap<SettingsOwner, SortedMap<String, String>> settings;
     private final TreePMap<String, AccessEntry> access;
+    private final MirrorsImage mirrors;
 
     ClusterImage(
             long index,
@@ -45,7 +46,8 @@ public final class ClusterImage {
             TreePMap<TopicId, TopicImage> topicsById,
             TreePMap<String, TopicId> topicIdsByName,
             TreePMap<SettingsOwner, SortedMap<String, String>> settings,
-            TreePMap<String, AccessEntry> access) {
+            TreePMap<String, AccessEntry> access,
+ MirrorsImage mirrors) {
         this.index = index;
         this.clusterId = clusterId;
         this.metadataVersion = metadataVersion;
@@ -55,6 +57,7 @@ public final class ClusterImage {
         this.topicIdsByName = topicIdsByName;
         this.settings = settings;
         this.access = access;
+        this.mirrors = mirrors;
     }
 
     /** The image before the first entry of the log. */
@@ -72,7 +75,7 @@ public final class ClusterImage {
         if (newIndex <= index) {
             throw new IllegalStateException("metadata index " + newIndex + " does not follow " + index);
         }
-        ImageBatch batch = new ImageBatch(brokers, topicsById, topicIdsByName, settings, access);
+        ImageBatch batch = new ImageBatch(brokers, topicsById, topicIdsByName, settings, access, mirrors);
         ClusterRecord cluster = new ClusterRecord(clusterId, metadataVersion);
         ProducerIdsRecord producerIds = new ProducerIdsRecord(nextProducerId);
         for (MetadataRecord record : records) {
@@ -88,6 +91,7 @@ public final class ClusterImage {
                 case MetadataRecord.RemoveSettingsRecord removed -> batch.remove(removed);
                 case MetadataRecord.AccessRecord changed -> batch.put(changed);
                 case MetadataRecord.RemoveAccessRecord removed -> batch.remove(removed);
+                case MetadataRecord.MirroringRecord changed -> batch.apply(changed);
             }
         }
         return batch.finish(newIndex, cluster, producerIds);
@@ -158,6 +162,10 @@ public final class ClusterImage {
     @SuppressWarnings("ReferenceEquality")
     public boolean sharesAccessWith(ClusterImage other) {
         return access == other.access || (access.isEmpty() && other.access.isEmpty());
+    }
+
+    public MirrorsImage mirrors() {
+        return mirrors;
     }
 
     /** All topics, ordered by id. */
@@ -256,6 +264,7 @@ public final class ClusterImage {
         if (!clusterId.isEmpty()) {
             records.add(new ClusterRecord(clusterId, metadataVersion));
         }
+        records.addAll(mirrors.toRecords());
         if (nextProducerId != 0) {
             records.add(new ProducerIdsRecord(nextProducerId));
         }
@@ -279,6 +288,7 @@ public final class ClusterImage {
                 && brokers.equals(that.brokers)
                 && topicsById.equals(that.topicsById)
                 && settings.equals(that.settings)
+                && mirrors.equals(that.mirrors)
                 && access.equals(that.access);
     }
 

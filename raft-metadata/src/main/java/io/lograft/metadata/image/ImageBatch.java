@@ -23,6 +23,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.pcollections.TreePMap;
+import io.lograft.metadata.command.MetadataRecord.MirroringRecord;
 
 /**
  * Collects the changes of one log entry, so that the partition list of a topic is copied once however many of its
@@ -34,6 +35,7 @@ final class ImageBatch {
     private TreePMap<String, TopicId> topicIdsByName;
     private TreePMap<SettingsOwner, SortedMap<String, String>> settings;
     private TreePMap<String, AccessEntry> access;
+    private MirrorsImage mirrors;
     private final Map<TopicId, List<PartitionImage>> changedPartitions = new TreeMap<>();
 
     ImageBatch(
@@ -41,12 +43,14 @@ final class ImageBatch {
             TreePMap<TopicId, TopicImage> topicsById,
             TreePMap<String, TopicId> topicIdsByName,
             TreePMap<SettingsOwner, SortedMap<String, String>> settings,
-            TreePMap<String, AccessEntry> access) {
+            TreePMap<String, AccessEntry> access,
+ MirrorsImage mirrors) {
         this.brokers = brokers;
         this.topicsById = topicsById;
         this.topicIdsByName = topicIdsByName;
         this.settings = settings;
         this.access = access;
+        this.mirrors = mirrors;
     }
 
     void put(BrokerRecord record) {
@@ -74,6 +78,10 @@ final class ImageBatch {
     void remove(RemoveAccessRecord record) {
         check(access.containsKey(record.key()), () -> "no entry for " + record);
         access = access.minus(record.key());
+    }
+
+    void apply(MirroringRecord record) {
+        mirrors = mirrors.apply(record);
     }
 
     void put(TopicRecord record) {
@@ -123,7 +131,8 @@ final class ImageBatch {
                 topicsById,
                 topicIdsByName,
                 settings,
-                access);
+                access,
+ mirrors);
     }
 
     /** The text is made only for a violation: an entry of the log may change thousands of partitions. */

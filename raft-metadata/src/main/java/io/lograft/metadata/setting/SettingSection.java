@@ -12,6 +12,7 @@ public enum SettingSection {
     GROUPS("Consumer groups"),
     TRANSACTIONS("Transactions"),
     QUEUES("Queues"),
+    MIRRORS("Mirrors"),
     OPERATIONS("Operations"),
     SECURITY("Security"),
     COMPATIBILITY("Topic settings for compatibility with Kafka");

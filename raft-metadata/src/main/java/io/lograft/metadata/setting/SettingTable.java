@@ -44,6 +44,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import static io.lograft.metadata.setting.SettingSection.MIRRORS;
 
 /**
  * Every setting of brokers, topics and groups, in the order of the reference.
@@ -214,6 +215,13 @@ public final class SettingTable {
             .changes(AT_START_AND_ANNOUNCED)
             .newInMetadata()
             .described("If false on any broker, no topic can be deleted.");
+
+    public static final Setting<Boolean> READ_ONLY = withoutBrokerKey(TOPICS, flag())
+            .topicKey("read.only")
+            .byDefault(false)
+            .newInMetadata()
+            .described("If true, producers are refused. \"lograft mirror promote\" sets it in the cluster that it"
+                    + " copies from.");
 
     public static final Setting<Integer> NUM_PARTITIONS = broker(TOPICS, "num.partitions", ints(1, 10_000))
             .byDefault(1)
@@ -736,6 +744,21 @@ public final class SettingTable {
                     intsFrom(1).adjustedTo(4096, Integer.MAX_VALUE))
             .byDefault(100 << 20)
             .described("The size of the segments of __share_group_state.");
+    // ---- Mirrors
+
+    public static final Setting<String> MIRROR_CONFIG_DIR = broker(MIRRORS, "mirror.config.dir", text("a directory"))
+            .described("The directory with the client.properties files that mirrors name with --from-config. Every"
+                    + " broker needs the same files.");
+
+    public static final Setting<Integer> MIRROR_OFFSETS_INTERVAL = broker(
+                    MIRRORS, "mirror.offsets.interval.ms", ints(100, 3_600_000))
+            .byDefault(5_000)
+            .described("How often a mirror copies the committed offsets of groups.");
+
+    public static final Setting<Integer> MIRROR_TOPICS_INTERVAL = broker(
+                    MIRRORS, "mirror.topics.interval.ms", ints(100, 3_600_000))
+            .byDefault(30_000)
+            .described("How often a mirror looks for new topics, new partitions and changed settings.");
 
     // ---- Operations
 

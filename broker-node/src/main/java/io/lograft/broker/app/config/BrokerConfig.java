@@ -28,6 +28,7 @@ public record BrokerConfig(
         LivenessConfig liveness,
         GroupConfig groups,
         TransactionConfig transactions,
+        MirrorConfig mirrors,
         OperationsConfig operations,
         SecurityConfig security) {
 

@@ -54,6 +54,7 @@ final class ConfigAssembly {
                 liveness(),
                 groups(),
                 transactions(),
+                MirrorConfig.of(values),
                 operations(),
                 SecurityKeys.read(values, isPlaintextMeant));
     }

@@ -21,6 +21,7 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
 import org.apache.kafka.common.protocol.Errors;
+import io.lograft.broker.service.LinkSettings;
 
 /** Shows settings of topics, brokers and groups, each with where its value comes from. */
 public final class ConfigDescriptions implements RequestHandler {
@@ -79,7 +80,16 @@ public final class ConfigDescriptions implements RequestHandler {
     }
 
     List<DescribeConfigsResourceResult> ofTopic(TopicImage topic) {
-        return configs(sources.topicLayers(cluster.image(), topic));
+        List<DescribeConfigsResourceResult> configs = configs(sources.topicLayers(cluster.image(), topic));
+        // They count as defaults, because tools copy a topic's own settings to other clusters.
+        LinkSettings.of(cluster.image(), topic.id())
+                .forEach((name, value) -> configs.add(new DescribeConfigsResourceResult()
+                        .setName(name)
+                        .setValue(value)
+                        .setReadOnly(true)
+                        .setConfigSource(number(Source.DEFAULT))
+                        .setConfigType(number(SettingType.STRING))));
+        return configs;
     }
 
     /** For a request that only validates a new topic with these settings. */

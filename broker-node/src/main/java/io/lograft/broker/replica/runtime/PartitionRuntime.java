@@ -34,6 +34,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import io.lograft.broker.validation.WriteBan;
 
 /**
  * Runs one replica on its loop, and is the way to it for all other threads. {@link LogEffects}, {@link PeerEffects} and
@@ -244,6 +245,10 @@ public final class PartitionRuntime {
      * taken even by an overloaded loop, as it ends work that was accepted. Any thread.
      */
     public CompletableFuture<TransactionReply> writeMarker(TransactionalWrite write, TransactionDecision decision) {
+        if (view.isLeader() && produceCheck.rules().ban().filter(WriteBan::isMirrored).isPresent()) {
+            // The producer's records were refused, and its marker would take an offset that belongs to the source.
+            return CompletableFuture.completedFuture(new TransactionReply.Written());
+        }
         CompletableFuture<TransactionReply> reply = new CompletableFuture<>();
         ProduceWork work = ProduceWork.ofMarker(
                 write,

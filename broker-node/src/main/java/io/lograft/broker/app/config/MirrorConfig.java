@@ -1,0 +1,20 @@
+package io.lograft.broker.app.config;
+
+import io.lograft.metadata.setting.SettingTable;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The settings of mirrors.
+ *
+ * @param directory holds the files with the sources' credentials; empty for none
+ */
+public record MirrorConfig(Optional<String> directory, Duration offsetsInterval, Duration topicsInterval) {
+
+    static MirrorConfig of(ConfigValues values) throws ConfigException {
+        return new MirrorConfig(
+                values.optional(SettingTable.MIRROR_CONFIG_DIR),
+                Duration.ofMillis(values.value(SettingTable.MIRROR_OFFSETS_INTERVAL)),
+                Duration.ofMillis(values.value(SettingTable.MIRROR_TOPICS_INTERVAL)));
+    }
+}

@@ -1,0 +1,60 @@
+package io.lograft.broker.monitoring;
+
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.image.ClusterImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import io.lograft.metadata.command.MetadataRecord;
+
+/** Says in sentences how a mirror, or the link of a topic, differs between two images. Pure. */
+record MirrorEvents(ClusterImage before, ClusterImage now) {
+
+    List<String> of(MetadataRecord.MirroringRecord record) {
+        return switch (record) {
+            case MetadataRecord.MirrorRecord(Mirror mirror) -> ofMirror(mirror.name());
+            case MetadataRecord.RemoveMirrorRecord(String name) -> ofMirror(name);
+            case MetadataRecord.LinkRecord(TopicLink link) ->
+                now.mirrors().link(link.topic()).map(this::ofLink).orElse(List.of());
+            case MetadataRecord.RemoveLinkRecord removed -> List.of();
+        };
+    }
+
+    private List<String> ofMirror(String name) {
+        Optional<Mirror> mirror = now.mirrors().named(name);
+        return mirror.equals(before.mirrors().named(name))
+                ? List.of()
+                : List.of("mirror " + name + " " + mirror.map(MirrorEvents::state).orElse("was deleted"));
+    }
+
+    private static String state(Mirror mirror) {
+        return switch (mirror.state()) {
+            case RUNNING -> "copies from " + mirror.source().address();
+            case PAUSED -> "is paused";
+            case ENDED -> "has ended";
+        };
+    }
+
+    private List<String> ofLink(TopicLink link) {
+        Optional<TopicLink> former = before.mirrors().link(link.topic());
+        TopicLink.Findings known = former.map(TopicLink::findings).orElse(TopicLink.Findings.NONE);
+        String topic = now.topic(link.topic()).orElseThrow().name();
+        String mirror = "mirror " + link.mirror() + ": ";
+        List<String> sentences = new ArrayList<>();
+        if (!former.map(TopicLink::state).equals(Optional.of(link.state()))) {
+            sentences.add(mirror + "topic " + topic + " is " + link.state().word());
+        }
+        link.findings().failures().forEach((partition, reason) -> {
+            if (!known.failures().containsKey(partition)) {
+                sentences.add(mirror + topic + "-" + partition + " has failed: " + reason);
+            }
+        });
+        link.findings().gaps().forEach((partition, gap) -> {
+            if (!gap.equals(known.gaps().get(partition))) {
+                sentences.add(mirror + topic + "-" + partition + ": " + gap);
+            }
+        });
+        return sentences;
+    }
+}

@@ -1,0 +1,188 @@
+package io.lograft.metadata.codec;
+
+import static io.lograft.metadata.codec.ProtoFields.bytes;
+import static io.lograft.metadata.codec.ProtoFields.topicId;
+
+import com.google.protobuf.Message;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.proto.v1.StoredCommand.AlterMirror;
+import io.lograft.proto.v1.StoredCopyFailure;
+import io.lograft.proto.v1.StoredCopyGap;
+import io.lograft.proto.v1.StoredLinkState;
+import io.lograft.proto.v1.StoredMirror;
+import io.lograft.proto.v1.StoredMirrorState;
+import io.lograft.proto.v1.StoredRecord;
+import io.lograft.proto.v1.StoredTopicLink;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import io.lograft.metadata.command.MetadataRecord;
+
+/** Mirrors and the links of their topics, in the form of the metadata log. Stateless; any thread. */
+final class MirrorCodec {
+
+    private MirrorCodec() {}
+
+    static AlterMirror toProto(MirrorChange change) {
+        AlterMirror.Builder stored = AlterMirror.newBuilder();
+        switch (change) {
+            case MirrorChange.Define(Mirror mirror) -> stored.setDefine(mirror(mirror));
+            case MirrorChange.Switch(String name, Mirror.State state) ->
+                stored.getSwitchStateBuilder().setMirror(name).setState(state(state));
+            case MirrorChange.Remove(String name) -> stored.getRemoveBuilder().setMirror(name);
+            case MirrorChange.LinkNew link ->
+                stored.getLinkNewBuilder().setLink(link(link.link())).setTopic(TopicCodec.toProto(link.topic()));
+            case MirrorChange.LinkExisting(TopicLink link) -> stored.setLinkExisting(link(link));
+            case MirrorChange.Grow grow -> stored.setGrow(TopicCodec.toProto(grow.partitions()));
+            case MirrorChange.Advance advance ->
+                stored.getAdvanceBuilder()
+                        .setTopicId(bytes(advance.topic()))
+                        .setState(state(advance.state()))
+                        .addAllEndOffsets(advance.endOffsets());
+            case MirrorChange.Fail(PartitionId id, String reason) ->
+                stored.getFailBuilder().setTopicId(bytes(id.topic())).setFailure(failure(id.partition(), reason));
+            case MirrorChange.Skip(PartitionId id, TopicLink.Gap gap) ->
+                stored.getSkipBuilder().setTopicId(bytes(id.topic())).setGap(gap(id.partition(), gap));
+        }
+        return stored.build();
+    }
+
+    static MirrorChange fromProto(AlterMirror stored) {
+        requireKnown(stored);
+        return switch (stored.getChangeCase()) {
+            case DEFINE -> new MirrorChange.Define(mirror(stored.getDefine()));
+            case SWITCH_STATE ->
+                new MirrorChange.Switch(stored.getSwitchState().getMirror(), state(stored.getSwitchState().getState()));
+            case REMOVE -> new MirrorChange.Remove(stored.getRemove().getMirror());
+            case LINK_NEW ->
+                new MirrorChange.LinkNew(
+                        link(stored.getLinkNew().getLink()), TopicCodec.fromProto(stored.getLinkNew().getTopic()));
+            case LINK_EXISTING -> new MirrorChange.LinkExisting(link(stored.getLinkExisting()));
+            case GROW -> new MirrorChange.Grow(TopicCodec.fromProto(stored.getGrow()));
+            case ADVANCE ->
+                new MirrorChange.Advance(
+                        topicId(stored.getAdvance().getTopicId()),
+                        state(stored.getAdvance().getState()),
+                        stored.getAdvance().getEndOffsetsList());
+            case FAIL ->
+                new MirrorChange.Fail(
+                        new PartitionId(topicId(stored.getFail().getTopicId()), stored.getFail().getFailure().getPartition()),
+                        stored.getFail().getFailure().getReason());
+            case SKIP ->
+                new MirrorChange.Skip(
+                        new PartitionId(topicId(stored.getSkip().getTopicId()), stored.getSkip().getGap().getPartition()),
+                        gap(stored.getSkip().getGap()));
+            case CHANGE_NOT_SET -> throw new UnknownMetadataException("a change of a mirror that names nothing");
+        };
+    }
+
+    static void write(MetadataRecord.MirroringRecord record, StoredRecord.Builder stored) {
+        switch (record) {
+            case MetadataRecord.MirrorRecord(Mirror mirror) -> stored.setMirror(mirror(mirror));
+            case MetadataRecord.RemoveMirrorRecord(String name) -> stored.getRemoveMirrorBuilder().setName(name);
+            case MetadataRecord.LinkRecord(TopicLink link) -> stored.setTopicLink(link(link));
+            case MetadataRecord.RemoveLinkRecord(TopicId topic) ->
+                stored.getRemoveTopicLinkBuilder().setTopicId(bytes(topic));
+        }
+    }
+
+    private static StoredMirror mirror(Mirror mirror) {
+        return StoredMirror.newBuilder()
+                .setName(mirror.name())
+                .setSource(mirror.source().address())
+                .setConfigFile(mirror.source().configFile())
+                .setSourceClusterId(mirror.source().clusterId())
+                .addAllTopics(mirror.selection().topics())
+                .addAllExcludedTopics(mirror.selection().excludedTopics())
+                .addAllGroups(mirror.selection().groups())
+                .setThrottleBytesPerSecond(mirror.throttleBytesPerSecond())
+                .setKeepsRecords(mirror.keepsRecords())
+                .setState(state(mirror.state()))
+                .build();
+    }
+
+    static Mirror mirror(StoredMirror stored) {
+        return new Mirror(
+                stored.getName(),
+                new Mirror.Source(stored.getSource(), stored.getConfigFile(), stored.getSourceClusterId()),
+                new Mirror.Selection(stored.getTopicsList(), stored.getExcludedTopicsList(), stored.getGroupsList()),
+                stored.getThrottleBytesPerSecond(),
+                stored.getKeepsRecords(),
+                state(stored.getState()));
+    }
+
+    private static StoredTopicLink link(TopicLink link) {
+        StoredTopicLink.Builder stored = StoredTopicLink.newBuilder()
+                .setTopicId(bytes(link.topic()))
+                .setMirror(link.mirror())
+                .setSourceTopicId(bytes(link.origin().topicId()))
+                .addAllOrigins(link.origin().clusterIds())
+                .setState(state(link.state()))
+                .addAllEndOffsets(link.endOffsets());
+        link.findings().failures().forEach((partition, reason) -> stored.addFailures(failure(partition, reason)));
+        link.findings().gaps().forEach((partition, gap) -> stored.addGaps(gap(partition, gap)));
+        return stored.build();
+    }
+
+    static TopicLink link(StoredTopicLink stored) {
+        requireKnown(stored);
+        SortedMap<Integer, String> failures = new TreeMap<>();
+        stored.getFailuresList().forEach(failure -> failures.put(failure.getPartition(), failure.getReason()));
+        SortedMap<Integer, TopicLink.Gap> gaps = new TreeMap<>();
+        stored.getGapsList().forEach(gap -> gaps.put(gap.getPartition(), gap(gap)));
+        return new TopicLink(
+                topicId(stored.getTopicId()),
+                stored.getMirror(),
+                new TopicLink.Origin(topicId(stored.getSourceTopicId()), stored.getOriginsList()),
+                state(stored.getState()),
+                stored.getEndOffsetsList(),
+                new TopicLink.Findings(failures, gaps));
+    }
+
+    private static StoredCopyFailure failure(int partition, String reason) {
+        return StoredCopyFailure.newBuilder().setPartition(partition).setReason(reason).build();
+    }
+
+    private static StoredCopyGap gap(int partition, TopicLink.Gap gap) {
+        return StoredCopyGap.newBuilder()
+                .setPartition(partition)
+                .setFromOffset(gap.fromOffset())
+                .setToOffset(gap.toOffset())
+                .build();
+    }
+
+    private static TopicLink.Gap gap(StoredCopyGap stored) {
+        return new TopicLink.Gap(stored.getFromOffset(), stored.getToOffset());
+    }
+
+    private static StoredMirrorState state(Mirror.State state) {
+        return StoredMirrorState.valueOf("STORED_MIRROR_STATE_" + state);
+    }
+
+    /** A value that this version lacks throws IllegalArgumentException, as the callers expect. */
+    private static Mirror.State state(StoredMirrorState stored) {
+        return Mirror.State.valueOf(stored.name().replace("STORED_MIRROR_STATE_", ""));
+    }
+
+    private static StoredLinkState state(TopicLink.State state) {
+        return StoredLinkState.valueOf("STORED_LINK_STATE_" + state);
+    }
+
+    private static TopicLink.State state(StoredLinkState stored) {
+        return TopicLink.State.valueOf(stored.name().replace("STORED_LINK_STATE_", ""));
+    }
+
+    /** Fails if the message, or one inside it, has fields that this version does not know. */
+    private static void requireKnown(Object value) {
+        if (value instanceof Message message) {
+            ProtoFields.requireKnown("an entry about a mirror", message);
+            message.getAllFields().values().forEach(MirrorCodec::requireKnown);
+        } else if (value instanceof List<?> values) {
+            values.forEach(MirrorCodec::requireKnown);
+        }
+    }
+}

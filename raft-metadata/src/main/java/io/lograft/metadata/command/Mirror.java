@@ -1,0 +1,44 @@
+package io.lograft.metadata.command;
+
+import java.util.List;
+
+/**
+ * What a mirror copies, and from where. It holds no secret: those stay in a file on each broker.
+ *
+ * @param throttleBytesPerSecond the most that each broker fetches; 0 for no limit
+ * @param keepsRecords true if the topics have a retention of their own, and do not follow the source's log start
+ */
+public record Mirror(
+        String name, Source source, Selection selection, long throttleBytesPerSecond, boolean keepsRecords, State state) {
+
+    /**
+     * The cluster that is copied.
+     *
+     * @param address {@code HOST:PORT} of Kafka's protocol, several with commas between
+     * @param configFile the name of a file in {@code mirror.config.dir}; empty for none
+     * @param clusterId the id that it had when the mirror was created
+     */
+    public record Source(String address, String configFile, String clusterId) {}
+
+    /** Regular expressions for whole names. An empty list of topics or groups selects all. */
+    public record Selection(List<String> topics, List<String> excludedTopics, List<String> groups) {
+        public static final Selection ALL = new Selection(List.of(), List.of(), List.of());
+
+        public Selection {
+            topics = List.copyOf(topics);
+            excludedTopics = List.copyOf(excludedTopics);
+            groups = List.copyOf(groups);
+        }
+    }
+
+    /** A mirror has ended once all its topics were promoted or failed over. It then takes no new ones. */
+    public enum State {
+        RUNNING,
+        PAUSED,
+        ENDED
+    }
+
+    public Mirror in(State other) {
+        return new Mirror(name, source, selection, throttleBytesPerSecond, keepsRecords, other);
+    }
+}

@@ -1,0 +1,106 @@
+package io.lograft.metadata.command;
+
+import io.lograft.model.Amount;
+import io.lograft.model.TopicId;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Ties a topic to the topic that it is, or was, a copy of. It outlasts its mirror, because the way back needs its end
+ * offsets.
+ *
+ * <pre>
+ * MIRRORING ⇄ STOPPING → PROMOTED | FAILED_OVER
+ * </pre>
+ *
+ * @param mirror empty once the mirror is deleted
+ * @param endOffsets where the copied records of each partition end; empty while the topic is read-only
+ */
+public record TopicLink(
+        TopicId topic, String mirror, Origin origin, State state, List<Long> endOffsets, Findings findings) {
+
+    public TopicLink {
+        endOffsets = List.copyOf(endOffsets);
+    }
+
+    /**
+     * Where the records come from.
+     *
+     * @param topicId of the source's topic; {@link #NO_ID} if the source has no topic ids
+     * @param clusterIds of the clusters that the records pass through, the source last
+     */
+    public record Origin(TopicId topicId, List<String> clusterIds) {
+        public static final TopicId NO_ID = new TopicId(0, 0);
+
+        public Origin {
+            clusterIds = List.copyOf(clusterIds);
+        }
+    }
+
+    /** While a topic is stopping, neither the mirror nor clients write to it, so that its end offsets are exact. */
+    public enum State {
+        MIRRORING,
+        STOPPING,
+        PROMOTED,
+        FAILED_OVER;
+
+        /** As commands and settings show it. */
+        public String word() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    /**
+     * What the leaders have reported, by partition.
+     *
+     * @param failures why a partition is not copied any further
+     * @param gaps the last gap of a partition
+     */
+    public record Findings(SortedMap<Integer, String> failures, SortedMap<Integer, Gap> gaps) {
+        public static final Findings NONE = new Findings(new TreeMap<>(), new TreeMap<>());
+
+        public Findings {
+            failures = Collections.unmodifiableSortedMap(new TreeMap<>(failures));
+            gaps = Collections.unmodifiableSortedMap(new TreeMap<>(gaps));
+        }
+    }
+
+    /** The source deleted the offsets from the first to below the second before they were copied. */
+    public record Gap(long fromOffset, long toOffset) {
+        @Override
+        public String toString() {
+            return "the source deleted " + Amount.of(toOffset - fromOffset, "offset") + " (" + fromOffset + " to "
+                    + (toOffset - 1) + ") before the mirror could copy them";
+        }
+    }
+
+    /** The link of a topic that begins to be mirrored. */
+    public static TopicLink of(TopicId topic, String mirror, Origin origin) {
+        return new TopicLink(topic, mirror, origin, State.MIRRORING, List.of(), Findings.NONE);
+    }
+
+    public boolean isReadOnly() {
+        return state == State.MIRRORING || state == State.STOPPING;
+    }
+
+    /** Why a client cannot change the topic of this name while it is read-only. */
+    public String refusalToWrite(String topicName) {
+        return "topic " + topicName + " is read-only, because mirror " + mirror + " copies it from another cluster;"
+                + " to end that, run \"lograft mirror promote " + mirror + "\"";
+    }
+
+    public TopicLink in(State other, List<Long> ends) {
+        return new TopicLink(topic, mirror, origin, other, ends, findings);
+    }
+
+    public TopicLink with(Findings other) {
+        return new TopicLink(topic, mirror, origin, state, endOffsets, other);
+    }
+
+    public TopicLink withoutMirror() {
+        return new TopicLink(topic, "", origin, state, endOffsets, findings);
+    }
+}

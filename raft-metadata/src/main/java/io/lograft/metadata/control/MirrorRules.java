@@ -1,0 +1,246 @@
+package io.lograft.metadata.control;
+
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.Amount;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/** Decides the changes of mirrors, and of the links of their topics. */
+public final class MirrorRules {
+    /** Each mirror takes a thread on each broker. */
+    public static final int MIRRORS_MAX = 32;
+
+    private static final int NAME_CHARS_MAX = 100;
+    private static final Decision NOTHING_TO_DO = new Decision(List.of(), CommandReply.OK);
+
+    private MirrorRules() {}
+
+    static Decision decide(ClusterImage image, MirrorChange change) {
+        return switch (change) {
+            case MirrorChange.Define(Mirror mirror) -> define(image, mirror);
+            case MirrorChange.Switch(String name, Mirror.State state) ->
+                ofMirror(image, name, mirror -> switchTo(image, mirror, state));
+            case MirrorChange.Remove(String name) -> ofMirror(image, name, mirror -> remove(image, mirror));
+            case MirrorChange.LinkNew link ->
+                ofMirror(image, link.link().mirror(), mirror -> linkNew(image, mirror, link));
+            case MirrorChange.LinkExisting(TopicLink link) ->
+                ofMirror(image, link.mirror(), mirror -> linkExisting(image, link));
+            case MirrorChange.Grow(MetadataCommand.AddPartitions add) -> grow(image, add);
+            case MirrorChange.Advance advance -> ofLink(image, advance.topic(), link -> advance(image, link, advance));
+            case MirrorChange.Fail(PartitionId partition, String reason) ->
+                ofLink(image, partition.topic(), link -> fail(link, partition.partition(), reason));
+            case MirrorChange.Skip(PartitionId partition, TopicLink.Gap gap) ->
+                ofLink(image, partition.topic(), link -> skip(link, partition.partition(), gap));
+        };
+    }
+
+    /** The refusal of a mirror that cannot be created; empty also for one that exists just so. */
+    public static Optional<CommandReply> check(ClusterImage image, Mirror mirror) {
+        String name = mirror.name();
+        if (name.length() > NAME_CHARS_MAX || TopicRules.checkName(name).isPresent()) {
+            return refusal(
+                    ErrorCode.INVALID_REQUEST,
+                    "'" + TopicRules.abbreviate(name) + "' is not a valid name of a mirror: 1 to " + NAME_CHARS_MAX
+                            + " of ASCII letters, digits, '.', '_' and '-'");
+        }
+        if (mirror.source().clusterId().equals(image.clusterId())) {
+            return refusal(
+                    ErrorCode.INVALID_REQUEST,
+                    mirror.source().address() + " belongs to this cluster, and a cluster cannot mirror itself");
+        }
+        Optional<Mirror> present = image.mirrors().named(name);
+        if (present.isPresent() && !present.get().equals(mirror)) {
+            return refusal(
+                    ErrorCode.MIRROR_ALREADY_EXISTS,
+                    "mirror " + name + " exists, with the source " + present.get().source().address());
+        }
+        if (present.isEmpty() && image.mirrors().all().size() >= MIRRORS_MAX) {
+            return refusal(ErrorCode.POLICY_VIOLATION, "a cluster has at most " + MIRRORS_MAX + " mirrors");
+        }
+        return TopicRules.checkVersion("a mirror", true, image.metadataVersion());
+    }
+
+    /** The refusal of a name that no mirror has. */
+    public static CommandReply unknown(String name) {
+        return CommandReply.refused(
+                ErrorCode.UNKNOWN_MIRROR, "no mirror has the name '" + TopicRules.abbreviate(name) + "'");
+    }
+
+    /** The refusal of a client's request for more partitions, if the topic is mirrored. */
+    static Optional<Decision> checkNotMirrored(ClusterImage image, String topicName) {
+        return image.topic(topicName)
+                .flatMap(topic -> image.mirrors().readOnlyLink(topic.id()))
+                .map(link -> Decision.refused(ErrorCode.TOPIC_READ_ONLY, link.refusalToWrite(topicName)));
+    }
+
+    private static Decision define(ClusterImage image, Mirror mirror) {
+        return check(image, mirror)
+                .map(refusal -> new Decision(List.of(), refusal))
+                .orElseGet(() -> done(List.of(new MetadataRecord.MirrorRecord(mirror))));
+    }
+
+    private static Decision switchTo(ClusterImage image, Mirror mirror, Mirror.State state) {
+        if (state == Mirror.State.ENDED && !readOnlyTopics(image, mirror).isEmpty()) {
+            return stillCopies(image, mirror);
+        }
+        if (mirror.state() == Mirror.State.ENDED && state != Mirror.State.ENDED) {
+            return Decision.refused(
+                    ErrorCode.INVALID_REQUEST, "mirror " + mirror.name() + " has ended; create a new one");
+        }
+        List<MetadataRecord> records = new ArrayList<>();
+        if (mirror.state() != state) {
+            records.add(new MetadataRecord.MirrorRecord(mirror.in(state)));
+        }
+        for (TopicLink link : image.mirrors().linksOf(mirror.name())) {
+            TopicLink retried = link.in(TopicLink.State.MIRRORING, List.of())
+                    .with(new TopicLink.Findings(new TreeMap<>(), link.findings().gaps()));
+            if (state == Mirror.State.RUNNING && link.isReadOnly() && !retried.equals(link)) {
+                records.add(new MetadataRecord.LinkRecord(retried));
+            }
+        }
+        return done(records);
+    }
+
+    private static Decision remove(ClusterImage image, Mirror mirror) {
+        if (!readOnlyTopics(image, mirror).isEmpty()) {
+            return stillCopies(image, mirror);
+        }
+        List<MetadataRecord> records = new ArrayList<>();
+        records.add(new MetadataRecord.RemoveMirrorRecord(mirror.name()));
+        image.mirrors()
+                .linksOf(mirror.name())
+                .forEach(link -> records.add(new MetadataRecord.LinkRecord(link.withoutMirror())));
+        return done(records);
+    }
+
+    private static List<String> readOnlyTopics(ClusterImage image, Mirror mirror) {
+        return image.mirrors().linksOf(mirror.name()).stream()
+                .filter(TopicLink::isReadOnly)
+                .map(link -> image.topic(link.topic()).orElseThrow().name())
+                .sorted()
+                .toList();
+    }
+
+    private static Decision stillCopies(ClusterImage image, Mirror mirror) {
+        return Decision.refused(
+                ErrorCode.UNSAFE_CHANGE,
+                "mirror " + mirror.name() + " still has read-only topics: " + Amount.some(readOnlyTopics(image, mirror))
+                        + ". Keep them with \"lograft mirror promote\" or \"lograft mirror failover\", or pause the"
+                        + " mirror and delete them");
+    }
+
+    private static Decision linkNew(ClusterImage image, Mirror mirror, MirrorChange.LinkNew change) {
+        // The broker that asks may not know yet that the mirror was paused or has ended.
+        if (mirror.state() != Mirror.State.RUNNING) {
+            return Decision.refused(ErrorCode.INVALID_REQUEST, "mirror " + mirror.name() + " is not running");
+        }
+        Decision created = TopicChange.create(image, change.topic());
+        return created.records().isEmpty() ? created : withLink(created, change.link());
+    }
+
+    private static Decision linkExisting(ClusterImage image, TopicLink link) {
+        if (image.mirrors().link(link.topic()).equals(Optional.of(link))) {
+            return NOTHING_TO_DO;
+        }
+        Optional<TopicImage> topic = image.topic(link.topic())
+                .filter(found -> SettingTable.READ_ONLY.ofTopic(found.configs()).orElse(false))
+                .filter(found -> !found.internal() && image.mirrors().readOnlyLink(found.id()).isEmpty());
+        if (topic.isEmpty()) {
+            return Decision.refused(
+                    ErrorCode.UNSAFE_CHANGE,
+                    "a mirror takes over a topic only if it has read.only=true and no other mirror");
+        }
+        SortedSet<String> removed = new TreeSet<>(Set.of(SettingTable.READ_ONLY.topicKey()));
+        return withLink(
+                TopicSettingsChange.alter(
+                        image, new MetadataCommand.AlterTopic(topic.get().name(), new TreeMap<>(), removed, false)),
+                link);
+    }
+
+    /** The link comes first, so that no reader of single records sees the topic writable. */
+    private static Decision withLink(Decision ofTopic, TopicLink link) {
+        List<MetadataRecord> records = new ArrayList<>(List.of(new MetadataRecord.LinkRecord(link)));
+        records.addAll(ofTopic.records());
+        return new Decision(records, ofTopic.reply());
+    }
+
+    private static Decision grow(ClusterImage image, MetadataCommand.AddPartitions add) {
+        return image.topic(add.name())
+                .flatMap(topic -> image.mirrors().readOnlyLink(topic.id()))
+                .map(link -> TopicChange.addPartitions(image, add))
+                .orElseGet(() -> Decision.refused(ErrorCode.INVALID_REQUEST, "topic " + add.name() + " is not mirrored"));
+    }
+
+    private static Decision advance(ClusterImage image, TopicLink link, MirrorChange.Advance change) {
+        TopicLink next = link.in(change.state(), change.endOffsets());
+        if (next.equals(link)) {
+            return NOTHING_TO_DO;
+        }
+        TopicImage topic = image.topic(link.topic()).orElseThrow();
+        boolean fits = next.isReadOnly()
+                ? link.isReadOnly() && change.endOffsets().isEmpty()
+                : link.state() == TopicLink.State.STOPPING
+                        && change.endOffsets().size() == topic.partitions().size();
+        return fits
+                ? put(next)
+                : Decision.refused(
+                        ErrorCode.UNSAFE_CHANGE,
+                        "topic " + topic.name() + " was changed by another command, and is " + link.state().word()
+                                + " with " + Amount.of(topic.partitions().size(), "partition") + " now");
+    }
+
+    private static Decision fail(TopicLink link, int partition, String reason) {
+        SortedMap<Integer, String> failures = new TreeMap<>(link.findings().failures());
+        return !link.isReadOnly() || failures.putIfAbsent(partition, reason) != null
+                ? NOTHING_TO_DO
+                : put(link.with(new TopicLink.Findings(failures, link.findings().gaps())));
+    }
+
+    private static Decision skip(TopicLink link, int partition, TopicLink.Gap gap) {
+        SortedMap<Integer, TopicLink.Gap> gaps = new TreeMap<>(link.findings().gaps());
+        return gap.equals(gaps.put(partition, gap))
+                ? NOTHING_TO_DO
+                : put(link.with(new TopicLink.Findings(link.findings().failures(), gaps)));
+    }
+
+    private static Decision ofMirror(ClusterImage image, String name, Function<Mirror, Decision> decide) {
+        return image.mirrors().named(name).map(decide).orElseGet(() -> new Decision(List.of(), unknown(name)));
+    }
+
+    private static Decision ofLink(ClusterImage image, TopicId topic, Function<TopicLink, Decision> decide) {
+        return image.mirrors()
+                .link(topic)
+                .map(decide)
+                .orElseGet(() -> Decision.refused(ErrorCode.UNKNOWN_TOPIC, "no mirrored topic has the id " + topic));
+    }
+
+    private static Decision put(TopicLink link) {
+        return done(List.of(new MetadataRecord.LinkRecord(link)));
+    }
+
+    private static Decision done(List<MetadataRecord> records) {
+        return new Decision(records, CommandReply.OK);
+    }
+
+    private static Optional<CommandReply> refusal(ErrorCode code, String message) {
+        return Optional.of(CommandReply.refused(code, message));
+    }
+}

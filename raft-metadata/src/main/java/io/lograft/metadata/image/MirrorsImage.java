@@ -1,0 +1,76 @@
+package io.lograft.metadata.image;
+
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.model.TopicId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import org.pcollections.TreePMap;
+
+/** The mirrors of a cluster, and the links of their topics. Immutable. */
+public final class MirrorsImage {
+    static final MirrorsImage NONE = new MirrorsImage(TreePMap.empty(), TreePMap.empty());
+
+    private final TreePMap<String, Mirror> mirrors;
+    private final TreePMap<TopicId, TopicLink> links;
+
+    private MirrorsImage(TreePMap<String, Mirror> mirrors, TreePMap<TopicId, TopicLink> links) {
+        this.mirrors = mirrors;
+        this.links = links;
+    }
+
+    MirrorsImage apply(MetadataRecord.MirroringRecord record) {
+        return switch (record) {
+            case MetadataRecord.MirrorRecord(Mirror mirror) ->
+                new MirrorsImage(mirrors.plus(mirror.name(), mirror), links);
+            case MetadataRecord.RemoveMirrorRecord(String name) -> new MirrorsImage(mirrors.minus(name), links);
+            case MetadataRecord.LinkRecord(TopicLink link) -> new MirrorsImage(mirrors, links.plus(link.topic(), link));
+            case MetadataRecord.RemoveLinkRecord(TopicId topic) -> new MirrorsImage(mirrors, links.minus(topic));
+        };
+    }
+
+    /** In the order of their names. */
+    public Collection<Mirror> all() {
+        return mirrors.values();
+    }
+
+    public Optional<Mirror> named(String name) {
+        return Optional.ofNullable(mirrors.get(name));
+    }
+
+    /** Present also for a topic that is writable again. */
+    public Optional<TopicLink> link(TopicId topic) {
+        return Optional.ofNullable(links.get(topic));
+    }
+
+    /** Present while a mirror keeps clients from writing to the topic. */
+    public Optional<TopicLink> readOnlyLink(TopicId topic) {
+        return link(topic).filter(TopicLink::isReadOnly);
+    }
+
+    /** Walks over all links. */
+    public List<TopicLink> linksOf(String mirror) {
+        return links.values().stream().filter(link -> link.mirror().equals(mirror)).toList();
+    }
+
+    /** In the order of their keys. */
+    List<MetadataRecord> toRecords() {
+        List<MetadataRecord> records = new ArrayList<>();
+        mirrors.values().forEach(mirror -> records.add(new MetadataRecord.MirrorRecord(mirror)));
+        links.values().forEach(link -> records.add(new MetadataRecord.LinkRecord(link)));
+        return records;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof MirrorsImage that && mirrors.equals(that.mirrors) && links.equals(that.links);
+    }
+
+    @Override
+    public int hashCode() {
+        return mirrors.hashCode();
+    }
+}

@@ -1,0 +1,187 @@
+package io.lograft.metadata.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.metadata.codec.CommandCodec;
+import io.lograft.metadata.codec.RecordCodec;
+import io.lograft.metadata.command.BrokerAddress;
+import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class MirrorRulesTest {
+    private static final TopicId ORDERS = new TopicId(1, 1);
+    private static final PartitionId FIRST = new PartitionId(ORDERS, 0);
+    private static final Mirror MIRROR = mirror("old", "source-id");
+    private static final TopicLink LINK =
+            TopicLink.of(ORDERS, "old", new TopicLink.Origin(new TopicId(7, 7), List.of("source-id")));
+
+    private ClusterImage image = ClusterImage.empty();
+
+    @BeforeEach
+    void formCluster() {
+        BrokerId id = new BrokerId(1);
+        accept(new MetadataCommand.FormCluster("own-id", MetadataVersion.LATEST));
+        accept(new MetadataCommand.RegisterBroker(
+                id,
+                new UUID(1, 1),
+                "",
+                new BrokerAddress("one", 9090, ""),
+                List.of(new DirectoryId(new UUID(200, 200))),
+                false));
+        accept(new MetadataCommand.UnfenceBroker(new BrokerRef(id, image.index()), List.of()));
+        accept(new MirrorChange.Define(MIRROR));
+    }
+
+    @Test
+    void aMirrorOfTheClusterItselfIsRefused() {
+        assertThat(submit(new MirrorChange.Define(mirror("loop", "own-id"))).message()).contains("cannot mirror itself");
+    }
+
+    @Test
+    void aCreationMayBeRepeatedButNotChanged() {
+        accept(new MirrorChange.Define(MIRROR));
+        assertThat(submit(new MirrorChange.Define(mirror("old", "other"))).error())
+                .isEqualTo(ErrorCode.MIRROR_ALREADY_EXISTS);
+        assertThat(submit(new MirrorChange.Define(mirror("a/b", "other"))).error()).isEqualTo(ErrorCode.INVALID_REQUEST);
+    }
+
+    @Test
+    void anOlderMetadataVersionNamesTheUpgrade() {
+        image = ClusterImage.empty();
+        accept(new MetadataCommand.FormCluster("own-id", MetadataVersion.ACCESS));
+
+        assertThat(MirrorRules.check(image, MIRROR).orElseThrow().message()).contains("lograft metadata upgrade");
+    }
+
+    @Test
+    void onlyTheMirrorAddsPartitions() {
+        accept(new MirrorChange.LinkNew(LINK, topic(Map.of())));
+        MetadataCommand.AddPartitions add = new MetadataCommand.AddPartitions("orders", 3, 0);
+
+        assertThat(submit(add).error()).isEqualTo(ErrorCode.TOPIC_READ_ONLY);
+        assertThat(MetadataControl.validateAddition(image, add).error()).isEqualTo(ErrorCode.TOPIC_READ_ONLY);
+        accept(new MirrorChange.Grow(add));
+        assertThat(image.topic(ORDERS).orElseThrow().partitions()).hasSize(3);
+    }
+
+    @Test
+    void aTopicBecomesWritableOnlyAfterItHasStopped() {
+        accept(new MirrorChange.LinkNew(LINK, topic(Map.of())));
+        MirrorChange promote = new MirrorChange.Advance(ORDERS, TopicLink.State.PROMOTED, List.of(5L, 9L));
+
+        assertThat(submit(promote).error()).isEqualTo(ErrorCode.UNSAFE_CHANGE);
+        assertThat(submit(new MirrorChange.Remove("old")).message()).contains("read-only topics: orders");
+        accept(new MirrorChange.Advance(ORDERS, TopicLink.State.STOPPING, List.of()));
+        assertThat(submit(new MirrorChange.Advance(ORDERS, TopicLink.State.PROMOTED, List.of(5L))).isOk()).isFalse();
+        accept(promote);
+        accept(promote);
+        assertThat(submit(new MirrorChange.Advance(ORDERS, TopicLink.State.MIRRORING, List.of())).isOk()).isFalse();
+
+        accept(new MirrorChange.Switch("old", Mirror.State.ENDED));
+        accept(new MirrorChange.Remove("old"));
+        assertThat(image.mirrors().readOnlyLink(ORDERS)).isEmpty();
+        assertThat(image.mirrors().link(ORDERS).orElseThrow().endOffsets()).containsExactly(5L, 9L);
+    }
+
+    @Test
+    void resumingRetriesFailuresAndKeepsGaps() {
+        accept(new MirrorChange.LinkNew(LINK, topic(Map.of())));
+        accept(new MirrorChange.Skip(FIRST, new TopicLink.Gap(3, 8)));
+        accept(new MirrorChange.Fail(FIRST, "the first reason"));
+        accept(new MirrorChange.Fail(FIRST, "a later one"));
+        assertThat(findings().failures()).containsExactly(Map.entry(0, "the first reason"));
+
+        accept(new MirrorChange.Switch("old", Mirror.State.RUNNING));
+
+        assertThat(findings().failures()).isEmpty();
+        assertThat(findings().gaps()).containsExactly(Map.entry(0, new TopicLink.Gap(3, 8)));
+    }
+
+    @Test
+    void aTopicThatExistsIsTakenOverOnlyIfItIsReadOnly() {
+        accept(topic(Map.of()));
+        assertThat(submit(new MirrorChange.LinkExisting(LINK)).error()).isEqualTo(ErrorCode.UNSAFE_CHANGE);
+        accept(new MirrorChange.LinkNew(LINK, topic(Map.of())));
+        assertThat(image.mirrors().link(ORDERS)).isEmpty();
+
+        accept(new MetadataCommand.AlterTopic("orders", new TreeMap<>(Map.of("read.only", "true")), new TreeSet<>(), false));
+        accept(new MirrorChange.LinkExisting(LINK));
+
+        assertThat(image.mirrors().readOnlyLink(ORDERS)).contains(LINK);
+        assertThat(image.topic(ORDERS).orElseThrow().configs()).isEmpty();
+    }
+
+    @Test
+    void theLinkIsDeletedWithItsTopicAndAPausedMirrorDoesNotRecreateIt() {
+        accept(new MirrorChange.LinkNew(LINK, topic(Map.of())));
+        accept(new MirrorChange.Switch("old", Mirror.State.PAUSED));
+        accept(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
+
+        assertThat(image.mirrors().link(ORDERS)).isEmpty();
+        assertThat(submit(new MirrorChange.LinkNew(LINK, topic(Map.of()))).isOk()).isFalse();
+    }
+
+    private TopicLink.Findings findings() {
+        return image.mirrors().link(ORDERS).orElseThrow().findings();
+    }
+
+    private static Mirror mirror(String name, String clusterId) {
+        return new Mirror(
+                name,
+                new Mirror.Source("kafka:9092", "old.properties", clusterId),
+                new Mirror.Selection(List.of("o.*"), List.of("other"), List.of("billing")),
+                1_000,
+                true,
+                Mirror.State.RUNNING);
+    }
+
+    private static MetadataCommand.CreateTopic topic(Map<String, String> settings) {
+        return new MetadataCommand.CreateTopic(
+                ORDERS, "orders", 2, 1, new TreeMap<>(settings), TopicDefaults.STANDARD, 0, false, false);
+    }
+
+    private void accept(MirrorChange change) {
+        accept(new MetadataCommand.AlterMirror(change));
+    }
+
+    private void accept(MetadataCommand command) {
+        assertThat(submit(command).message()).isEmpty();
+    }
+
+    private CommandReply submit(MirrorChange change) {
+        return submit(new MetadataCommand.AlterMirror(change));
+    }
+
+    /** Commands and records pass through their codecs, and the image must follow from its own records. */
+    private CommandReply submit(MetadataCommand command) {
+        assertThat(CommandCodec.fromBytes(CommandCodec.toBytes(command))).isEqualTo(command);
+        Decision decision = MetadataControl.decide(image, image.index() + 1, command);
+        decision.records()
+                .forEach(record -> assertThat(RecordCodec.fromBytes(RecordCodec.toBytes(record))).isEqualTo(record));
+        image = image.apply(image.index() + 1, decision.records());
+        assertThat(ClusterImage.empty().apply(image.index(), image.toRecords())).isEqualTo(image);
+        assertThat(image.toRecords().stream().map(MetadataRecord::key)).isSorted();
+        return decision.reply();
+    }
+}
