@@ -8,7 +8,9 @@ import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.PartitionConfiguration.Member;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
 import io.lograft.broker.validation.ProduceRules;
+import io.lograft.broker.validation.WriteBan;
 import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.control.RuntimeSettings;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -25,8 +27,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
-import io.lograft.broker.validation.WriteBan;
-import io.lograft.metadata.command.TopicLink;
 
 /** Translates a partition's metadata into its replica's configuration. Pure. */
 final class Configurations {
@@ -50,14 +50,17 @@ final class Configurations {
                 partition.lastUncleanEpoch());
         SortedMap<String, String> settings = RuntimeSettings.effective(image, topic, self);
         Optional<TopicLink> link = image.mirrors().readOnlyLink(topic.id());
-        if (link.flatMap(found -> image.mirrors().named(found.mirror())).filter(mirror -> !mirror.keepsRecords()).isPresent()) {
+        if (link.flatMap(found -> image.mirrors().named(found.mirror()))
+                .filter(mirror -> !mirror.keepsRecords())
+                .isPresent()) {
             // The log start follows the source's, so the topic's retention begins when it becomes writable.
             settings.put(SettingTable.RETENTION_MS.topicKey(), "-1");
             settings.put(SettingTable.RETENTION_BYTES.topicKey(), "-1");
         }
         LogConfig log = logConfig(defaults.log(), settings);
-        ProduceRules rules =
-                defaults.produce().with(settings, log.timestamps() == LogConfig.Timestamps.LOG_APPEND_TIME).under(ban(topic, link));
+        ProduceRules rules = defaults.produce()
+                .with(settings, log.timestamps() == LogConfig.Timestamps.LOG_APPEND_TIME)
+                .under(ban(topic, link));
         return new ReplicaSpec(
                 new PartitionId(topic.id(), partition.partition()),
                 new TopicPartition(topic.name(), partition.partition()),

@@ -9,6 +9,7 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -16,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import io.lograft.model.TopicId;
 
 /**
  * Brings the replicas of this broker to what the metadata say, from the moment on at which the broker is let in for the

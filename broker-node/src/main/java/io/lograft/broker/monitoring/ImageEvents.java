@@ -64,7 +64,8 @@ final class ImageEvents {
                     add("cluster", "the metadata version is " + now.metadataVersion());
                 }
             }
-            case MetadataRecord.MirroringRecord mirroring -> new MirrorEvents(before, now).of(mirroring).forEach(text -> add("mirror", text));
+            case MetadataRecord.MirroringRecord mirroring ->
+                new MirrorEvents(before, now).of(mirroring).forEach(text -> add("mirror", text));
             case MetadataRecord.ProducerIdsRecord ids -> {}
             case MetadataRecord.AccessRecord access -> addAccess("added: ", access.entry());
             case MetadataRecord.RemoveAccessRecord access -> addAccess("removed: ", access.entry());

@@ -1,12 +1,12 @@
 package io.lograft.broker.monitoring;
 
+import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import io.lograft.metadata.command.MetadataRecord;
 
 /** Says in sentences how a mirror, or the link of a topic, differs between two images. Pure. */
 record MirrorEvents(ClusterImage before, ClusterImage now) {
@@ -25,7 +25,8 @@ record MirrorEvents(ClusterImage before, ClusterImage now) {
         Optional<Mirror> mirror = now.mirrors().named(name);
         return mirror.equals(before.mirrors().named(name))
                 ? List.of()
-                : List.of("mirror " + name + " " + mirror.map(MirrorEvents::state).orElse("was deleted"));
+                : List.of(
+                        "mirror " + name + " " + mirror.map(MirrorEvents::state).orElse("was deleted"));
     }
 
     private static String state(Mirror mirror) {

@@ -2,6 +2,8 @@ package io.lograft.broker.service;
 
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -9,8 +11,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.lograft.metadata.command.TopicLink;
-import io.lograft.metadata.image.ClusterImage;
 
 /** Deletes the oldest records of partitions that this broker leads. Safe for use by several threads. */
 public final class LeaderDeletions {

@@ -32,7 +32,8 @@ public final class LinkSettings {
             settings.put(STATE, link.state().word());
             settings.put(CLUSTERS, String.join(",", link.origin().clusterIds()));
             settings.put(TOPIC_ID, link.origin().topicId().toString());
-            settings.put(END_OFFSETS, link.endOffsets().stream().map(String::valueOf).collect(Collectors.joining(",")));
+            settings.put(
+                    END_OFFSETS, link.endOffsets().stream().map(String::valueOf).collect(Collectors.joining(",")));
         });
         settings.values().removeIf(String::isEmpty);
         return settings;
@@ -48,8 +49,11 @@ public final class LinkSettings {
                     topic,
                     settings.getOrDefault(NAME, ""),
                     new TopicLink.Origin(TopicId.parse(settings.get(TOPIC_ID)), items(settings.get(CLUSTERS))),
-                    TopicLink.State.valueOf(settings.get(STATE).toUpperCase(Locale.ROOT).replace('-', '_')),
-                    items(settings.getOrDefault(END_OFFSETS, "")).stream().map(Long::valueOf).toList(),
+                    TopicLink.State.valueOf(
+                            settings.get(STATE).toUpperCase(Locale.ROOT).replace('-', '_')),
+                    items(settings.getOrDefault(END_OFFSETS, "")).stream()
+                            .map(Long::valueOf)
+                            .toList(),
                     TopicLink.Findings.NONE));
         } catch (IllegalArgumentException foreign) {
             return Optional.empty();

@@ -8,6 +8,7 @@ import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ProduceWork;
 import io.lograft.broker.validation.ProduceCheck;
 import io.lograft.broker.validation.ProduceRules;
+import io.lograft.broker.validation.WriteBan;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.record.BatchFault;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import io.lograft.broker.validation.WriteBan;
 
 /**
  * Takes batches of another log into the partitions that this broker leads, at the offsets that they have. The leader

@@ -14,7 +14,11 @@ import java.util.Optional;
  * @param ban present for a read-only topic
  */
 public record ProduceRules(
-        int batchBytesMax, CompressionRules compression, TimestampRules timestamps, boolean areKeysNeeded, Optional<WriteBan> ban) {
+        int batchBytesMax,
+        CompressionRules compression,
+        TimestampRules timestamps,
+        boolean areKeysNeeded,
+        Optional<WriteBan> ban) {
     /** No batch is larger. The metadata of an earlier version may hold a greater setting. */
     public static final int BATCH_BYTES_LIMIT = SettingTable.BATCH_BYTES_LIMIT;
 

@@ -4,6 +4,7 @@ import static io.lograft.metadata.codec.ProtoFields.bytes;
 import static io.lograft.metadata.codec.ProtoFields.topicId;
 
 import com.google.protobuf.Message;
+import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicLink;
@@ -20,7 +21,6 @@ import io.lograft.proto.v1.StoredTopicLink;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import io.lograft.metadata.command.MetadataRecord;
 
 /** Mirrors and the links of their topics, in the form of the metadata log. Stateless; any thread. */
 final class MirrorCodec {
@@ -56,11 +56,14 @@ final class MirrorCodec {
         return switch (stored.getChangeCase()) {
             case DEFINE -> new MirrorChange.Define(mirror(stored.getDefine()));
             case SWITCH_STATE ->
-                new MirrorChange.Switch(stored.getSwitchState().getMirror(), state(stored.getSwitchState().getState()));
+                new MirrorChange.Switch(
+                        stored.getSwitchState().getMirror(),
+                        state(stored.getSwitchState().getState()));
             case REMOVE -> new MirrorChange.Remove(stored.getRemove().getMirror());
             case LINK_NEW ->
                 new MirrorChange.LinkNew(
-                        link(stored.getLinkNew().getLink()), TopicCodec.fromProto(stored.getLinkNew().getTopic()));
+                        link(stored.getLinkNew().getLink()),
+                        TopicCodec.fromProto(stored.getLinkNew().getTopic()));
             case LINK_EXISTING -> new MirrorChange.LinkExisting(link(stored.getLinkExisting()));
             case GROW -> new MirrorChange.Grow(TopicCodec.fromProto(stored.getGrow()));
             case ADVANCE ->
@@ -70,11 +73,15 @@ final class MirrorCodec {
                         stored.getAdvance().getEndOffsetsList());
             case FAIL ->
                 new MirrorChange.Fail(
-                        new PartitionId(topicId(stored.getFail().getTopicId()), stored.getFail().getFailure().getPartition()),
+                        new PartitionId(
+                                topicId(stored.getFail().getTopicId()),
+                                stored.getFail().getFailure().getPartition()),
                         stored.getFail().getFailure().getReason());
             case SKIP ->
                 new MirrorChange.Skip(
-                        new PartitionId(topicId(stored.getSkip().getTopicId()), stored.getSkip().getGap().getPartition()),
+                        new PartitionId(
+                                topicId(stored.getSkip().getTopicId()),
+                                stored.getSkip().getGap().getPartition()),
                         gap(stored.getSkip().getGap()));
             case CHANGE_NOT_SET -> throw new UnknownMetadataException("a change of a mirror that names nothing");
         };
@@ -83,7 +90,8 @@ final class MirrorCodec {
     static void write(MetadataRecord.MirroringRecord record, StoredRecord.Builder stored) {
         switch (record) {
             case MetadataRecord.MirrorRecord(Mirror mirror) -> stored.setMirror(mirror(mirror));
-            case MetadataRecord.RemoveMirrorRecord(String name) -> stored.getRemoveMirrorBuilder().setName(name);
+            case MetadataRecord.RemoveMirrorRecord(String name) ->
+                stored.getRemoveMirrorBuilder().setName(name);
             case MetadataRecord.LinkRecord(TopicLink link) -> stored.setTopicLink(link(link));
             case MetadataRecord.RemoveLinkRecord(TopicId topic) ->
                 stored.getRemoveTopicLinkBuilder().setTopicId(bytes(topic));
@@ -144,7 +152,10 @@ final class MirrorCodec {
     }
 
     private static StoredCopyFailure failure(int partition, String reason) {
-        return StoredCopyFailure.newBuilder().setPartition(partition).setReason(reason).build();
+        return StoredCopyFailure.newBuilder()
+                .setPartition(partition)
+                .setReason(reason)
+                .build();
     }
 
     private static StoredCopyGap gap(int partition, TopicLink.Gap gap) {

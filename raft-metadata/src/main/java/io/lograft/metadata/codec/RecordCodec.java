@@ -97,9 +97,12 @@ public final class RecordCodec {
             case ACCESS -> new MetadataRecord.AccessRecord(AccessItems.entry(stored.getAccess()));
             case REMOVE_ACCESS -> new MetadataRecord.RemoveAccessRecord(AccessItems.entry(stored.getRemoveAccess()));
             case MIRROR -> new MetadataRecord.MirrorRecord(MirrorCodec.mirror(stored.getMirror()));
-            case REMOVE_MIRROR -> new MetadataRecord.RemoveMirrorRecord(stored.getRemoveMirror().getName());
+            case REMOVE_MIRROR ->
+                new MetadataRecord.RemoveMirrorRecord(stored.getRemoveMirror().getName());
             case TOPIC_LINK -> new MetadataRecord.LinkRecord(MirrorCodec.link(stored.getTopicLink()));
-            case REMOVE_TOPIC_LINK -> new MetadataRecord.RemoveLinkRecord(topicId(stored.getRemoveTopicLink().getTopicId()));
+            case REMOVE_TOPIC_LINK ->
+                new MetadataRecord.RemoveLinkRecord(
+                        topicId(stored.getRemoveTopicLink().getTopicId()));
             case RECORD_NOT_SET -> throw new UnknownMetadataException("a record that names nothing");
         };
     }

@@ -9,7 +9,12 @@ import java.util.List;
  * @param keepsRecords true if the topics have a retention of their own, and do not follow the source's log start
  */
 public record Mirror(
-        String name, Source source, Selection selection, long throttleBytesPerSecond, boolean keepsRecords, State state) {
+        String name,
+        Source source,
+        Selection selection,
+        long throttleBytesPerSecond,
+        boolean keepsRecords,
+        State state) {
 
     /**
      * The cluster that is copied.

@@ -42,9 +42,12 @@ public final class MetadataControl {
             case MetadataCommand.AssignDirectories assign -> DirectoryChange.assign(image, assign);
             case MetadataCommand.CreateTopic create -> TopicChange.create(image, create);
             case MetadataCommand.PlaceTopic place -> TopicChange.create(image, place);
-            case MetadataCommand.PlacePartitions place -> MirrorRules.checkNotMirrored(image, place.partitions().name()).orElseGet(() -> TopicChange.addPartitions(image, place));
+            case MetadataCommand.PlacePartitions place ->
+                MirrorRules.checkNotMirrored(image, place.partitions().name())
+                        .orElseGet(() -> TopicChange.addPartitions(image, place));
             case MetadataCommand.DeleteTopic delete -> TopicChange.delete(image, delete);
-            case MetadataCommand.AddPartitions add -> MirrorRules.checkNotMirrored(image, add.name()).orElseGet(() -> TopicChange.addPartitions(image, add));
+            case MetadataCommand.AddPartitions add ->
+                MirrorRules.checkNotMirrored(image, add.name()).orElseGet(() -> TopicChange.addPartitions(image, add));
             case MetadataCommand.ChangeTopics several -> SeveralTopics.decide(image, index, several);
             case MetadataCommand.AddMissingReplicas add -> MissingReplicas.decide(image);
             case MetadataCommand.AlterTopic alter -> TopicSettingsChange.alter(image, alter);
@@ -64,9 +67,12 @@ public final class MetadataControl {
     /** The reply that a command which adds partitions would get. Cheap, as it places no replicas. */
     public static CommandReply validateAddition(ClusterImage image, MetadataCommand command) {
         Optional<Decision> refusal = switch (command) {
-            case MetadataCommand.AddPartitions add -> MirrorRules.checkNotMirrored(image, add.name()).or(() -> TopicChange.checkAddition(image, add, Optional.empty()));
+            case MetadataCommand.AddPartitions add ->
+                MirrorRules.checkNotMirrored(image, add.name())
+                        .or(() -> TopicChange.checkAddition(image, add, Optional.empty()));
             case MetadataCommand.PlacePartitions place ->
-                MirrorRules.checkNotMirrored(image, place.partitions().name()).or(() -> ChosenReplicas.check(image, place.replicas()))
+                MirrorRules.checkNotMirrored(image, place.partitions().name())
+                        .or(() -> ChosenReplicas.check(image, place.replicas()))
                         .or(() -> TopicChange.checkAddition(image, place.partitions(), Optional.of(place.replicas())));
             default -> throw new IllegalArgumentException(command + " adds no partitions");
         };

@@ -70,7 +70,8 @@ public final class MirrorRules {
         if (present.isPresent() && !present.get().equals(mirror)) {
             return refusal(
                     ErrorCode.MIRROR_ALREADY_EXISTS,
-                    "mirror " + name + " exists, with the source " + present.get().source().address());
+                    "mirror " + name + " exists, with the source "
+                            + present.get().source().address());
         }
         if (present.isEmpty() && image.mirrors().all().size() >= MIRRORS_MAX) {
             return refusal(ErrorCode.POLICY_VIOLATION, "a cluster has at most " + MIRRORS_MAX + " mirrors");
@@ -111,7 +112,8 @@ public final class MirrorRules {
         }
         for (TopicLink link : image.mirrors().linksOf(mirror.name())) {
             TopicLink retried = link.in(TopicLink.State.MIRRORING, List.of())
-                    .with(new TopicLink.Findings(new TreeMap<>(), link.findings().gaps()));
+                    .with(new TopicLink.Findings(
+                            new TreeMap<>(), link.findings().gaps()));
             if (state == Mirror.State.RUNNING && link.isReadOnly() && !retried.equals(link)) {
                 records.add(new MetadataRecord.LinkRecord(retried));
             }
@@ -162,7 +164,8 @@ public final class MirrorRules {
         }
         Optional<TopicImage> topic = image.topic(link.topic())
                 .filter(found -> SettingTable.READ_ONLY.ofTopic(found.configs()).orElse(false))
-                .filter(found -> !found.internal() && image.mirrors().readOnlyLink(found.id()).isEmpty());
+                .filter(found -> !found.internal()
+                        && image.mirrors().readOnlyLink(found.id()).isEmpty());
         if (topic.isEmpty()) {
             return Decision.refused(
                     ErrorCode.UNSAFE_CHANGE,
@@ -186,7 +189,8 @@ public final class MirrorRules {
         return image.topic(add.name())
                 .flatMap(topic -> image.mirrors().readOnlyLink(topic.id()))
                 .map(link -> TopicChange.addPartitions(image, add))
-                .orElseGet(() -> Decision.refused(ErrorCode.INVALID_REQUEST, "topic " + add.name() + " is not mirrored"));
+                .orElseGet(
+                        () -> Decision.refused(ErrorCode.INVALID_REQUEST, "topic " + add.name() + " is not mirrored"));
     }
 
     private static Decision advance(ClusterImage image, TopicLink link, MirrorChange.Advance change) {
@@ -203,8 +207,9 @@ public final class MirrorRules {
                 ? put(next)
                 : Decision.refused(
                         ErrorCode.UNSAFE_CHANGE,
-                        "topic " + topic.name() + " was changed by another command, and is " + link.state().word()
-                                + " with " + Amount.of(topic.partitions().size(), "partition") + " now");
+                        "topic " + topic.name() + " was changed by another command, and is "
+                                + link.state().word() + " with "
+                                + Amount.of(topic.partitions().size(), "partition") + " now");
     }
 
     private static Decision fail(TopicLink link, int partition, String reason) {

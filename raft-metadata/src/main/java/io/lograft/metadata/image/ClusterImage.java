@@ -24,7 +24,16 @@ import org.pcollections.TreePMap;
  */
 public final class ClusterImage {
     private static final ClusterImage EMPTY = new ClusterImage(
-            0, "", 0, 0, TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), MirrorsImage.NONE);
+            0,
+            "",
+            0,
+            0,
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            MirrorsImage.NONE);
 
     private final long index;
     private final String clusterId;
@@ -47,7 +56,7 @@ public final class ClusterImage {
             TreePMap<String, TopicId> topicIdsByName,
             TreePMap<SettingsOwner, SortedMap<String, String>> settings,
             TreePMap<String, AccessEntry> access,
- MirrorsImage mirrors) {
+            MirrorsImage mirrors) {
         this.index = index;
         this.clusterId = clusterId;
         this.metadataVersion = metadataVersion;

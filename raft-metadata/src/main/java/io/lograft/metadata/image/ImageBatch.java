@@ -4,6 +4,7 @@ import io.lograft.access.AccessEntry;
 import io.lograft.metadata.command.MetadataRecord.AccessRecord;
 import io.lograft.metadata.command.MetadataRecord.BrokerRecord;
 import io.lograft.metadata.command.MetadataRecord.ClusterRecord;
+import io.lograft.metadata.command.MetadataRecord.MirroringRecord;
 import io.lograft.metadata.command.MetadataRecord.PartitionRecord;
 import io.lograft.metadata.command.MetadataRecord.ProducerIdsRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoveAccessRecord;
@@ -23,7 +24,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.pcollections.TreePMap;
-import io.lograft.metadata.command.MetadataRecord.MirroringRecord;
 
 /**
  * Collects the changes of one log entry, so that the partition list of a topic is copied once however many of its
@@ -44,7 +44,7 @@ final class ImageBatch {
             TreePMap<String, TopicId> topicIdsByName,
             TreePMap<SettingsOwner, SortedMap<String, String>> settings,
             TreePMap<String, AccessEntry> access,
- MirrorsImage mirrors) {
+            MirrorsImage mirrors) {
         this.brokers = brokers;
         this.topicsById = topicsById;
         this.topicIdsByName = topicIdsByName;
@@ -132,7 +132,7 @@ final class ImageBatch {
                 topicIdsByName,
                 settings,
                 access,
- mirrors);
+                mirrors);
     }
 
     /** The text is made only for a violation: an entry of the log may change thousands of partitions. */

@@ -53,7 +53,9 @@ public final class MirrorsImage {
 
     /** Walks over all links. */
     public List<TopicLink> linksOf(String mirror) {
-        return links.values().stream().filter(link -> link.mirror().equals(mirror)).toList();
+        return links.values().stream()
+                .filter(link -> link.mirror().equals(mirror))
+                .toList();
     }
 
     /** In the order of their keys. */

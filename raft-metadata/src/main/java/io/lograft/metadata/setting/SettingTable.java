@@ -18,6 +18,7 @@ import static io.lograft.metadata.setting.Setting.Change.AT_START_AND_ANNOUNCED;
 import static io.lograft.metadata.setting.Setting.Change.ONLY_AT_RUN_TIME;
 import static io.lograft.metadata.setting.SettingSection.COMPATIBILITY;
 import static io.lograft.metadata.setting.SettingSection.GROUPS;
+import static io.lograft.metadata.setting.SettingSection.MIRRORS;
 import static io.lograft.metadata.setting.SettingSection.NETWORK;
 import static io.lograft.metadata.setting.SettingSection.OPERATIONS;
 import static io.lograft.metadata.setting.SettingSection.QUEUES;
@@ -44,7 +45,6 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import static io.lograft.metadata.setting.SettingSection.MIRRORS;
 
 /**
  * Every setting of brokers, topics and groups, in the order of the reference.

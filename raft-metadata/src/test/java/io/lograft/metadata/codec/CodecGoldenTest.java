@@ -25,11 +25,14 @@ import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.command.TopicLink;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
@@ -53,9 +56,6 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import io.lograft.metadata.command.Mirror;
-import io.lograft.metadata.command.MirrorChange;
-import io.lograft.metadata.command.TopicLink;
 
 /**
  * The bytes of every command, record and reply. They are on disks for ever: a change of the golden file that is more
@@ -64,7 +64,13 @@ import io.lograft.metadata.command.TopicLink;
 final class CodecGoldenTest {
     private static final Path GOLDEN = Path.of("src/test/resources/golden/metadata-log.txt");
     private static final TopicId TOPIC = new TopicId(0x0102030405060708L, 0x090a0b0c0d0e0f10L);
-    private static final Mirror MIRROR = new Mirror("old", new Mirror.Source("kafka:9092", "old.properties", "second"), new Mirror.Selection(List.of("o.*"), List.of("other"), List.of("billing")), 1_000, true, Mirror.State.PAUSED);
+    private static final Mirror MIRROR = new Mirror(
+            "old",
+            new Mirror.Source("kafka:9092", "old.properties", "second"),
+            new Mirror.Selection(List.of("o.*"), List.of("other"), List.of("billing")),
+            1_000,
+            true,
+            Mirror.State.PAUSED);
     private static final PartitionId PARTITION = new PartitionId(TOPIC, 3);
     private static final DirectoryId DIRECTORY = new DirectoryId(new UUID(1, 2));
     private static final BrokerAddress ADDRESS = new BrokerAddress("broker-1", 7400, "broker-1:7401");
@@ -278,7 +284,7 @@ final class CodecGoldenTest {
                         new TreeMap<>(Map.of("log.retention.ms", "5")),
                         new TreeSet<>(List.of("log.segment.bytes")),
                         true),
- new MetadataCommand.AlterMirror(new MirrorChange.Define(MIRROR)));
+                new MetadataCommand.AlterMirror(new MirrorChange.Define(MIRROR)));
     }
 
     private static List<MetadataRecord> records() {
@@ -316,10 +322,17 @@ final class CodecGoldenTest {
                 new MetadataRecord.RemoveAccessRecord(new BlockedUser("bob")),
                 new MetadataRecord.SettingsRecord(SettingsOwner.group("billing"), configs),
                 new MetadataRecord.RemoveSettingsRecord(SettingsOwner.broker(new BrokerId(1))),
- new MetadataRecord.MirrorRecord(MIRROR),
- new MetadataRecord.RemoveMirrorRecord("old"),
- new MetadataRecord.LinkRecord(new TopicLink(TOPIC, "old", new TopicLink.Origin(TOPIC, List.of("first", "second")), TopicLink.State.FAILED_OVER, List.of(5L, 1L << 40), new TopicLink.Findings(new TreeMap<>(Map.of(1, "lost")), new TreeMap<>(Map.of(0, new TopicLink.Gap(2, 4)))))),
- new MetadataRecord.RemoveLinkRecord(TOPIC));
+                new MetadataRecord.MirrorRecord(MIRROR),
+                new MetadataRecord.RemoveMirrorRecord("old"),
+                new MetadataRecord.LinkRecord(new TopicLink(
+                        TOPIC,
+                        "old",
+                        new TopicLink.Origin(TOPIC, List.of("first", "second")),
+                        TopicLink.State.FAILED_OVER,
+                        List.of(5L, 1L << 40),
+                        new TopicLink.Findings(
+                                new TreeMap<>(Map.of(1, "lost")), new TreeMap<>(Map.of(0, new TopicLink.Gap(2, 4)))))),
+                new MetadataRecord.RemoveLinkRecord(TOPIC));
     }
 
     private static List<CommandReply> replies() {

@@ -55,7 +55,8 @@ class MirrorRulesTest {
 
     @Test
     void aMirrorOfTheClusterItselfIsRefused() {
-        assertThat(submit(new MirrorChange.Define(mirror("loop", "own-id"))).message()).contains("cannot mirror itself");
+        assertThat(submit(new MirrorChange.Define(mirror("loop", "own-id"))).message())
+                .contains("cannot mirror itself");
     }
 
     @Test
@@ -63,7 +64,8 @@ class MirrorRulesTest {
         accept(new MirrorChange.Define(MIRROR));
         assertThat(submit(new MirrorChange.Define(mirror("old", "other"))).error())
                 .isEqualTo(ErrorCode.MIRROR_ALREADY_EXISTS);
-        assertThat(submit(new MirrorChange.Define(mirror("a/b", "other"))).error()).isEqualTo(ErrorCode.INVALID_REQUEST);
+        assertThat(submit(new MirrorChange.Define(mirror("a/b", "other"))).error())
+                .isEqualTo(ErrorCode.INVALID_REQUEST);
     }
 
     @Test
@@ -93,10 +95,14 @@ class MirrorRulesTest {
         assertThat(submit(promote).error()).isEqualTo(ErrorCode.UNSAFE_CHANGE);
         assertThat(submit(new MirrorChange.Remove("old")).message()).contains("read-only topics: orders");
         accept(new MirrorChange.Advance(ORDERS, TopicLink.State.STOPPING, List.of()));
-        assertThat(submit(new MirrorChange.Advance(ORDERS, TopicLink.State.PROMOTED, List.of(5L))).isOk()).isFalse();
+        assertThat(submit(new MirrorChange.Advance(ORDERS, TopicLink.State.PROMOTED, List.of(5L)))
+                        .isOk())
+                .isFalse();
         accept(promote);
         accept(promote);
-        assertThat(submit(new MirrorChange.Advance(ORDERS, TopicLink.State.MIRRORING, List.of())).isOk()).isFalse();
+        assertThat(submit(new MirrorChange.Advance(ORDERS, TopicLink.State.MIRRORING, List.of()))
+                        .isOk())
+                .isFalse();
 
         accept(new MirrorChange.Switch("old", Mirror.State.ENDED));
         accept(new MirrorChange.Remove("old"));
@@ -125,7 +131,8 @@ class MirrorRulesTest {
         accept(new MirrorChange.LinkNew(LINK, topic(Map.of())));
         assertThat(image.mirrors().link(ORDERS)).isEmpty();
 
-        accept(new MetadataCommand.AlterTopic("orders", new TreeMap<>(Map.of("read.only", "true")), new TreeSet<>(), false));
+        accept(new MetadataCommand.AlterTopic(
+                "orders", new TreeMap<>(Map.of("read.only", "true")), new TreeSet<>(), false));
         accept(new MirrorChange.LinkExisting(LINK));
 
         assertThat(image.mirrors().readOnlyLink(ORDERS)).contains(LINK);
@@ -139,7 +146,8 @@ class MirrorRulesTest {
         accept(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
 
         assertThat(image.mirrors().link(ORDERS)).isEmpty();
-        assertThat(submit(new MirrorChange.LinkNew(LINK, topic(Map.of()))).isOk()).isFalse();
+        assertThat(submit(new MirrorChange.LinkNew(LINK, topic(Map.of()))).isOk())
+                .isFalse();
     }
 
     private TopicLink.Findings findings() {
@@ -178,7 +186,8 @@ class MirrorRulesTest {
         assertThat(CommandCodec.fromBytes(CommandCodec.toBytes(command))).isEqualTo(command);
         Decision decision = MetadataControl.decide(image, image.index() + 1, command);
         decision.records()
-                .forEach(record -> assertThat(RecordCodec.fromBytes(RecordCodec.toBytes(record))).isEqualTo(record));
+                .forEach(record -> assertThat(RecordCodec.fromBytes(RecordCodec.toBytes(record)))
+                        .isEqualTo(record));
         image = image.apply(image.index() + 1, decision.records());
         assertThat(ClusterImage.empty().apply(image.index(), image.toRecords())).isEqualTo(image);
         assertThat(image.toRecords().stream().map(MetadataRecord::key)).isSorted();

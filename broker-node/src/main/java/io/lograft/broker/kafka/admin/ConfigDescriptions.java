@@ -4,6 +4,7 @@ import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.kafka.connection.RequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaCluster;
 import io.lograft.broker.kafka.mapping.KafkaFields;
+import io.lograft.broker.service.LinkSettings;
 import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.service.SettingSources.Layered;
 import io.lograft.broker.service.SettingSources.Source;
@@ -21,7 +22,6 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
 import org.apache.kafka.common.protocol.Errors;
-import io.lograft.broker.service.LinkSettings;
 
 /** Shows settings of topics, brokers and groups, each with where its value comes from. */
 public final class ConfigDescriptions implements RequestHandler {

@@ -20,6 +20,7 @@ import io.lograft.broker.transaction.TransactionDecision;
 import io.lograft.broker.transaction.TransactionReply;
 import io.lograft.broker.transaction.TransactionalWrite;
 import io.lograft.broker.validation.ProduceCheck;
+import io.lograft.broker.validation.WriteBan;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
@@ -34,7 +35,6 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.lograft.broker.validation.WriteBan;
 
 /**
  * Runs one replica on its loop, and is the way to it for all other threads. {@link LogEffects}, {@link PeerEffects} and
@@ -245,7 +245,8 @@ public final class PartitionRuntime {
      * taken even by an overloaded loop, as it ends work that was accepted. Any thread.
      */
     public CompletableFuture<TransactionReply> writeMarker(TransactionalWrite write, TransactionDecision decision) {
-        if (view.isLeader() && produceCheck.rules().ban().filter(WriteBan::isMirrored).isPresent()) {
+        if (view.isLeader()
+                && produceCheck.rules().ban().filter(WriteBan::isMirrored).isPresent()) {
             // The producer's records were refused, and its marker would take an offset that belongs to the source.
             return CompletableFuture.completedFuture(new TransactionReply.Written());
         }
