@@ -414,6 +414,8 @@ final class BrokerArchitectureTest {
     @ArchTest
     static final ArchRule CONFIGURATION = mayUseOnly(
             "app.config",
+            ROOT + "app.schema",
+            ROOT + "schema",
             ROOT + "kafka.security",
             ROOT + "budget",
             ROOT + "access",
@@ -430,6 +432,13 @@ final class BrokerArchitectureTest {
     @ArchTest
     static final ArchRule REPORTS_KNOW_ONLY_THE_SDK =
             mayUseOnly("report", "io.lograft.client", "com.google.gson.stream");
+
+    @ArchTest
+    static final ArchRule SCHEMAS = mayUseOnly(
+            "schema", "io.lograft.client", RECORD, "com.google.gson..", "com.google.protobuf..", "com.google.type", "com.squareup.wire..", "org.apache.avro");
+
+    @ArchTest
+    static final ArchRule THE_REGISTRY = mayUseOnly("app.schema", ROOT + "schema", "io.lograft.client.tls", "javax.net.ssl");
 
     @ArchTest
     static final ArchRule THE_PROCESS = mayUseOnly(

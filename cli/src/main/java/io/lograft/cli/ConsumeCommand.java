@@ -1,5 +1,6 @@
 package io.lograft.cli;
 
+import picocli.CommandLine.Mixin;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.OffsetReset;
@@ -104,6 +105,9 @@ final class ConsumeCommand extends ClusterVerb {
                             + " %%d timestamp as date and time, %%h headers. Default: %%v.")
     private String format;
 
+    @Mixin
+    private DecodeOptions decode;
+
     /** Where to begin: at one place at most. */
     static final class Start {
         @Option(names = "--from-beginning", description = "Begin at the oldest record. Default: read only new records.")
@@ -156,8 +160,9 @@ final class ConsumeCommand extends ClusterVerb {
         Duration silenceMax = timeoutMs == null ? null : Duration.ofMillis(timeoutMs);
         long limit = maxMessages == NO_LIMIT ? Long.MAX_VALUE : maxMessages;
         String ownRack = rack == null ? context.environment().getOrDefault("LOGRAFT_RACK", "") : rack;
+        RecordDecoding decoding = decode.decoding(context, cluster);
         try (RecordPrinter printer = new RecordPrinter(
-                context, recordFormat, isDetailed ? RecordFormat::detailedJson : RecordFormat::json, silenceMax)) {
+                context, recordFormat, isDetailed ? RecordFormat::detailedJson : RecordFormat::json, decoding, silenceMax)) {
             if (group == null) {
                 StartOffset unlessTold = isUntilEnd ? StartOffset.BEGINNING : StartOffset.END;
                 PlainReading.Task task = new PlainReading.Task(

@@ -1,5 +1,6 @@
 package io.lograft.cli;
 
+import io.lograft.broker.schema.RecordPart;
 import io.lograft.broker.report.Json;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.record.RecordHeader;
@@ -18,7 +19,7 @@ import java.util.Map;
  * How a record is printed: a text with {@code %t} topic, {@code %p} partition, {@code %o} offset, {@code %k} key,
  * {@code %v} value, {@code %T} timestamp in milliseconds, {@code %d} timestamp like 2026-01-31T12:00:00.000Z, {@code
  * %h} headers, {@code %%} a percent sign, and the escapes {@code \n}, {@code \t} and {@code \\}. Keys and values are
- * printed byte for byte. Ends each record with a line feed, unless the text does so itself.
+ * printed byte for byte, unless they are decoded. Ends each record with a line feed, unless the text does so itself.
  */
 final class RecordFormat {
     /** Always with three digits below the second, so that lines are aligned. */
@@ -42,12 +43,12 @@ final class RecordFormat {
     }
 
     /** Adds the record's line to the output. */
-    void print(ConsumerRecord record, ByteArrayOutputStream out) {
+    void print(ConsumerRecord record, RecordDecoding decoding, ByteArrayOutputStream out) {
         for (int i = 0; i < format.length(); i++) {
             char c = format.charAt(i);
             char next = i + 1 < format.length() ? format.charAt(i + 1) : 0;
             if (c == '%') {
-                out.writeBytes(field(next, record));
+                out.writeBytes(field(next, record, decoding));
                 i++;
             } else if (c == '\\' && "nt\\".indexOf(next) >= 0) {
                 out.write(next == 'n' ? '\n' : next == 't' ? '\t' : '\\');
@@ -61,15 +62,15 @@ final class RecordFormat {
         out.write('\n');
     }
 
-    private static byte[] field(char name, ConsumerRecord record) {
+    private static byte[] field(char name, ConsumerRecord record, RecordDecoding decoding) {
         return switch (name) {
             case 't' -> utf8(record.topic());
             case 'p' -> utf8(Integer.toString(record.partition()));
             case 'o' -> utf8(Long.toString(record.offset()));
             case 'T' -> utf8(Long.toString(record.timestampMs()));
             case 'd' -> utf8(DATE_TIME.format(Instant.ofEpochMilli(record.timestampMs())));
-            case 'k' -> record.hasKey() ? record.key() : new byte[0];
-            case 'v' -> record.hasValue() ? record.value() : new byte[0];
+            case 'k' -> decoding.text(RecordPart.KEY, record);
+            case 'v' -> decoding.text(RecordPart.VALUE, record);
             case 'h' -> headers(record.headers());
             default -> new byte[] {'%'};
         };

@@ -17,8 +17,10 @@ final class RecordPrinter implements AutoCloseable {
     private final CliContext context;
     private final RecordFormat format;
     private final Function<ConsumerRecord, Map<String, Object>> json;
+    private final RecordDecoding decoding;
     private final OutputWatch watch = new OutputWatch();
     private final ByteArrayOutputStream lines = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream line = new ByteArrayOutputStream();
     private final Duration silenceMax;
     /** Null until the first one is awaited. */
     private Long lastRecordNs;
@@ -34,7 +36,9 @@ final class RecordPrinter implements AutoCloseable {
             CliContext context,
             RecordFormat format,
             Function<ConsumerRecord, Map<String, Object>> json,
+            RecordDecoding decoding,
             Duration silenceMax) {
+        this.decoding = decoding;
         this.json = json;
         this.context = context;
         this.format = format;
@@ -70,10 +74,15 @@ final class RecordPrinter implements AutoCloseable {
         if (context.tool().records().isPresent()) {
             lines.writeBytes(context.tool().records().get().apply(record));
         } else if (context.isJson()) {
-            lines.writeBytes(Json.write(json.apply(record)).getBytes(StandardCharsets.UTF_8));
+            Map<String, Object> fields = json.apply(record);
+            decoding.addTo(fields, record);
+            lines.writeBytes(Json.write(fields).getBytes(StandardCharsets.UTF_8));
             lines.write('\n');
         } else {
-            format.print(record, lines);
+            // Decoding may fail, which must not leave half a line.
+            line.reset();
+            format.print(record, decoding, line);
+            lines.writeBytes(line.toByteArray());
         }
     }
 

@@ -14,6 +14,7 @@ import java.util.ServiceLoader;
 @AnalyzeClasses(packages = "io.lograft.cli", importOptions = ImportOption.DoNotIncludeTests.class)
 final class CliArchitectureTest {
     private static final String REPORT = "io.lograft.broker.report";
+    private static final String SCHEMA = "io.lograft.broker..schema";
 
     @ArchTest
     static final ArchRule NO_CLASS_IS_FOUND_BY_ITS_NAME = noClasses()
@@ -29,7 +30,7 @@ final class CliArchitectureTest {
             .resideOutsideOfPackages("io.lograft.cli.broker", "io.lograft.cli.local", "io.lograft.cli.log")
             .should()
             .dependOnClassesThat(JavaClass.Predicates.resideInAPackage("io.lograft.broker..")
-                    .and(JavaClass.Predicates.resideOutsideOfPackages(REPORT, "io.lograft.broker.app.logging")));
+                    .and(JavaClass.Predicates.resideOutsideOfPackages(REPORT, SCHEMA, "io.lograft.broker.app.logging")));
 
     @ArchTest
     static final ArchRule COMMANDS_USE_THE_PUBLIC_API = classes()
@@ -41,6 +42,7 @@ final class CliArchitectureTest {
             .resideInAnyPackage(
                     "io.lograft.cli..",
                     REPORT,
+ SCHEMA,
                     "io.lograft.client",
                     "io.lograft.client.group",
                     "io.lograft.client.reassign",

@@ -9,6 +9,9 @@ import java.util.Map;
 
 /** Writes plain values as JSON on one line, without reflection, so that it costs nothing at start. */
 public final class Json {
+    /** Valid JSON text, which is written as it is. */
+    public record Verbatim(String text) {}
+
     private Json() {}
 
     /** An object from alternating names and values, in this order. */
@@ -52,6 +55,7 @@ public final class Json {
                 }
                 writer.endArray();
             }
+            case Verbatim json -> writer.jsonValue(json.text());
             case Number number -> writer.value(number);
             case Boolean bool -> writer.value(bool);
             case CharSequence text -> writer.value(text.toString());

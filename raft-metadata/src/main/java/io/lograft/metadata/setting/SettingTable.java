@@ -795,6 +795,16 @@ public final class SettingTable {
             .described("If true, the HTTP listener serves the console. Without security, the console shows records to"
                     + " all who can reach it.");
 
+    public static final Setting<String> SCHEMA_REGISTRY_URL = broker(
+                    OPERATIONS, "schema.registry.url", list("http://… or https://…, several with commas"))
+            .described("A schema registry with Confluent's REST API. The console and \"consume --decode\" use it to show"
+                    + " Avro, Protobuf and JSON Schema records as JSON. Several URLs are tried in order.");
+
+    public static final Setting<String> SCHEMA_REGISTRY_SECURITY_DIR = broker(
+                    OPERATIONS, "schema.registry.security.dir", text("a directory"))
+            .described("The files with which the broker signs in at the schema registry. Each is optional: ca.crt, user"
+                    + " and password, token, tls.crt and tls.key.");
+
     // ---- Security
 
     public static final Setting<String> SECURITY_DIR = broker(SECURITY, "security.dir", text("a directory"))

@@ -1,5 +1,7 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.broker.app.schema.HttpRegistry;
+import java.nio.file.Path;
 import io.lograft.broker.budget.ConnectionConfig;
 import io.lograft.broker.controller.LeaderReturnSettings;
 import io.lograft.broker.group.GroupSettings;
@@ -60,6 +62,7 @@ final class ConfigAssembly {
     }
 
     private OperationsConfig operations() throws ConfigException {
+        Optional<Path> registryFiles = values.optional(ConfigKeys.SCHEMA_REGISTRY_SECURITY_DIR);
         return new OperationsConfig(
                 values.optional(SettingTable.RACK).orElse(""),
                 values.value(SettingTable.REPLICA_SELECTOR).equalsIgnoreCase("rack"),
@@ -68,7 +71,8 @@ final class ConfigAssembly {
                 values.value(SettingTable.HAS_CONSOLE),
                 Stream.of(values.value(SettingTable.ROLES).split(" *, *"))
                         .allMatch(SettingTable.CONTROLLER_ONLY::equalsIgnoreCase),
-                values.value(SettingTable.DELETES_TOPICS));
+                values.value(SettingTable.DELETES_TOPICS),
+ values.optional(ConfigKeys.SCHEMA_REGISTRY_URL).map(urls -> new HttpRegistry(urls, registryFiles)));
     }
 
     private NetworkConfig network() throws ConfigException {

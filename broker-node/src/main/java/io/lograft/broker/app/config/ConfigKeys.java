@@ -1,5 +1,6 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.broker.app.schema.RegistryAddress;
 import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
@@ -30,6 +31,10 @@ final class ConfigKeys {
     static final Setting<List<VoterAddress>> BOOTSTRAP_SERVERS =
             SettingTable.BOOTSTRAP_SERVERS.readAs(text -> KafkaAddresses.places(split(text)));
     static final Setting<Path> METADATA_DIR = SettingTable.METADATA_DIR.readAs(ConfigKeys::path);
+    static final Setting<List<RegistryAddress>> SCHEMA_REGISTRY_URL =
+            SettingTable.SCHEMA_REGISTRY_URL.readAs(ConfigKeys::registries);
+    static final Setting<Path> SCHEMA_REGISTRY_SECURITY_DIR =
+            SettingTable.SCHEMA_REGISTRY_SECURITY_DIR.readAs(ConfigKeys::path);
 
     /** All settings that a broker's configuration may have, by key, in the order of the table. */
     static final Map<String, Setting<?>> ALL = all(
@@ -42,6 +47,8 @@ final class ConfigKeys {
             METADATA_VOTERS,
             BOOTSTRAP_SERVERS,
             METADATA_DIR,
+            SCHEMA_REGISTRY_URL,
+            SCHEMA_REGISTRY_SECURITY_DIR,
             SecurityKeys.DIRECTORY,
             SecurityKeys.MODE,
             SecurityKeys.SUPER_USERS,
@@ -53,6 +60,15 @@ final class ConfigKeys {
     private static final int VOTERS_MAX = 7;
 
     private ConfigKeys() {}
+
+    /** Users can read a broker's settings, so a URL must not have a password. */
+    private static List<RegistryAddress> registries(String urls) {
+        List<RegistryAddress> addresses = RegistryAddress.parseAll(urls);
+        if (addresses.stream().anyMatch(address -> address.userInfo().isPresent())) {
+            throw new IllegalArgumentException("put the user and the password into schema.registry.security.dir");
+        }
+        return addresses;
+    }
 
     /** {@code converted}: they replace their rows, so that a bad value is reported together with all others. */
     private static Map<String, Setting<?>> all(Setting<?>... converted) {

@@ -1,5 +1,9 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.broker.app.schema.HttpRegistry;
+import io.lograft.broker.schema.RecordDecoder;
+import java.util.Optional;
+
 /**
  * The settings of this broker's place and role, and those that concern only operators.
  *
@@ -15,4 +19,13 @@ public record OperationsConfig(
         String loggingFormat,
         boolean hasConsole,
         boolean isControllerOnly,
-        boolean deletesTopics) {}
+        boolean deletesTopics,
+        Optional<HttpRegistry> schemaRegistry) {
+    /** A decoded record takes many times its size, in the memory of a broker that has other work. */
+    private static final int DECODED_BYTES_MAX = 1 << 20;
+
+    /** Creates a decoder for the console, with a cache of its own. */
+    public RecordDecoder decoder() {
+        return schemaRegistry.map(registry -> registry.decoder(DECODED_BYTES_MAX)).orElseGet(RecordDecoder::withoutRegistry);
+    }
+}

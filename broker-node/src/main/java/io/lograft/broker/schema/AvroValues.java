@@ -1,0 +1,109 @@
+package io.lograft.broker.schema;
+
+import com.google.gson.stream.JsonWriter;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.UUID;
+import org.apache.avro.LogicalTypes;
+import org.apache.avro.Schema;
+
+/** Writes Avro's scalars as people read them: times in ISO 8601, decimals as numbers, and other bytes in base64. */
+final class AvroValues {
+    /** Printing a number takes more than linear time. */
+    private static final int DECIMAL_BYTES_MAX = 256;
+
+    private static final int UUID_BYTES = 16;
+
+    private AvroValues() {}
+
+    static void writeWhole(Schema schema, long value, JsonWriter out) throws IOException {
+        Optional<String> time = time(logicalType(schema), value);
+        if (time.isPresent()) {
+            out.value(time.get());
+        } else {
+            out.value(value);
+        }
+    }
+
+    /** JSON has no numbers for NaN and the infinities. */
+    static void writeReal(Number value, JsonWriter out) throws IOException {
+        if (Double.isFinite(value.doubleValue())) {
+            out.value(value);
+        } else {
+            out.value(value.toString());
+        }
+    }
+
+    static void writeBytes(Schema schema, byte[] bytes, JsonWriter out) throws IOException {
+        if (schema.getLogicalType() instanceof LogicalTypes.Decimal decimal
+                && bytes.length > 0
+                && bytes.length <= DECIMAL_BYTES_MAX) {
+            out.value(new BigDecimal(new BigInteger(bytes), decimal.getScale()));
+        } else if (logicalType(schema).equals("uuid") && bytes.length == UUID_BYTES) {
+            ByteBuffer halves = ByteBuffer.wrap(bytes);
+            out.value(new UUID(halves.getLong(), halves.getLong()).toString());
+        } else {
+            out.value(Base64.getEncoder().encodeToString(bytes));
+        }
+    }
+
+    static String text(byte[] bytes) throws DecodeException {
+        try {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
+        } catch (CharacterCodingException binary) {
+            throw new DecodeException("a string is not UTF-8 text");
+        }
+    }
+
+    private static String logicalType(Schema schema) {
+        return schema.getLogicalType() == null ? "" : schema.getLogicalType().getName();
+    }
+
+    /** Empty for other types, and for a value that is out of range, which then shows as a number. */
+    private static Optional<String> time(String logicalType, long value) {
+        try {
+            return Optional.ofNullable(
+                    switch (logicalType) {
+                        case "date" -> LocalDate.ofEpochDay(value).toString();
+                        case "time-millis" -> timeOfDay(Math.multiplyExact(value, 1_000_000));
+                        case "time-micros" -> timeOfDay(Math.multiplyExact(value, 1_000));
+                        case "timestamp-millis", "timestamp-micros", "timestamp-nanos" ->
+                            instant(logicalType, value).toString();
+                        case "local-timestamp-millis", "local-timestamp-micros", "local-timestamp-nanos" ->
+                            DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(
+                                    LocalDateTime.ofInstant(instant(logicalType, value), ZoneOffset.UTC));
+                        default -> null;
+                    });
+        } catch (DateTimeException | ArithmeticException outOfRange) {
+            return Optional.empty();
+        }
+    }
+
+    private static String timeOfDay(long nanos) {
+        return DateTimeFormatter.ISO_LOCAL_TIME.format(LocalTime.ofNanoOfDay(nanos));
+    }
+
+    private static Instant instant(String logicalType, long value) {
+        ChronoUnit unit = logicalType.endsWith("millis")
+                ? ChronoUnit.MILLIS
+                : logicalType.endsWith("micros") ? ChronoUnit.MICROS : ChronoUnit.NANOS;
+        return Instant.EPOCH.plus(value, unit);
+    }
+}

@@ -1,0 +1,92 @@
+package io.lograft.broker.schema;
+
+import io.lograft.client.ConsumerRecord;
+import io.lograft.record.RecordHeader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/**
+ * Decodes keys and values by the schemas of a registry.
+ *
+ * <p>Safe for use by several threads. A call blocks while a schema is fetched. Bad input is a result, never an exception.
+ */
+public final class RecordDecoder {
+    private static final DecodedPart PLAIN = new DecodedPart.Plain();
+
+    /** Field names make JSON larger than its payload. */
+    private static final int JSON_CHARS_PER_BYTE = 64;
+
+    private static final int JSON_CHARS_FREE = 1 << 20;
+    private static final int GROWTH_OF_LARGEST = 4;
+
+    private final SchemaCache schemas;
+    private final int payloadBytesMax;
+
+    /**
+     * Creates a decoder.
+     *
+     * @param payloadBytesMax larger keys and values are not decoded
+     * @param clockNs a monotonic clock, by which failures expire
+     */
+    public RecordDecoder(SchemaRegistry registry, int payloadBytesMax, LongSupplier clockNs) {
+        this.schemas = new SchemaCache(registry, clockNs);
+        this.payloadBytesMax = payloadBytesMax;
+    }
+
+    /** A decoder that only says which schema a record names. */
+    public static RecordDecoder withoutRegistry() {
+        SchemaRegistry none = path -> {
+            throw new IOException("no schema registry is configured; set schema.registry.url to decode it");
+        };
+        return new RecordDecoder(none, Integer.MAX_VALUE, () -> 0);
+    }
+
+    public DecodedPart key(ConsumerRecord record) {
+        return decode(RecordPart.KEY, record.keyBuffer(), record.headers());
+    }
+
+    public DecodedPart value(ConsumerRecord record) {
+        return decode(RecordPart.VALUE, record.valueBuffer(), record.headers());
+    }
+
+    /** Decodes bytes, which may be null. Their position does not change. */
+    public DecodedPart decode(RecordPart part, ByteBuffer bytes, List<RecordHeader> headers) {
+        Optional<Envelope> found = bytes == null ? Optional.empty() : Envelope.of(part, bytes, headers);
+        if (found.isEmpty()) {
+            return PLAIN;
+        }
+        Envelope envelope = found.get();
+        String id = envelope.schemaId();
+        int size = envelope.payload().remaining();
+        if (size > payloadBytesMax) {
+            return new DecodedPart.Undecoded(
+                    id, "it has " + size + " bytes, and at most " + payloadBytesMax + " are decoded", false);
+        }
+        try {
+            return render(schemas.find(part, envelope), envelope);
+        } catch (IOException failure) {
+            return new DecodedPart.Undecoded(id, failure.getMessage(), !(failure instanceof DecodeException));
+        }
+    }
+
+    private DecodedPart render(PayloadSchema schema, Envelope envelope) {
+        long charsMax = JSON_CHARS_FREE
+                + Math.min(
+                        (long) envelope.payload().remaining() * JSON_CHARS_PER_BYTE,
+                        (long) payloadBytesMax * GROWTH_OF_LARGEST);
+        try {
+            PayloadSchema.Rendering rendering = schema.render(envelope, Math.clamp(charsMax, 0, Integer.MAX_VALUE));
+            return new DecodedPart.Decoded(
+                    envelope.schemaId(), schema.format(), rendering.typeName(), rendering.json());
+        } catch (IOException misfit) {
+            return new DecodedPart.Undecoded(
+                    envelope.schemaId(),
+                    "it cannot be read by schema " + envelope.schemaId() + " (" + schema.format() + "): "
+                            + DecodeException.detail(misfit),
+                    false);
+        }
+    }
+}

@@ -1,0 +1,18 @@
+package io.lograft.broker.schema;
+
+/** The parts of a record that can have a schema. */
+public enum RecordPart {
+    KEY("__key_schema_id"),
+    VALUE("__value_schema_id");
+
+    private final String header;
+
+    RecordPart(String header) {
+        this.header = header;
+    }
+
+    /** The header in which a serializer may name the schema, instead of in a prefix. */
+    String header() {
+        return header;
+    }
+}

@@ -1,0 +1,8 @@
+package io.lograft.broker.schema;
+
+/** The formats of schemas, named as in a registry's {@code schemaType}. */
+public enum SchemaFormat {
+    AVRO,
+    PROTOBUF,
+    JSON
+}

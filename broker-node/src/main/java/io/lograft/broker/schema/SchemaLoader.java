@@ -1,0 +1,147 @@
+package io.lograft.broker.schema;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/** Fetches one schema with all that it refers to, and parses it. Used once, by one thread. */
+final class SchemaLoader {
+    private static final int REFERENCES_MAX = 200;
+    private static final int CHARS_MAX = 4 << 20;
+    private static final Duration TIME_MAX = Duration.ofSeconds(15);
+
+    /** Asks for Protobuf schemas as descriptors. Other formats, and some registries, ignore it. */
+    private static final String AS_DESCRIPTOR = "format=serialized";
+
+    /** A schema, and the size of the responses that it was parsed from. */
+    record Loaded(PayloadSchema schema, int chars) {}
+
+    /** The text of a schema, and the name by which others import it. */
+    record Source(String name, String text) {}
+
+    private record Reference(String name, String subject, int version) {}
+
+    private record Document(String type, String text, List<Reference> references) {}
+
+    private final SchemaRegistry registry;
+    private final LongSupplier clockNs;
+    private final long startNs;
+    private final Set<Reference> seen = new HashSet<>();
+
+    /** Each source comes after those that it refers to. */
+    private final List<Source> sources = new ArrayList<>();
+
+    private int chars;
+
+    SchemaLoader(SchemaRegistry registry, LongSupplier clockNs) {
+        this.registry = registry;
+        this.clockNs = clockNs;
+        this.startNs = clockNs.getAsLong();
+    }
+
+    Loaded load(Envelope envelope) throws IOException {
+        String title = "schema " + envelope.schemaId();
+        Document document = fetch(envelope.resource() + "?" + AS_DESCRIPTOR, title);
+        if (document.type().equals(SchemaFormat.JSON.name())) {
+            // JSON is readable without its schema, so no reference is followed.
+            return new Loaded(new JsonPayloads(), 0);
+        }
+        addReferences(document, title);
+        sources.add(new Source("", document.text()));
+        try {
+            return new Loaded(
+                    switch (document.type()) {
+                        case "AVRO" -> AvroPayloads.parse(sources);
+                        case "PROTOBUF" -> new ProtobufPayloads(ProtoFiles.link(sources));
+                        default -> throw new DecodeException("its type " + document.type() + " is not supported");
+                    },
+                    chars);
+        } catch (DecodeException | RuntimeException invalid) {
+            // The parsers report bad schemas with unchecked exceptions of many kinds.
+            throw new DecodeException(title + " cannot be used: " + DecodeException.detail(invalid));
+        } catch (StackOverflowError tooDeep) {
+            // The parsers recurse, and have no limit of their own. They keep no state that could be left damaged.
+            throw new DecodeException(title + " cannot be used: it is nested too deeply");
+        }
+    }
+
+    private void addReferences(Document document, String title) throws IOException {
+        for (Reference reference : document.references()) {
+            if (!seen.add(reference)) {
+                continue;
+            }
+            if (seen.size() > REFERENCES_MAX) {
+                throw new DecodeException(title + " has more than " + REFERENCES_MAX + " references");
+            }
+            String subject = URLEncoder.encode(reference.subject(), StandardCharsets.UTF_8)
+                    .replace("+", "%20");
+            Document referred = fetch(
+                    "/subjects/" + subject + "/versions/" + reference.version() + "?deleted=true&" + AS_DESCRIPTOR,
+                    "version " + reference.version() + " of subject '" + reference.subject() + "', which " + title
+                            + " refers to");
+            addReferences(referred, title);
+            sources.add(new Source(reference.name(), referred.text()));
+        }
+    }
+
+    private Document fetch(String path, String title) throws IOException {
+        if (clockNs.getAsLong() - startNs > TIME_MAX.toNanos()) {
+            throw new IOException(
+                    "the schema registry took more than " + TIME_MAX.toSeconds() + " s for a schema's references");
+        }
+        String body = registry.fetch(path);
+        if (body == null) {
+            throw new DecodeException("the registry has no " + title);
+        }
+        chars += body.length();
+        if (chars > CHARS_MAX) {
+            throw new DecodeException("the schema and its references have more than " + CHARS_MAX + " characters");
+        }
+        try {
+            return document(JsonParser.parseString(body).getAsJsonObject());
+        } catch (JsonParseException
+                | IllegalStateException
+                | UnsupportedOperationException
+                | NumberFormatException malformed) {
+            throw new IOException(
+                    "the response to " + path + " is not a schema; check that the URL is that of a schema registry",
+                    malformed);
+        }
+    }
+
+    private static Document document(JsonObject json) {
+        List<Reference> references = new ArrayList<>();
+        JsonArray listed = has(json, "references") ? json.get("references").getAsJsonArray() : new JsonArray();
+        for (JsonElement element : listed) {
+            JsonObject reference = element.getAsJsonObject();
+            references.add(new Reference(
+                    text(reference, "name"),
+                    text(reference, "subject"),
+                    Integer.parseInt(text(reference, "version"))));
+        }
+        String type = has(json, "schemaType") ? text(json, "schemaType") : SchemaFormat.AVRO.name();
+        return new Document(type, text(json, "schema"), references);
+    }
+
+    private static boolean has(JsonObject json, String name) {
+        return json.has(name) && !json.get(name).isJsonNull();
+    }
+
+    private static String text(JsonObject json, String name) {
+        if (!has(json, name)) {
+            throw new JsonParseException(name + " is missing");
+        }
+        return json.get(name).getAsString();
+    }
+}

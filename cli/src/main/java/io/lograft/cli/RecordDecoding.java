@@ -1,0 +1,91 @@
+package io.lograft.cli;
+
+import io.lograft.broker.report.Json;
+import io.lograft.broker.schema.DecodedPart;
+import io.lograft.broker.schema.RecordDecoder;
+import io.lograft.broker.schema.RecordPart;
+import io.lograft.client.ConsumerRecord;
+import io.lograft.client.LograftException;
+import io.lograft.model.ErrorCode;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * Decodes what {@code consume} prints.
+ *
+ * <p>A part that does not fit its schema is printed as it is, with a warning. A failure of the registry ends the
+ * command, so that a group does not commit records that were never decoded.
+ */
+final class RecordDecoding {
+    private static final int WARNINGS_MAX = 10;
+
+    /** Null without {@code --decode}. */
+    private final RecordDecoder decoder;
+
+    private final PrintStream warnings;
+    private long undecodedCount;
+
+    private RecordDecoding(RecordDecoder decoder, PrintStream warnings) {
+        this.decoder = decoder;
+        this.warnings = warnings;
+    }
+
+    static RecordDecoding none() {
+        return new RecordDecoding(null, null);
+    }
+
+    static RecordDecoding by(RecordDecoder decoder, PrintStream warnings) {
+        return new RecordDecoding(decoder, warnings);
+    }
+
+    /** The part's JSON, or else its bytes. Null gives no bytes. */
+    byte[] text(RecordPart part, ConsumerRecord record) {
+        if (decoder != null && decode(part, record) instanceof DecodedPart.Decoded decoded) {
+            return decoded.json().getBytes(StandardCharsets.UTF_8);
+        }
+        byte[] bytes = part == RecordPart.KEY ? record.key() : record.value();
+        return bytes == null ? new byte[0] : bytes;
+    }
+
+    /** Adds fields to a record's JSON. The fields with its bytes stay. */
+    void addTo(Map<String, Object> json, ConsumerRecord record) {
+        if (decoder == null) {
+            return;
+        }
+        for (RecordPart part : RecordPart.values()) {
+            switch (decode(part, record)) {
+                case DecodedPart.Decoded decoded -> {
+                    json.put(name(part) + "Decoded", new Json.Verbatim(decoded.json()));
+                    json.put(
+                            name(part) + "Schema",
+                            Json.object(
+                                    "id", decoded.schemaId(), "format", decoded.format(), "type", decoded.typeName()));
+                }
+                case DecodedPart.Undecoded undecoded -> json.put(name(part) + "DecodeError", undecoded.reason());
+                case DecodedPart.Plain _ -> {}
+            }
+        }
+    }
+
+    private DecodedPart decode(RecordPart part, ConsumerRecord record) {
+        DecodedPart result = part == RecordPart.KEY ? decoder.key(record) : decoder.value(record);
+        if (result instanceof DecodedPart.Undecoded undecoded) {
+            String message = "the " + name(part) + " at offset " + record.offset() + " of " + record.topicPartition()
+                    + " is not decoded: " + undecoded.reason().replaceAll("\\p{Cc}", "?");
+            if (undecoded.isRegistryFailure()) {
+                throw new LograftException(ErrorCode.UNAVAILABLE, message);
+            }
+            if (++undecodedCount <= WARNINGS_MAX) {
+                warnings.println("warning: " + message
+                        + (undecodedCount == WARNINGS_MAX ? " (further warnings are left out)" : ""));
+            }
+        }
+        return result;
+    }
+
+    private static String name(RecordPart part) {
+        return part.name().toLowerCase(Locale.ROOT);
+    }
+}
