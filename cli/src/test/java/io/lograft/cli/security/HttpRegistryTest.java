@@ -1,0 +1,115 @@
+package io.lograft.cli.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsExchange;
+import com.sun.net.httpserver.HttpsParameters;
+import com.sun.net.httpserver.HttpsServer;
+import io.lograft.broker.app.schema.HttpRegistry;
+import io.lograft.broker.app.schema.RegistryAddress;
+import io.lograft.client.tls.LiveKeys;
+import io.lograft.client.tls.LiveTrust;
+import io.lograft.client.tls.TlsFiles;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManager;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The registry's client against a server with TLS. It is in this package, which can issue certificates. */
+final class HttpRegistryTest {
+    private SecurityDirectory issued;
+    private Path files;
+    private HttpsServer server;
+    private String url;
+
+    @BeforeEach
+    void start(@TempDir Path root) throws Exception {
+        issued = new SecurityDirectory(root.resolve("issued"));
+        issued.create(Map.of(1, List.of("127.0.0.1")), Duration.ofDays(1));
+        files = Files.createDirectory(root.resolve("client"));
+        Files.copy(issued.broker(1).resolve("ca.crt"), files.resolve("ca.crt"));
+        TlsFiles own = new TlsFiles(issued.broker(1), content -> {});
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(new KeyManager[] {new LiveKeys(own::content)}, new TrustManager[] {new LiveTrust(own::content)}, null);
+        server = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server.setHttpsConfigurator(new HttpsConfigurator(tls) {
+            @Override
+            public void configure(HttpsParameters parameters) {
+                SSLParameters wanting = tls.getDefaultSSLParameters();
+                wanting.setWantClientAuth(true);
+                parameters.setSSLParameters(wanting);
+            }
+        });
+        server.createContext("/", HttpRegistryTest::answer);
+        server.start();
+        url = "https://127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    @AfterEach
+    void stop() {
+        server.stop(0);
+    }
+
+    @Test
+    void signsInWithWhatTheDirectoryHas() throws IOException {
+        assertThatThrownBy(() -> registry(url).fetch("/login")).hasMessageContaining("missing or wrong");
+        Files.writeString(files.resolve("user"), "a\n");
+        Files.writeString(files.resolve("password"), "b\n");
+        assertThat(registry(url).fetch("/login")).isEqualTo("Basic YTpi");
+        Files.writeString(files.resolve("token"), "t\n");
+        assertThat(registry(url).fetch("/login")).isEqualTo("Bearer t");
+        for (String name : List.of("tls.crt", "tls.key")) {
+            Files.copy(issued.broker(1).resolve(name), files.resolve(name));
+        }
+        assertThat(registry(url).fetch("/certificate")).startsWith("CN=");
+    }
+
+    @Test
+    void triesTheNextUrlAndPrintsNoPassword() throws IOException {
+        String withPassword = url.replace("//", "//a:%62@");
+        assertThat(registry(url + "," + withPassword + "/").fetch("/login")).isEqualTo("Basic YTpi");
+        assertThatThrownBy(() -> registry(withPassword).fetch("/moved"))
+                .hasMessageContaining("at " + url + " cannot")
+                .hasMessageContaining("redirects are not followed");
+    }
+
+    @Test
+    void saysWhichFileIsMissing() throws IOException {
+        Files.delete(files.resolve("ca.crt"));
+        assertThatThrownBy(() -> registry(url).fetch("/login")).hasMessageContaining("not trusted; put its authority");
+        Files.delete(files);
+        assertThatThrownBy(() -> registry(url).fetch("/login")).hasMessageContaining("there is no directory");
+    }
+
+    private HttpRegistry registry(String urls) {
+        return new HttpRegistry(RegistryAddress.parseAll(urls), Optional.of(files));
+    }
+
+    private static void answer(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            String path = exchange.getRequestURI().getPath();
+            String body = path.equals("/certificate")
+                    ? ((HttpsExchange) exchange).getSSLSession().getPeerPrincipal().getName()
+                    : exchange.getRequestHeaders().getFirst("Authorization");
+            exchange.getResponseHeaders().add("Location", "/login");
+            exchange.sendResponseHeaders(body == null ? 401 : path.equals("/moved") ? 302 : 200, 0);
+            exchange.getResponseBody().write(String.valueOf(body).getBytes(StandardCharsets.UTF_8));
+        }
+    }
+}
