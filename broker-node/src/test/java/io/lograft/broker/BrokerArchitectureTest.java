@@ -435,10 +435,18 @@ final class BrokerArchitectureTest {
 
     @ArchTest
     static final ArchRule SCHEMAS = mayUseOnly(
-            "schema", "io.lograft.client", RECORD, "com.google.gson..", "com.google.protobuf..", "com.google.type", "com.squareup.wire..", "org.apache.avro");
+            "schema",
+            "io.lograft.client",
+            RECORD,
+            "com.google.gson..",
+            "com.google.protobuf..",
+            "com.google.type",
+            "com.squareup.wire..",
+            "org.apache.avro");
 
     @ArchTest
-    static final ArchRule THE_REGISTRY = mayUseOnly("app.schema", ROOT + "schema", "io.lograft.client.tls", "javax.net.ssl");
+    static final ArchRule THE_REGISTRY =
+            mayUseOnly("app.schema", ROOT + "schema", "io.lograft.client.tls", "javax.net.ssl");
 
     @ArchTest
     static final ArchRule THE_PROCESS = mayUseOnly(

@@ -1,6 +1,5 @@
 package io.lograft.cli;
 
-import picocli.CommandLine.Mixin;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.OffsetReset;
@@ -14,6 +13,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -162,7 +162,11 @@ final class ConsumeCommand extends ClusterVerb {
         String ownRack = rack == null ? context.environment().getOrDefault("LOGRAFT_RACK", "") : rack;
         RecordDecoding decoding = decode.decoding(context, cluster);
         try (RecordPrinter printer = new RecordPrinter(
-                context, recordFormat, isDetailed ? RecordFormat::detailedJson : RecordFormat::json, decoding, silenceMax)) {
+                context,
+                recordFormat,
+                isDetailed ? RecordFormat::detailedJson : RecordFormat::json,
+                decoding,
+                silenceMax)) {
             if (group == null) {
                 StartOffset unlessTold = isUntilEnd ? StartOffset.BEGINNING : StartOffset.END;
                 PlainReading.Task task = new PlainReading.Task(

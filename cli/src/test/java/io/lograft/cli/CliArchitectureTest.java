@@ -30,7 +30,8 @@ final class CliArchitectureTest {
             .resideOutsideOfPackages("io.lograft.cli.broker", "io.lograft.cli.local", "io.lograft.cli.log")
             .should()
             .dependOnClassesThat(JavaClass.Predicates.resideInAPackage("io.lograft.broker..")
-                    .and(JavaClass.Predicates.resideOutsideOfPackages(REPORT, SCHEMA, "io.lograft.broker.app.logging")));
+                    .and(JavaClass.Predicates.resideOutsideOfPackages(
+                            REPORT, SCHEMA, "io.lograft.broker.app.logging")));
 
     @ArchTest
     static final ArchRule COMMANDS_USE_THE_PUBLIC_API = classes()
@@ -42,7 +43,7 @@ final class CliArchitectureTest {
             .resideInAnyPackage(
                     "io.lograft.cli..",
                     REPORT,
- SCHEMA,
+                    SCHEMA,
                     "io.lograft.client",
                     "io.lograft.client.group",
                     "io.lograft.client.reassign",

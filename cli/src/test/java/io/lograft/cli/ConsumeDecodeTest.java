@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.lograft.client.Lograft;
+import io.lograft.client.NewTopic;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.fake.FakeCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -32,15 +34,17 @@ final class ConsumeDecodeTest {
     @BeforeEach
     void start() throws IOException {
         fake = new FakeCluster(1);
-        registry = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        registry = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         registry.createContext("/schemas", ConsumeDecodeTest::answer);
         registry.start();
         url = "http://127.0.0.1:" + registry.getAddress().getPort();
         try (Lograft cluster = Lograft.connect(fake.bootstrap());
                 Producer producer = cluster.producer()) {
-            cluster.admin().createTopic("orders", 1, 1);
+            cluster.admin().createTopic(NewTopic.of("orders").withPartitions(1).withReplication(1));
             for (String value : new String[] {"6869", "0000000001020e00", "000000000241"}) {
-                producer.send(ProducerRecord.of("orders", new byte[] {'k'}, HexFormat.of().parseHex(value))).join();
+                producer.send(ProducerRecord.of(
+                                "orders", new byte[] {'k'}, HexFormat.of().parseHex(value)))
+                        .join();
             }
         }
     }

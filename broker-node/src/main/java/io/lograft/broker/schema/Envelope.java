@@ -27,8 +27,8 @@ record Envelope(String schemaId, String resource, ByteBuffer afterIdInHeader, By
                 ByteBuffer id = ByteBuffer.wrap(header.value());
                 if (id.remaining() > GUID_BYTES && id.get(0) == GUID) {
                     String guid = new UUID(id.getLong(1), id.getLong(1 + Long.BYTES)).toString();
-                    return Optional.of(new Envelope(
-                            guid, "/schemas/guids/" + guid, id.position(1 + GUID_BYTES), bytes.slice()));
+                    return Optional.of(
+                            new Envelope(guid, "/schemas/guids/" + guid, id.position(1 + GUID_BYTES), bytes.slice()));
                 }
                 return numbered(id, id, bytes.slice());
             }

@@ -126,9 +126,7 @@ final class SchemaLoader {
         for (JsonElement element : listed) {
             JsonObject reference = element.getAsJsonObject();
             references.add(new Reference(
-                    text(reference, "name"),
-                    text(reference, "subject"),
-                    Integer.parseInt(text(reference, "version"))));
+                    text(reference, "name"), text(reference, "subject"), Integer.parseInt(text(reference, "version"))));
         }
         String type = has(json, "schemaType") ? text(json, "schemaType") : SchemaFormat.AVRO.name();
         return new Document(type, text(json, "schema"), references);

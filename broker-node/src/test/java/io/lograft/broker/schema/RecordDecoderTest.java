@@ -108,10 +108,7 @@ final class RecordDecoderTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     AVRO     | "long"                            |              | cut off
                     AVRO     | "long"                            | 020202       | 2 bytes are left
                     AVRO     | "string"                          | feffffff0f   | cut off

@@ -14,6 +14,7 @@ import io.lograft.client.tls.LiveKeys;
 import io.lograft.client.tls.LiveTrust;
 import io.lograft.client.tls.TlsFiles;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -47,7 +48,7 @@ final class HttpRegistryTest {
         TlsFiles own = new TlsFiles(issued.broker(1), content -> {});
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(new KeyManager[] {new LiveKeys(own::content)}, new TrustManager[] {new LiveTrust(own::content)}, null);
-        server = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(tls) {
             @Override
             public void configure(HttpsParameters parameters) {
@@ -105,7 +106,10 @@ final class HttpRegistryTest {
         try (exchange) {
             String path = exchange.getRequestURI().getPath();
             String body = path.equals("/certificate")
-                    ? ((HttpsExchange) exchange).getSSLSession().getPeerPrincipal().getName()
+                    ? ((HttpsExchange) exchange)
+                            .getSSLSession()
+                            .getPeerPrincipal()
+                            .getName()
                     : exchange.getRequestHeaders().getFirst("Authorization");
             exchange.getResponseHeaders().add("Location", "/login");
             exchange.sendResponseHeaders(body == null ? 401 : path.equals("/moved") ? 302 : 200, 0);

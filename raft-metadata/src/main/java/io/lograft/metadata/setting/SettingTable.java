@@ -797,8 +797,9 @@ public final class SettingTable {
 
     public static final Setting<String> SCHEMA_REGISTRY_URL = broker(
                     OPERATIONS, "schema.registry.url", list("http://… or https://…, several with commas"))
-            .described("A schema registry with Confluent's REST API. The console and \"consume --decode\" use it to show"
-                    + " Avro, Protobuf and JSON Schema records as JSON. Several URLs are tried in order.");
+            .described(
+                    "A schema registry with Confluent's REST API. The console and \"consume --decode\" use it to show"
+                            + " Avro, Protobuf and JSON Schema records as JSON. Several URLs are tried in order.");
 
     public static final Setting<String> SCHEMA_REGISTRY_SECURITY_DIR = broker(
                     OPERATIONS, "schema.registry.security.dir", text("a directory"))

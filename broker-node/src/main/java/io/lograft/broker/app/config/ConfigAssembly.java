@@ -1,7 +1,6 @@
 package io.lograft.broker.app.config;
 
 import io.lograft.broker.app.schema.HttpRegistry;
-import java.nio.file.Path;
 import io.lograft.broker.budget.ConnectionConfig;
 import io.lograft.broker.controller.LeaderReturnSettings;
 import io.lograft.broker.group.GroupSettings;
@@ -24,6 +23,7 @@ import io.lograft.model.FlushMode;
 import io.lograft.record.Compression;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +72,7 @@ final class ConfigAssembly {
                 Stream.of(values.value(SettingTable.ROLES).split(" *, *"))
                         .allMatch(SettingTable.CONTROLLER_ONLY::equalsIgnoreCase),
                 values.value(SettingTable.DELETES_TOPICS),
- values.optional(ConfigKeys.SCHEMA_REGISTRY_URL).map(urls -> new HttpRegistry(urls, registryFiles)));
+                values.optional(ConfigKeys.SCHEMA_REGISTRY_URL).map(urls -> new HttpRegistry(urls, registryFiles)));
     }
 
     private NetworkConfig network() throws ConfigException {

@@ -26,6 +26,8 @@ public record OperationsConfig(
 
     /** Creates a decoder for the console, with a cache of its own. */
     public RecordDecoder decoder() {
-        return schemaRegistry.map(registry -> registry.decoder(DECODED_BYTES_MAX)).orElseGet(RecordDecoder::withoutRegistry);
+        return schemaRegistry
+                .map(registry -> registry.decoder(DECODED_BYTES_MAX))
+                .orElseGet(RecordDecoder::withoutRegistry);
     }
 }

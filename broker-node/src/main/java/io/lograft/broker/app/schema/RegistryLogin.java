@@ -47,8 +47,7 @@ record RegistryLogin(Path directory) {
     SSLSocketFactory sockets() throws IOException {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(
-                    has(TlsFiles.OWN + ".crt") ? keys() : null, has(TlsFiles.AUTHORITIES) ? trust() : null, null);
+            context.init(has(TlsFiles.OWN + ".crt") ? keys() : null, has(TlsFiles.AUTHORITIES) ? trust() : null, null);
             return context.getSocketFactory();
         } catch (GeneralSecurityException unusable) {
             throw new IOException(
