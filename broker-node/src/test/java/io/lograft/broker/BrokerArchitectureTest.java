@@ -135,6 +135,13 @@ final class BrokerArchitectureTest {
             LOGGER);
 
     @ArchTest
+    static final ArchRule OBJECT_STORES = mayUseOnly("remote.store");
+
+    @ArchTest
+    static final ArchRule REMOTE_FORMATS =
+            mayUseOnly("remote.format", ROOT + "log.state", ROOT + "remote.store", METADATA, RECORD);
+
+    @ArchTest
     static final ArchRule INVARIANTS = mayUseOnly("invariant");
 
     @ArchTest
@@ -465,6 +472,9 @@ final class BrokerArchitectureTest {
     static final ArchRule DIRECTORIES = wiringStandsOn("disk", "config", "process");
 
     @ArchTest
+    static final ArchRule WIRING_OF_REMOTE_STORAGE = wiringStandsOn("remote", "config", "member");
+
+    @ArchTest
     static final ArchRule THE_MEMBER = wiringStandsOn("member", "config");
 
     @ArchTest
@@ -494,7 +504,7 @@ final class BrokerArchitectureTest {
     @ArchTest
     static final ArchRule ONLY_THE_STORE_AND_THE_WIRING_TOUCH_FILES = noClasses()
             .that()
-            .resideOutsideOfPackages(ROOT + "log.io", ROOT + "app..")
+            .resideOutsideOfPackages(ROOT + "log.io", ROOT + "remote.store", ROOT + "app..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("java.nio.file..");

@@ -87,7 +87,9 @@ public enum ErrorCode {
     MIRROR_ALREADY_EXISTS(142, Action.GIVE_UP),
     MIRROR_SOURCE_FAILED(143, Action.GIVE_UP),
 
-    LEASE_LOST(150, Action.GIVE_UP);
+    LEASE_LOST(150, Action.GIVE_UP),
+
+    REMOTE_STORAGE_UNAVAILABLE(160, Action.RETRY);
 
     /** How the receiver of a code reacts. */
     public enum Action {

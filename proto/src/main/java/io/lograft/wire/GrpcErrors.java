@@ -135,6 +135,7 @@ public final class GrpcErrors {
                     CONTROLLER_UNAVAILABLE,
                     COORDINATOR_NOT_AVAILABLE,
                     STORAGE_ERROR,
+                    REMOTE_STORAGE_UNAVAILABLE,
                     NOT_ENOUGH_REPLICAS,
                     NOT_ENOUGH_REPLICAS_AFTER_APPEND,
                     OFFSET_NOT_AVAILABLE,

@@ -77,6 +77,12 @@ public final class ReplicaFeed implements ImageListener {
                 concerned.add(partition.id());
                 yield true;
             }
+            case MetadataRecord.RemoteLogRecord log -> {
+                concerned.add(log.id());
+                yield true;
+            }
+            case MetadataRecord.DeletedTopicRecord deleted -> true;
+            case MetadataRecord.RemoveDeletedTopicRecord removed -> true;
             case MetadataRecord.ClusterRecord cluster -> true;
             case MetadataRecord.ProducerIdsRecord ids -> true;
             case MetadataRecord.BrokerRecord broker -> false;

@@ -219,6 +219,8 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
             case MetadataCommand.AlterMirror alter -> true;
             case MetadataCommand.AlterAccess alter -> true;
             case MetadataCommand.AlterIsr alter -> true;
+            case MetadataCommand.CommitRemoteLog commit -> true;
+            case MetadataCommand.AdvanceDeletedTopic advance -> true;
             case MetadataCommand.ReportDirectories report -> true;
             case MetadataCommand.AssignDirectories assign -> true;
             case MetadataCommand.AllocateProducerIds allocate -> true;

@@ -67,6 +67,9 @@ final class ImageEvents {
             case MetadataRecord.MirroringRecord mirroring ->
                 new MirrorEvents(before, now).of(mirroring).forEach(text -> add("mirror", text));
             case MetadataRecord.ProducerIdsRecord ids -> {}
+            case MetadataRecord.RemoteLogRecord log -> {}
+            case MetadataRecord.DeletedTopicRecord deleted -> {}
+            case MetadataRecord.RemoveDeletedTopicRecord removed -> {}
             case MetadataRecord.AccessRecord access -> addAccess("added: ", access.entry());
             case MetadataRecord.RemoveAccessRecord access -> addAccess("removed: ", access.entry());
             case MetadataRecord.BrokerRecord broker -> compareBroker(broker.id());

@@ -93,6 +93,9 @@ public final class CommandCodec {
                 stored.setAlterAccess(AccessItems.change(alter.put(), alter.remove()));
             case MetadataCommand.AlterMirror alter -> stored.setAlterMirror(MirrorCodec.toProto(alter.change()));
             case MetadataCommand.AlterSettings alter -> stored.setAlterSettings(SettingsCodec.toProto(alter));
+            case MetadataCommand.CommitRemoteLog commit -> stored.setCommitRemoteLog(RemoteLogCodec.toProto(commit));
+            case MetadataCommand.AdvanceDeletedTopic advance ->
+                stored.setAdvanceDeletedTopic(RemoteLogCodec.toProto(advance));
             case MetadataCommand.AlterIsr alter ->
                 stored.getAlterIsrBuilder()
                         .addAllProposals(alter.proposals().stream()
@@ -181,6 +184,8 @@ public final class CommandCodec {
                         AccessItems.entries(stored.getAlterAccess().getRemoveList()));
             case ALTER_MIRROR -> new MetadataCommand.AlterMirror(MirrorCodec.fromProto(stored.getAlterMirror()));
             case ALTER_SETTINGS -> SettingsCodec.fromProto(stored.getAlterSettings());
+            case COMMIT_REMOTE_LOG -> RemoteLogCodec.fromProto(stored.getCommitRemoteLog());
+            case ADVANCE_DELETED_TOPIC -> RemoteLogCodec.fromProto(stored.getAdvanceDeletedTopic());
             case ALTER_ISR ->
                 new MetadataCommand.AlterIsr(stored.getAlterIsr().getProposalsList().stream()
                         .map(CommandCodec::proposal)

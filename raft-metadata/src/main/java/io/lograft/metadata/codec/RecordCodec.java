@@ -51,6 +51,12 @@ public final class RecordCodec {
             case MetadataRecord.AccessRecord access -> stored.setAccess(AccessItems.item(access.entry()));
             case MetadataRecord.RemoveAccessRecord removed -> stored.setRemoveAccess(AccessItems.item(removed.entry()));
             case MetadataRecord.MirroringRecord mirroring -> MirrorCodec.write(mirroring, stored);
+            case MetadataRecord.RemoteLogRecord log -> stored.setRemoteLog(RemoteLogCodec.toProto(log));
+            case MetadataRecord.DeletedTopicRecord deleted -> stored.setDeletedTopic(RemoteLogCodec.toProto(deleted));
+            case MetadataRecord.RemoveDeletedTopicRecord removed ->
+                stored.getRemoveDeletedTopicBuilder()
+                        .setTopicId(ProtoFields.bytes(removed.id()))
+                        .setPartitionCount(removed.partitionCount());
             case MetadataRecord.TopicRecord topic -> stored.setTopic(topic(topic));
             case MetadataRecord.PartitionRecord partition -> stored.setPartition(partition(partition));
             case MetadataRecord.RemoveTopicRecord removed ->
@@ -89,6 +95,12 @@ public final class RecordCodec {
                 new MetadataRecord.RemoveTopicRecord(
                         topicId(stored.getRemoveTopic().getTopicId()),
                         stored.getRemoveTopic().getPartitionCount());
+            case REMOTE_LOG -> RemoteLogCodec.fromProto(stored.getRemoteLog());
+            case DELETED_TOPIC -> RemoteLogCodec.fromProto(stored.getDeletedTopic());
+            case REMOVE_DELETED_TOPIC ->
+                new MetadataRecord.RemoveDeletedTopicRecord(
+                        topicId(stored.getRemoveDeletedTopic().getTopicId()),
+                        stored.getRemoveDeletedTopic().getPartitionCount());
             case REMOVE_BROKER ->
                 new MetadataRecord.RemoveBrokerRecord(
                         new BrokerId(stored.getRemoveBroker().getBrokerId()));
@@ -162,7 +174,7 @@ public final class RecordCodec {
                 ProtoFields.directoryId(stored.getDirectory()), stored.getLastUnfencedEpoch());
     }
 
-    private static StoredRecord.Topic topic(MetadataRecord.TopicRecord topic) {
+    static StoredRecord.Topic topic(MetadataRecord.TopicRecord topic) {
         return StoredRecord.Topic.newBuilder()
                 .setTopicId(ProtoFields.bytes(topic.id()))
                 .setName(topic.name())
@@ -175,7 +187,7 @@ public final class RecordCodec {
                 .build();
     }
 
-    private static MetadataRecord.TopicRecord topic(StoredRecord.Topic stored) {
+    static MetadataRecord.TopicRecord topic(StoredRecord.Topic stored) {
         return new MetadataRecord.TopicRecord(
                 topicId(stored.getTopicId()),
                 stored.getName(),

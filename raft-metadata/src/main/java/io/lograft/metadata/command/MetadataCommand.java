@@ -308,6 +308,34 @@ public sealed interface MetadataCommand {
         }
     }
 
+    /** A leader moves its partition's pointer into remote storage to the next generation. May be repeated. */
+    record CommitRemoteLog(BrokerRef leader, int leaderEpoch, MetadataRecord.RemoteLogRecord log)
+            implements MetadataCommand {
+        @Override
+        public int neededVersion() {
+            return MetadataVersion.KAFKA_PARITY;
+        }
+    }
+
+    /**
+     * Takes the objects of a deleted topic one step towards their deletion. May be repeated.
+     *
+     * @param timeMs the sender's time for {@link Step#DATED}, else 0
+     */
+    record AdvanceDeletedTopic(TopicId id, Step step, long timeMs) implements MetadataCommand {
+        /** The states that a deleted topic reaches, in this order. */
+        public enum Step {
+            DATED,
+            PURGING,
+            PURGED
+        }
+
+        @Override
+        public int neededVersion() {
+            return MetadataVersion.KAFKA_PARITY;
+        }
+    }
+
     /** Reserves a block of producer ids for one broker. */
     record AllocateProducerIds(BrokerRef broker, int count) implements MetadataCommand {}
 

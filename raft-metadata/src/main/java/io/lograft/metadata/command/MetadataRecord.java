@@ -295,6 +295,74 @@ public sealed interface MetadataRecord {
         return "mirror/topic/" + topic;
     }
 
+    /**
+     * The pointer to a partition's manifest in remote storage. An upload counts only once this record names it. It
+     * outlives its topic until the objects are deleted.
+     *
+     * @param generation rises by one with each commit, from 1
+     * @param manifestKey empty if the partition has given up its objects
+     */
+    record RemoteLogRecord(PartitionId id, long generation, String manifestKey, RemoteExtent extent)
+            implements MetadataRecord {
+        /** Stands for the record of a partition that has never committed an upload. */
+        public static RemoteLogRecord none(PartitionId id) {
+            return new RemoteLogRecord(id, 0, "", RemoteExtent.NONE);
+        }
+
+        public boolean hasManifest() {
+            return !manifestKey.isEmpty();
+        }
+
+        @Override
+        public String key() {
+            return remoteLogKey(id);
+        }
+    }
+
+    /**
+     * A deleted topic that may have objects in remote storage.
+     *
+     * @param deletedMs when a broker first saw the deletion; 0 before that
+     * @param isPurging objects may be gone, so the topic can no longer be restored
+     */
+    record DeletedTopicRecord(
+            TopicRecord topic, int partitionCount, int replicationFactor, long deletedMs, boolean isPurging)
+            implements MetadataRecord {
+        @Override
+        public String key() {
+            return deletedTopicKey(topic.id());
+        }
+    }
+
+    /**
+     * A deleted topic needs no more care.
+     *
+     * @param partitionCount of the partitions whose {@link RemoteLogRecord}s go with it; 0 keeps them all
+     */
+    record RemoveDeletedTopicRecord(TopicId id, int partitionCount) implements Removal {
+        @Override
+        public String key() {
+            return deletedTopicKey(id);
+        }
+
+        @Override
+        public List<String> removedKeys() {
+            List<String> keys = new ArrayList<>(List.of(key()));
+            for (int partition = 0; partition < partitionCount; partition++) {
+                keys.add(remoteLogKey(new PartitionId(id, partition)));
+            }
+            return keys;
+        }
+    }
+
+    private static String deletedTopicKey(TopicId id) {
+        return "remote/deleted/" + id;
+    }
+
+    private static String remoteLogKey(PartitionId id) {
+        return "remote/log/" + id.topic() + "/" + padded(id.partition(), 8);
+    }
+
     private static String brokerKey(BrokerId id) {
         return "broker/" + padded(id.value(), 10);
     }

@@ -24,6 +24,7 @@ import java.util.Set;
  *       named producers' sequences by user, ACLs that reserve producers' names by prefix,
  *       the topic {@code __transaction_state}, transactional batches and markers,
  *       the topic {@code __share_group_state}, the settings of queues,
+ *       {@link MetadataCommand.CommitRemoteLog}, {@link MetadataCommand.AdvanceDeletedTopic},
  *       offsets pending in a transaction in the groups' log,
  *       whole subjects as the names of users of an operator's own CA,
  *       {@link MetadataCommand.AlterMirror} with its records, the topic setting {@code read.only}, and

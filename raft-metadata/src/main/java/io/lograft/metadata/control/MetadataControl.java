@@ -54,6 +54,8 @@ public final class MetadataControl {
             case MetadataCommand.AlterAccess alter -> AccessChange.decide(image, alter);
             case MetadataCommand.AlterMirror alter -> MirrorRules.decide(image, alter.change());
             case MetadataCommand.AlterSettings alter -> RuntimeSettings.alter(image, alter);
+            case MetadataCommand.CommitRemoteLog commit -> RemoteLogChange.commit(image, commit);
+            case MetadataCommand.AdvanceDeletedTopic advance -> RemoteLogChange.advance(image, advance);
             case MetadataCommand.AlterIsr alter -> IsrChange.decide(image, alter);
             case MetadataCommand.AllocateProducerIds allocate -> allocate(image, allocate);
             case MetadataCommand.ElectPreferredLeaders elect -> PreferredLeaders.decide(image, elect);

@@ -125,6 +125,7 @@ final class TopicChange {
         int partitionCount = topic.get().partitions().size();
         List<MetadataRecord> records = new ArrayList<>(List.of(new RemoveTopicRecord(id, partitionCount)));
         image.mirrors().link(id).ifPresent(link -> records.add(new MetadataRecord.RemoveLinkRecord(id)));
+        RemoteLogChange.markerOf(image, topic.get()).ifPresent(records::add);
         return new Decision(
                 records,
                 CommandReply.ok(new CommandReply.TopicOutcome(

@@ -36,6 +36,10 @@ final class TopicSettingsChange {
             return new Decision(List.of(), refusal.get());
         }
         TopicImage altered = altered(topic, command, image.metadataVersion());
+        Optional<CommandReply> conflict = RemoteLogChange.checkCompaction(image, topic, altered);
+        if (conflict.isPresent()) {
+            return new Decision(List.of(), conflict.get());
+        }
         CommandReply reply = CommandReply.ok(
                 new CommandReply.TopicOutcome(topic.id(), topic.partitions().size(), topic.replicationFactor()));
         if (command.validateOnly() || altered.equals(topic)) {
@@ -102,6 +106,11 @@ final class TopicSettingsChange {
             if (command.set().containsKey(key)) {
                 return invalid("topic setting " + key + " cannot be both set and removed");
             }
+        }
+        String remote = SettingTable.REMOTE_STORAGE.topicKey();
+        if (topic.internal()
+                && SettingTable.REMOTE_STORAGE.ofTopic(command.set()).orElse(false)) {
+            return invalid("topic setting " + remote + " does not apply to the internal topic '" + topic.name() + "'");
         }
         // Without its compaction the topic of consumer groups would forget committed offsets by their age.
         return topic.internal() && isTouched(command, CLEANUP_POLICY)

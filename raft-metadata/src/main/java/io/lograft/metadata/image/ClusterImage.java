@@ -28,6 +28,7 @@ public final class ClusterImage {
             "",
             0,
             0,
+            RemoteImage.EMPTY,
             TreePMap.empty(),
             TreePMap.empty(),
             TreePMap.empty(),
@@ -39,6 +40,7 @@ public final class ClusterImage {
     private final String clusterId;
     private final int metadataVersion;
     private final long nextProducerId;
+    private final RemoteImage remote;
     private final TreePMap<BrokerId, BrokerImage> brokers;
     private final TreePMap<TopicId, TopicImage> topicsById;
     private final TreePMap<String, TopicId> topicIdsByName;
@@ -51,6 +53,7 @@ public final class ClusterImage {
             String clusterId,
             int metadataVersion,
             long nextProducerId,
+            RemoteImage remote,
             TreePMap<BrokerId, BrokerImage> brokers,
             TreePMap<TopicId, TopicImage> topicsById,
             TreePMap<String, TopicId> topicIdsByName,
@@ -61,6 +64,7 @@ public final class ClusterImage {
         this.clusterId = clusterId;
         this.metadataVersion = metadataVersion;
         this.nextProducerId = nextProducerId;
+        this.remote = remote;
         this.brokers = brokers;
         this.topicsById = topicsById;
         this.topicIdsByName = topicIdsByName;
@@ -87,10 +91,14 @@ public final class ClusterImage {
         ImageBatch batch = new ImageBatch(brokers, topicsById, topicIdsByName, settings, access, mirrors);
         ClusterRecord cluster = new ClusterRecord(clusterId, metadataVersion);
         ProducerIdsRecord producerIds = new ProducerIdsRecord(nextProducerId);
+        RemoteImage stored = remote;
         for (MetadataRecord record : records) {
             switch (record) {
                 case ClusterRecord changed -> cluster = changed;
                 case ProducerIdsRecord changed -> producerIds = changed;
+                case MetadataRecord.RemoteLogRecord changed -> stored = stored.with(changed);
+                case MetadataRecord.DeletedTopicRecord changed -> stored = stored.with(changed);
+                case MetadataRecord.RemoveDeletedTopicRecord removed -> stored = stored.without(removed);
                 case MetadataRecord.BrokerRecord changed -> batch.put(changed);
                 case MetadataRecord.RemoveBrokerRecord removed -> batch.remove(removed);
                 case MetadataRecord.TopicRecord changed -> batch.put(changed);
@@ -103,7 +111,7 @@ public final class ClusterImage {
                 case MetadataRecord.MirroringRecord changed -> batch.apply(changed);
             }
         }
-        return batch.finish(newIndex, cluster, producerIds);
+        return batch.finish(newIndex, cluster, producerIds, stored);
     }
 
     /** Index of the last log entry that is in this image; 0 for none. */
@@ -123,6 +131,10 @@ public final class ClusterImage {
 
     public long nextProducerId() {
         return nextProducerId;
+    }
+
+    public RemoteImage remote() {
+        return remote;
     }
 
     /** All brokers that registered and were not forgotten since, by id. */
@@ -277,6 +289,7 @@ public final class ClusterImage {
         if (nextProducerId != 0) {
             records.add(new ProducerIdsRecord(nextProducerId));
         }
+        records.addAll(remote.toRecords());
         settings.forEach((owner, configs) -> records.add(new MetadataRecord.SettingsRecord(owner, configs)));
         for (TopicImage topic : topics()) {
             records.add(topic.toRecord());
@@ -294,6 +307,7 @@ public final class ClusterImage {
                 && clusterId.equals(that.clusterId)
                 && metadataVersion == that.metadataVersion
                 && nextProducerId == that.nextProducerId
+                && remote.equals(that.remote)
                 && brokers.equals(that.brokers)
                 && topicsById.equals(that.topicsById)
                 && settings.equals(that.settings)

@@ -116,7 +116,7 @@ final class ImageBatch {
         topicIdsByName = topicIdsByName.minus(topic.name());
     }
 
-    ClusterImage finish(long index, ClusterRecord cluster, ProducerIdsRecord producerIds) {
+    ClusterImage finish(long index, ClusterRecord cluster, ProducerIdsRecord producerIds, RemoteImage remote) {
         for (Map.Entry<TopicId, List<PartitionImage>> changed : changedPartitions.entrySet()) {
             TopicImage topic = topicsById.get(changed.getKey());
             topicsById =
@@ -127,6 +127,7 @@ final class ImageBatch {
                 cluster.clusterId(),
                 cluster.metadataVersion(),
                 producerIds.nextProducerId(),
+                remote,
                 brokers,
                 topicsById,
                 topicIdsByName,

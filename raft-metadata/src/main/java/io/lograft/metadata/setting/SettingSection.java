@@ -7,6 +7,7 @@ public enum SettingSection {
     TOPICS("Topics"),
     STORAGE("Logs on disk"),
     RETENTION("Retention and compaction"),
+    REMOTE("Remote storage"),
     RECORDS("Records"),
     REPLICATION("Replication"),
     GROUPS("Consumer groups"),

@@ -24,6 +24,7 @@ import static io.lograft.metadata.setting.SettingSection.OPERATIONS;
 import static io.lograft.metadata.setting.SettingSection.QUEUES;
 import static io.lograft.metadata.setting.SettingSection.QUORUM;
 import static io.lograft.metadata.setting.SettingSection.RECORDS;
+import static io.lograft.metadata.setting.SettingSection.REMOTE;
 import static io.lograft.metadata.setting.SettingSection.REPLICATION;
 import static io.lograft.metadata.setting.SettingSection.RETENTION;
 import static io.lograft.metadata.setting.SettingSection.SECURITY;
@@ -389,6 +390,61 @@ public final class SettingTable {
                     millis(0, Long.MAX_VALUE).adjustedTo(10, DAY_MS))
             .byDefault(15_000)
             .described("How long compaction waits before it looks again, if no partition needs it.");
+
+    // ---- Remote storage
+
+    public static final Setting<String> REMOTE_URL = broker(
+                    REMOTE,
+                    "remote.storage.url",
+                    matching("s3://[^/\\s]+(/.*)?|file:///.+", "s3://BUCKET/PREFIX or file:///DIR"))
+            .described("Where topics with remote.storage.enable=true keep their records. Give all brokers the same"
+                    + " value. A directory must be one that all brokers share.");
+
+    public static final Setting<Long> REMOTE_CACHE_BYTES = broker(
+                    REMOTE, "remote.storage.cache.bytes", longsFrom(1 << 20))
+            .described(
+                    "The heap for what readers download from remote storage. The default is a sixteenth of the heap.");
+
+    public static final Setting<Long> REMOTE_UPLOAD_RATE = broker(
+                    REMOTE,
+                    "remote.storage.upload.max.bytes.per.second",
+                    longsFrom(1024).orNoLimit())
+            .described("How fast this broker uploads records. By default there is no limit.");
+
+    public static final Setting<Duration> REMOTE_DELETE_DELAY = broker(
+                    REMOTE, "remote.storage.delete.delay.ms", millis(0, Long.MAX_VALUE))
+            .byDefault(DAY_MS)
+            .described("How long the objects of a deleted topic are kept. Give all brokers the same value.");
+
+    public static final Setting<Boolean> REMOTE_STORAGE = ofRemoteTopics("remote.storage.enable", flag())
+            .byDefault(false)
+            .described("If true, leaders upload the topic's records to remote.storage.url. A compacted topic is"
+                    + " uploaded as a backup, and keeps all its records on the brokers too.");
+
+    public static final Setting<Long> LOCAL_RETENTION_MS = ofRemoteTopics("local.retention.ms", longsFrom(-2))
+            .byDefault(-2)
+            .described("An uploaded segment is deleted from the brokers when its newest record has this age. -1 means"
+                    + " no limit, and -2 the value of retention.ms.");
+
+    public static final Setting<Long> LOCAL_RETENTION_BYTES = ofRemoteTopics("local.retention.bytes", longsFrom(-2))
+            .byDefault(-2)
+            .described("A partition's oldest uploaded segments are deleted from the brokers as long as the remaining"
+                    + " ones have at least this size. -1 means no limit, and -2 the value of retention.bytes.");
+
+    public static final Setting<Long> REMOTE_UPLOAD_INTERVAL = ofRemoteTopics(
+                    "remote.upload.interval.ms", longsFrom(1_000))
+            .byDefault(900_000)
+            .described("How long committed records wait for their upload if they do not fill an object.");
+
+    public static final Setting<Boolean> REMOTE_COPY_DISABLED = ofRemoteTopics("remote.log.copy.disable", flag())
+            .byDefault(false)
+            .described("If true, nothing more is uploaded. Uploaded records can be read until retention deletes them.");
+
+    public static final Setting<Boolean> REMOTE_DELETE_ON_DISABLE = ofRemoteTopics(
+                    "remote.log.delete.on.disable", flag())
+            .byDefault(false)
+            .described("If true, remote.storage.enable=false deletes the topic's objects, and the topic then starts"
+                    + " with its oldest local record. Otherwise they are kept as with remote.log.copy.disable.");
 
     // ---- Records
 
@@ -902,28 +958,6 @@ public final class SettingTable {
             .byDefault(0)
             .described("It has no effect. A segment is closed at the age of segment.ms.");
 
-    public static final Setting<String> REMOTE_STORAGE = ofKafkaTopics(
-                    "remote.storage.enable", only(BOOLEAN, "false", "there is no tiered storage"))
-            .byDefault(false)
-            .described("All records stay in the log directories.");
-
-    public static final Setting<Boolean> REMOTE_COPY_DISABLED = ofKafkaTopics("remote.log.copy.disable", flag())
-            .byDefault(false)
-            .described("It has no effect, because there is no tiered storage.");
-
-    public static final Setting<Boolean> REMOTE_DELETE_ON_DISABLE = ofKafkaTopics(
-                    "remote.log.delete.on.disable", flag())
-            .byDefault(false)
-            .described("It has no effect, because there is no tiered storage.");
-
-    public static final Setting<Long> LOCAL_RETENTION_MS = ofKafkaTopics("local.retention.ms", longsFrom(-2))
-            .byDefault(-2)
-            .described("It has no effect, because there is no tiered storage.");
-
-    public static final Setting<Long> LOCAL_RETENTION_BYTES = ofKafkaTopics("local.retention.bytes", longsFrom(-2))
-            .byDefault(-2)
-            .described("It has no effect, because there is no tiered storage.");
-
     public static final Setting<Boolean> DOWNCONVERSION = ofKafkaTopics("message.downconversion.enable", flag())
             .described("It has no effect. Kafka 4 no longer has it.");
 
@@ -990,6 +1024,10 @@ public final class SettingTable {
 
     private static <T> SettingDraft<T> ofQueuesAndBrokers(String key, AllowedValues<T> values) {
         return broker(QUEUES, "group." + key, values).groupKey(key).newInMetadata();
+    }
+
+    private static <T> SettingDraft<T> ofRemoteTopics(String key, AllowedValues<T> values) {
+        return withoutBrokerKey(REMOTE, values).topicKey(key).newInMetadata();
     }
 
     private static AllowedValues<String> replicaList() {

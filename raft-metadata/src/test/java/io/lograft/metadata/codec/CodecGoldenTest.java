@@ -29,11 +29,13 @@ import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.command.Reassignment;
+import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.model.BrokerId;
+import io.lograft.model.EpochStart;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
@@ -75,6 +77,11 @@ final class CodecGoldenTest {
     private static final DirectoryId DIRECTORY = new DirectoryId(new UUID(1, 2));
     private static final BrokerAddress ADDRESS = new BrokerAddress("broker-1", 7400, "broker-1:7401");
     private static final BrokerRef REF = new BrokerRef(new BrokerId(1), 300);
+    private static final MetadataRecord.RemoteLogRecord REMOTE_LOG = new MetadataRecord.RemoteLogRecord(
+            PARTITION,
+            7,
+            "a.manifest",
+            new RemoteExtent(true, 5, 300, 4096, 900, 1_000, List.of(new EpochStart(2, 5))));
     private static final UUID INCARNATION = new UUID(0x1111L, 0x2222L);
 
     @Test
@@ -267,6 +274,8 @@ final class CodecGoldenTest {
                 new MetadataCommand.PlacePartitions(
                         new MetadataCommand.AddPartitions("orders", 2, 0),
                         List.of(List.of(new BrokerId(0), new BrokerId(2)))),
+                new MetadataCommand.CommitRemoteLog(REF, 4, REMOTE_LOG),
+                new MetadataCommand.AdvanceDeletedTopic(TOPIC, MetadataCommand.AdvanceDeletedTopic.Step.DATED, 1_000),
                 new MetadataCommand.AlterAccess(
                         List.of(
                                 AccessRule.allow("alice", Operation.READ, "orders-*")
@@ -318,6 +327,14 @@ final class CodecGoldenTest {
                         Optional.empty()),
                 new MetadataRecord.RemoveTopicRecord(TOPIC, 6),
                 new MetadataRecord.RemoveBrokerRecord(new BrokerId(1)),
+                REMOTE_LOG,
+                new MetadataRecord.DeletedTopicRecord(
+                        new MetadataRecord.TopicRecord(TOPIC, "orders", 2, FlushMode.OS, configs, false),
+                        4,
+                        3,
+                        9,
+                        true),
+                new MetadataRecord.RemoveDeletedTopicRecord(TOPIC, 4),
                 new MetadataRecord.AccessRecord(new RoleMember("viewer", "alice")),
                 new MetadataRecord.RemoveAccessRecord(new BlockedUser("bob")),
                 new MetadataRecord.SettingsRecord(SettingsOwner.group("billing"), configs),

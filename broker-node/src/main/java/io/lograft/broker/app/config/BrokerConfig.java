@@ -13,6 +13,7 @@ import io.lograft.model.BrokerId;
  * @param metadata the metadata quorum
  * @param topics defaults for new topics
  * @param storage the logs on disk
+ * @param remote the bucket or directory for tiered topics
  * @param liveness timeouts between brokers
  * @param groups consumer groups
  * @param transactions limits of transactions, and their internal topic
@@ -25,6 +26,7 @@ public record BrokerConfig(
         MetadataConfig metadata,
         TopicDefaults topics,
         StorageConfig storage,
+        RemoteConfig remote,
         LivenessConfig liveness,
         GroupConfig groups,
         TransactionConfig transactions,

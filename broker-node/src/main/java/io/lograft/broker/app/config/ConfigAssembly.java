@@ -53,6 +53,7 @@ final class ConfigAssembly {
                 metadata(brokerId, network),
                 topics(),
                 storage(),
+                RemoteConfig.read(values),
                 liveness(),
                 groups(),
                 transactions(),

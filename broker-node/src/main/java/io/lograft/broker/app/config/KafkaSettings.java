@@ -100,7 +100,7 @@ final class KafkaSettings {
                     Set.of("false"),
                     "broker.id.generation.enable"),
             missing(
-                    "there is no tiered storage, all records stay in log.dirs",
+                    "Kafka's storage plugins are not used; remote.storage.url turns tiered storage on",
                     Set.of("false"),
                     "remote.log.storage.system.enable"),
             missing(NO_SECURITY, Set.of("plaintext"), "security.inter.broker.protocol"),

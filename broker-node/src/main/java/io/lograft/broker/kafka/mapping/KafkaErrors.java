@@ -51,6 +51,7 @@ public final class KafkaErrors {
             ErrorCode.UNAVAILABLE,
             ErrorCode.OUTCOME_UNKNOWN,
             ErrorCode.CONTROLLER_UNAVAILABLE,
+            ErrorCode.REMOTE_STORAGE_UNAVAILABLE,
             ErrorCode.NOT_CONTROLLER,
             ErrorCode.BROKER_FENCED);
 
@@ -305,6 +306,7 @@ public final class KafkaErrors {
             case FENCED_INSTANCE_ID -> Errors.FENCED_INSTANCE_ID;
             case GROUP_NOT_EMPTY -> Errors.NON_EMPTY_GROUP;
             case UNKNOWN_GROUP -> Errors.GROUP_ID_NOT_FOUND;
+            case REMOTE_STORAGE_UNAVAILABLE -> Errors.KAFKA_STORAGE_ERROR;
             case INVALID_GROUP_ID -> Errors.INVALID_GROUP_ID;
             case INVALID_TRANSACTION_STATE -> Errors.INVALID_TXN_STATE;
             case UNKNOWN_TRANSACTIONAL_ID -> Errors.INVALID_PRODUCER_ID_MAPPING;

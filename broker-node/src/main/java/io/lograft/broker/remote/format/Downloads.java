@@ -1,0 +1,58 @@
+package io.lograft.broker.remote.format;
+
+import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.remote.store.StoreCalls;
+import io.lograft.broker.remote.store.StoreException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Downloads and verifies the parts of what a partition has in remote storage. Safe for use by several threads. */
+public record Downloads(StoreCalls store) {
+    public CompletableFuture<Manifest> manifest(String key) {
+        return decoded(store.get(key), bytes -> ManifestCodec.decode(key, bytes));
+    }
+
+    public CompletableFuture<List<RemoteObject>> page(RemoteObject page) {
+        return decoded(store.get(page.key()), bytes -> ManifestCodec.decodePage(page.key(), bytes));
+    }
+
+    /** The objects of these entries, with each page replaced by those that it lists. One page at a time. */
+    public CompletableFuture<List<RemoteObject>> objects(List<RemoteObject> entries) {
+        List<RemoteObject> objects = new ArrayList<>();
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+        for (RemoteObject entry : entries) {
+            done = entry.isPage()
+                    ? done.thenCompose(before -> page(entry)).thenAccept(objects::addAll)
+                    : done.thenRun(() -> objects.add(entry));
+        }
+        return done.thenApply(all -> objects);
+    }
+
+    public CompletableFuture<ObjectIndex> index(RemoteObject object) {
+        return decoded(
+                store.get(object.key(), object.sizeBytes(), object.indexBytes()),
+                bytes -> ObjectIndex.decode(object.key(), bytes));
+    }
+
+    public CompletableFuture<ByteBuffer> chunk(RemoteObject object, ObjectIndex.Chunk chunk) {
+        return decoded(
+                store.get(object.key(), chunk.position(), chunk.sizeBytes()),
+                bytes -> chunk.verified(object.key(), bytes));
+    }
+
+    /** The producers at the end of an object. */
+    public CompletableFuture<List<ProducerStates.Entry>> producers(RemoteObject object) {
+        return decoded(
+                store.get(object.key(), object.producersPosition(), object.producerBytes()),
+                bytes -> ProducerSnapshot.decode(bytes)
+                        .orElseThrow(() ->
+                                StoreException.damaged(object.key(), "the checksum of the producers does not match")));
+    }
+
+    private static <T> CompletableFuture<T> decoded(CompletableFuture<byte[]> bytes, StoreCalls.Decoder<T> decoder) {
+        return bytes.thenCompose(decoder::later);
+    }
+}

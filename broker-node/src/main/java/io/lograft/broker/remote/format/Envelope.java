@@ -1,0 +1,86 @@
+package io.lograft.broker.remote.format;
+
+import io.lograft.broker.remote.store.StoreException;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.zip.CRC32C;
+
+/** The frame around a manifest, a page or an index: a magic number, a version, the content, and a checksum of all. */
+enum Envelope {
+    MANIFEST(0x4c47524d),
+    PAGE(0x4c475250),
+    INDEX(0x4c475249);
+
+    private static final short VERSION = 1;
+    private static final int OVERHEAD_BYTES = 10;
+
+    interface Writer {
+        void write(DataOutputStream out) throws IOException;
+    }
+
+    interface Reader<T> {
+        T read(DataInputStream in) throws IOException;
+    }
+
+    private final int magic;
+
+    Envelope(int magic) {
+        this.magic = magic;
+    }
+
+    byte[] seal(Writer content) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.writeInt(magic);
+            out.writeShort(VERSION);
+            content.write(out);
+            out.writeInt(crc(ByteBuffer.wrap(bytes.toByteArray())));
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return bytes.toByteArray();
+    }
+
+    <T> T open(String key, byte[] bytes, Reader<T> content) throws StoreException {
+        String what = "the " + name().toLowerCase(Locale.ROOT);
+        ByteBuffer buffer = ByteBuffer.wrap(bytes);
+        int crcPosition = bytes.length - Integer.BYTES;
+        if (bytes.length < OVERHEAD_BYTES
+                || buffer.getInt() != magic
+                || buffer.getInt(crcPosition) != crc(buffer.slice(0, crcPosition))) {
+            throw StoreException.damaged(key, "the checksum of " + what + " does not match");
+        }
+        short version = buffer.getShort();
+        if (version != VERSION) {
+            throw StoreException.damaged(key, what + " has version " + version + ", which only a newer Lograft reads");
+        }
+        try {
+            return content.read(new DataInputStream(
+                    new ByteArrayInputStream(bytes, buffer.position(), bytes.length - OVERHEAD_BYTES)));
+        } catch (IOException | IllegalArgumentException malformed) {
+            throw StoreException.damaged(key, what + " is malformed: " + malformed);
+        }
+    }
+
+    static <T> List<T> readList(DataInputStream in, Reader<T> element) throws IOException {
+        List<T> list = new ArrayList<>();
+        for (int count = in.readInt(); count > 0; count--) {
+            list.add(element.read(in));
+        }
+        return list;
+    }
+
+    static int crc(ByteBuffer bytes) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes.duplicate());
+        return (int) crc.getValue();
+    }
+}

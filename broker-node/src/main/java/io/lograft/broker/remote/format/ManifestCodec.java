@@ -1,0 +1,138 @@
+package io.lograft.broker.remote.format;
+
+import io.lograft.broker.remote.store.StoreException;
+import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.model.EpochStart;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Manifests and their pages as bytes. The key of an object is needed only for messages. Stateless. */
+public final class ManifestCodec {
+    private ManifestCodec() {}
+
+    public static byte[] encode(Manifest manifest) {
+        return Envelope.MANIFEST.seal(out -> {
+            out.write(manifest.id().topic().toBytes());
+            out.writeInt(manifest.id().partition());
+            out.writeLong(manifest.generation());
+            writeTopic(out, manifest.topic());
+            writeExtent(out, manifest.extent());
+            out.writeLong(manifest.tombstonesNeededFrom());
+            writeEntries(out, manifest.entries());
+        });
+    }
+
+    public static Manifest decode(String key, byte[] bytes) throws StoreException {
+        return Envelope.MANIFEST.open(
+                key,
+                bytes,
+                in -> new Manifest(
+                        new PartitionId(new TopicId(in.readLong(), in.readLong()), in.readInt()),
+                        in.readLong(),
+                        readTopic(in),
+                        readExtent(in),
+                        in.readLong(),
+                        readEntries(in)));
+    }
+
+    public static byte[] encodePage(List<RemoteObject> objects) {
+        return Envelope.PAGE.seal(out -> writeEntries(out, objects));
+    }
+
+    public static List<RemoteObject> decodePage(String key, byte[] bytes) throws StoreException {
+        return Envelope.PAGE.open(key, bytes, ManifestCodec::readEntries);
+    }
+
+    private static void writeTopic(DataOutputStream out, Manifest.Topic topic) throws IOException {
+        writeText(out, topic.name());
+        out.writeInt(topic.partitionCount());
+        out.writeInt(topic.replicationFactor());
+        out.writeInt(topic.settings().size());
+        for (Map.Entry<String, String> setting : topic.settings().entrySet()) {
+            writeText(out, setting.getKey());
+            writeText(out, setting.getValue());
+        }
+    }
+
+    private static Manifest.Topic readTopic(DataInputStream in) throws IOException {
+        String name = readText(in);
+        int partitionCount = in.readInt();
+        int replicationFactor = in.readInt();
+        SortedMap<String, String> settings = new TreeMap<>();
+        for (int count = in.readInt(); count > 0; count--) {
+            settings.put(readText(in), readText(in));
+        }
+        return new Manifest.Topic(name, partitionCount, replicationFactor, settings);
+    }
+
+    private static void writeExtent(DataOutputStream out, RemoteExtent extent) throws IOException {
+        out.writeBoolean(extent.isBackup());
+        out.writeLong(extent.startOffset());
+        out.writeLong(extent.endOffset());
+        out.writeLong(extent.sizeBytes());
+        out.writeLong(extent.maxTimestampMs());
+        out.writeLong(extent.uploadedMs());
+        out.writeInt(extent.epochs().size());
+        for (EpochStart epoch : extent.epochs()) {
+            out.writeInt(epoch.epoch());
+            out.writeLong(epoch.startOffset());
+        }
+    }
+
+    private static RemoteExtent readExtent(DataInputStream in) throws IOException {
+        return new RemoteExtent(
+                in.readBoolean(),
+                in.readLong(),
+                in.readLong(),
+                in.readLong(),
+                in.readLong(),
+                in.readLong(),
+                Envelope.readList(in, epoch -> new EpochStart(epoch.readInt(), epoch.readLong())));
+    }
+
+    private static void writeEntries(DataOutputStream out, List<RemoteObject> entries) throws IOException {
+        out.writeInt(entries.size());
+        for (RemoteObject entry : entries) {
+            writeText(out, entry.key());
+            out.writeLong(entry.baseOffset());
+            out.writeLong(entry.nextOffset());
+            out.writeLong(entry.sizeBytes());
+            out.writeInt(entry.indexBytes());
+            out.writeInt(entry.producerBytes());
+            out.writeLong(entry.maxTimestampMs());
+            out.writeLong(entry.uploadedMs());
+        }
+    }
+
+    private static List<RemoteObject> readEntries(DataInputStream in) throws IOException {
+        return Envelope.readList(
+                in,
+                entry -> new RemoteObject(
+                        readText(entry),
+                        entry.readLong(),
+                        entry.readLong(),
+                        entry.readLong(),
+                        entry.readInt(),
+                        entry.readInt(),
+                        entry.readLong(),
+                        entry.readLong()));
+    }
+
+    private static void writeText(DataOutputStream out, String text) throws IOException {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        out.writeInt(bytes.length);
+        out.write(bytes);
+    }
+
+    private static String readText(DataInputStream in) throws IOException {
+        return new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,54 @@
+package io.lograft.broker.remote.format;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One entry of a manifest: an object with batches, or a page that lists several such objects.
+ *
+ * @param baseOffset the end of the entry before it. The first batch of a partition may begin below
+ * @param sizeBytes of the batches, which the index and the producers follow; for a page, of all its objects' batches
+ * @param indexBytes 0 for a page, as is {@code producerBytes}
+ * @param maxTimestampMs the greatest timestamp of its records, -1 if there is none
+ */
+public record RemoteObject(
+        String key,
+        long baseOffset,
+        long nextOffset,
+        long sizeBytes,
+        int indexBytes,
+        int producerBytes,
+        long maxTimestampMs,
+        long uploadedMs) {
+
+    /** The entry that stands for these objects. */
+    public static RemoteObject page(String key, List<RemoteObject> objects) {
+        return new RemoteObject(
+                key,
+                objects.getFirst().baseOffset,
+                objects.getLast().nextOffset,
+                objects.stream().mapToLong(RemoteObject::sizeBytes).sum(),
+                0,
+                0,
+                objects.stream().mapToLong(RemoteObject::maxTimestampMs).max().orElseThrow(),
+                objects.getLast().uploadedMs);
+    }
+
+    /** The first of these entries, which are ascending, that ends above an offset. */
+    public static Optional<RemoteObject> holding(List<RemoteObject> entries, long offset) {
+        return entries.stream().filter(entry -> entry.nextOffset > offset).findFirst();
+    }
+
+    public boolean isPage() {
+        return key.endsWith(RemoteKeys.PAGE);
+    }
+
+    public long producersPosition() {
+        return sizeBytes + indexBytes;
+    }
+
+    /** The size in the store, of an object that is no page. */
+    public long storedBytes() {
+        return producersPosition() + producerBytes + ObjectTrailer.SIZE_BYTES;
+    }
+}

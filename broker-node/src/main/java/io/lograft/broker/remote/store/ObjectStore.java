@@ -1,0 +1,42 @@
+package io.lograft.broker.remote.store;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * A bucket, or the part of one below a prefix. Keys are relative to that prefix, and have slashes between their parts.
+ * Calls block, end within a time limit, and are not retried. Safe for use by several threads.
+ */
+public interface ObjectStore extends AutoCloseable {
+    /** The most keys that one call lists or deletes. */
+    int KEYS_MAX = 1_000;
+
+    /** An object in a listing. */
+    record Listed(String key, long sizeBytes) {}
+
+    /**
+     * Writes the remaining bytes of the parts as one object, durably, and whole or not at all. Leaves the buffers as
+     * they are. After a failure the object may exist, or appear later.
+     */
+    void put(String key, List<ByteBuffer> parts) throws StoreException;
+
+    /** A whole object. */
+    byte[] get(String key) throws StoreException;
+
+    /** A range of at least one byte. The result is shorter, or empty, if the object ends before the range does. */
+    byte[] get(String key, long position, int sizeBytes) throws StoreException;
+
+    /**
+     * The first objects whose keys begin with the prefix and sort after a key, ascending. An empty list is the end.
+     *
+     * @param prefix empty, or ends with a slash
+     * @param afterKey empty to begin with the first
+     */
+    List<Listed> list(String prefix, String afterKey) throws StoreException;
+
+    /** Deletes up to {@link #KEYS_MAX} objects. A missing one is no failure. After a failure any of them may be left. */
+    void delete(List<String> keys) throws StoreException;
+
+    @Override
+    default void close() {}
+}

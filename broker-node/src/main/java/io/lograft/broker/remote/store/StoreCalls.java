@@ -1,0 +1,46 @@
+package io.lograft.broker.remote.store;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The calls of an {@link ObjectStore} for those who must not wait. Each future completes in the end, on any thread, and
+ * fails with a {@link StoreException}. Safe for use by several threads.
+ */
+public interface StoreCalls {
+    /** Turns an answer of the store into a value, or finds it damaged. */
+    interface Decoder<T> {
+        T decode(byte[] bytes) throws StoreException;
+
+        default CompletableFuture<T> later(byte[] bytes) {
+            try {
+                return CompletableFuture.completedFuture(decode(bytes));
+            } catch (StoreException damaged) {
+                return CompletableFuture.failedFuture(damaged);
+            }
+        }
+    }
+
+    CompletableFuture<Void> put(String key, List<ByteBuffer> parts);
+
+    CompletableFuture<byte[]> get(String key);
+
+    CompletableFuture<byte[]> get(String key, long position, int sizeBytes);
+
+    CompletableFuture<List<ObjectStore.Listed>> list(String prefix, String afterKey);
+
+    CompletableFuture<Void> delete(List<String> keys);
+
+    /** All objects below a prefix, ascending. */
+    default CompletableFuture<List<ObjectStore.Listed>> listAll(String prefix) {
+        return listRest(prefix, new ArrayList<>());
+    }
+
+    private CompletableFuture<List<ObjectStore.Listed>> listRest(String prefix, List<ObjectStore.Listed> found) {
+        return list(prefix, found.isEmpty() ? "" : found.getLast().key())
+                .thenCompose(page ->
+                        found.addAll(page) ? listRest(prefix, found) : CompletableFuture.completedFuture(found));
+    }
+}

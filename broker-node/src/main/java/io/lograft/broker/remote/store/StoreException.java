@@ -1,0 +1,50 @@
+package io.lograft.broker.remote.store;
+
+import java.util.concurrent.CompletionException;
+
+/**
+ * Remote storage has failed, or holds something else than expected. It is no {@code IOException}, because that would
+ * blame the local disk. The message is one line that names the object or the setting.
+ */
+public final class StoreException extends Exception {
+    private static final long serialVersionUID = 1;
+
+    /** What went wrong. */
+    public enum Kind {
+        /** The store cannot be reached, or refuses the call. */
+        UNAVAILABLE,
+        /** The store works, and has no such object. */
+        MISSING,
+        /** The object's bytes are not those that were written. */
+        DAMAGED
+    }
+
+    private final Kind kind;
+
+    public StoreException(Kind kind, String message) {
+        super(message);
+        this.kind = kind;
+    }
+
+    public StoreException(Kind kind, String message, Throwable cause) {
+        super(message, cause);
+        this.kind = kind;
+    }
+
+    public static StoreException missing(String key) {
+        return new StoreException(Kind.MISSING, "the object " + key + " is missing from remote storage");
+    }
+
+    public static StoreException damaged(String key, String why) {
+        return new StoreException(Kind.DAMAGED, "the object " + key + " in remote storage is damaged: " + why);
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+
+    /** The failure of a future without its wrapper. */
+    public static Throwable unwrap(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+}

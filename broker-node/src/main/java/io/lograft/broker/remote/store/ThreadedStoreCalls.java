@@ -1,0 +1,114 @@
+package io.lograft.broker.remote.store;
+
+import java.nio.ByteBuffer;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.LongAdder;
+
+/** Runs the calls of a store on threads that may block. The callers limit how many calls wait for a thread. */
+public record ThreadedStoreCalls(ObjectStore store, Executor threads, Counts counts) implements StoreCalls {
+    /** The kinds of call. */
+    public enum Operation {
+        PUT,
+        GET,
+        LIST,
+        DELETE
+    }
+
+    /** What was asked of a store, for metrics. */
+    public static final class Counts {
+        private final Map<Operation, LongAdder> requests = counters();
+        private final Map<Operation, LongAdder> failures = counters();
+        private final LongAdder uploadedBytes = new LongAdder();
+        private final LongAdder downloadedBytes = new LongAdder();
+
+        private static Map<Operation, LongAdder> counters() {
+            Map<Operation, LongAdder> counters = new EnumMap<>(Operation.class);
+            for (Operation operation : Operation.values()) {
+                counters.put(operation, new LongAdder());
+            }
+            return counters;
+        }
+
+        public long requests(Operation operation) {
+            return requests.get(operation).sum();
+        }
+
+        public long failures(Operation operation) {
+            return failures.get(operation).sum();
+        }
+
+        public long uploadedBytes() {
+            return uploadedBytes.sum();
+        }
+
+        public long downloadedBytes() {
+            return downloadedBytes.sum();
+        }
+    }
+
+    private interface Request<T> {
+        T send() throws StoreException;
+    }
+
+    @Override
+    public CompletableFuture<Void> put(String key, List<ByteBuffer> parts) {
+        return call(Operation.PUT, () -> {
+            store.put(key, parts);
+            counts.uploadedBytes.add(
+                    parts.stream().mapToLong(ByteBuffer::remaining).sum());
+            return null;
+        });
+    }
+
+    @Override
+    public CompletableFuture<byte[]> get(String key) {
+        return call(Operation.GET, () -> downloaded(store.get(key)));
+    }
+
+    @Override
+    public CompletableFuture<byte[]> get(String key, long position, int sizeBytes) {
+        return call(Operation.GET, () -> downloaded(store.get(key, position, sizeBytes)));
+    }
+
+    private byte[] downloaded(byte[] bytes) {
+        counts.downloadedBytes.add(bytes.length);
+        return bytes;
+    }
+
+    @Override
+    public CompletableFuture<List<ObjectStore.Listed>> list(String prefix, String afterKey) {
+        return call(Operation.LIST, () -> store.list(prefix, afterKey));
+    }
+
+    @Override
+    public CompletableFuture<Void> delete(List<String> keys) {
+        return call(Operation.DELETE, () -> {
+            store.delete(keys);
+            return null;
+        });
+    }
+
+    private <T> CompletableFuture<T> call(Operation operation, Request<T> request) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        try {
+            threads.execute(() -> {
+                counts.requests.get(operation).increment();
+                try {
+                    answer.complete(request.send());
+                } catch (StoreException failed) {
+                    counts.failures.get(operation).increment();
+                    answer.completeExceptionally(failed);
+                }
+            });
+        } catch (RejectedExecutionException stopping) {
+            answer.completeExceptionally(
+                    new StoreException(StoreException.Kind.UNAVAILABLE, "the broker is stopping", stopping));
+        }
+        return answer;
+    }
+}

@@ -1,0 +1,39 @@
+package io.lograft.broker.remote.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class DirectoryStoreTest extends ObjectStoreContract {
+    @TempDir
+    Path root;
+
+    @Override
+    protected ObjectStore store() {
+        return new DirectoryStore(root);
+    }
+
+    @Test
+    void aDiskThatIsNotMountedIsNeitherEmptyNorWrittenTo() {
+        ObjectStore store = new DirectoryStore(root.resolve("absent"));
+
+        assertThatThrownBy(() -> store.list("", "")).hasMessageContaining("remote.storage.url does not exist");
+        assertThatThrownBy(() -> store.get("a")).hasMessageContaining("remote.storage.url does not exist");
+        assertThatThrownBy(() -> store.put("a", List.of())).hasMessageContaining("remote.storage.url does not exist");
+        assertThat(root).isEmptyDirectory();
+    }
+
+    @Test
+    void aKeyCannotLeadOutOfTheDirectory() throws IOException {
+        Files.writeString(root.resolve("outside"), "x");
+        ObjectStore store = new DirectoryStore(Files.createDirectory(root.resolve("store")));
+
+        assertThatThrownBy(() -> store.get("../outside")).hasMessageContaining("leads out of");
+    }
+}

@@ -1,0 +1,59 @@
+package io.lograft.broker.remote.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** What every {@link ObjectStore} does. */
+public abstract class ObjectStoreContract {
+    /** The same store throughout one test, which is empty at first. */
+    protected abstract ObjectStore store();
+
+    private void put(String key, String... parts) throws StoreException {
+        store().put(key, Stream.of(parts).map(StandardCharsets.UTF_8::encode).toList());
+    }
+
+    @Test
+    public void readsAnObjectWholeOrInRanges() throws StoreException {
+        put("a/b", "012", "", "3456");
+
+        assertThat(store().get("a/b")).asString().isEqualTo("0123456");
+        assertThat(store().get("a/b", 2, 3)).asString().isEqualTo("234");
+        assertThat(store().get("a/b", 5, 10)).asString().isEqualTo("56");
+        assertThat(store().get("a/b", 9, 10)).isEmpty();
+    }
+
+    @Test
+    public void namesAMissingObject() {
+        assertThatThrownBy(() -> store().get("a/none"))
+                .hasMessageContaining("a/none")
+                .extracting(failure -> ((StoreException) failure).kind())
+                .isEqualTo(StoreException.Kind.MISSING);
+    }
+
+    @Test
+    public void listsInOrderBelowAPrefixAndAfterAKey() throws StoreException {
+        for (String key : List.of("t/10/a", "t/1/b", "t/1/a", "u/1/a")) {
+            put(key, "xy");
+        }
+
+        assertThat(store().list("t/1/", ""))
+                .containsExactly(new ObjectStore.Listed("t/1/a", 2), new ObjectStore.Listed("t/1/b", 2));
+        assertThat(store().list("", "t/1/a")).map(ObjectStore.Listed::key).containsExactly("t/1/b", "t/10/a", "u/1/a");
+        assertThat(store().list("v/", "")).isEmpty();
+    }
+
+    @Test
+    public void deletesWhatExistsAndIgnoresTheRest() throws StoreException {
+        put("t/1/a", "x");
+        put("t/2/a", "x");
+
+        store().delete(List.of("t/1/a", "t/3/a"));
+
+        assertThat(store().list("", "")).map(ObjectStore.Listed::key).containsExactly("t/2/a");
+    }
+}

@@ -1,0 +1,111 @@
+package io.lograft.metadata.control;
+
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand.AdvanceDeletedTopic;
+import io.lograft.metadata.command.MetadataCommand.CommitRemoteLog;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
+import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import io.lograft.metadata.command.MetadataRecord.RemoveDeletedTopicRecord;
+import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.ErrorCode;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Decides what counts as stored remotely, and when the objects of a deleted topic may go. */
+final class RemoteLogChange {
+    private static final Decision UNCHANGED = new Decision(List.of(), CommandReply.OK);
+
+    private RemoteLogChange() {}
+
+    /** Only the present leader commits, and only on top of the present generation. So the bucket has one history. */
+    static Decision commit(ClusterImage image, CommitRemoteLog command) {
+        RemoteLogRecord proposed = command.log();
+        PartitionDecisions.Refusal refusal = (code, why) -> CommandReply.refused(
+                code, "upload of " + image.nameOf(proposed.id()) + " by " + command.leader() + ": " + why);
+        RemoteLogRecord present = image.remote().log(proposed.id());
+        if (present.equals(proposed)) {
+            return UNCHANGED;
+        }
+        return image.partition(proposed.id())
+                .map(partition -> LeaderClaim.check(image, partition, command.leader(), command.leaderEpoch(), refusal)
+                        .or(() -> checkSuccession(present, proposed, refusal)))
+                .orElseGet(() -> Optional.of(refusal.of(ErrorCode.UNKNOWN_PARTITION, "there is no such partition")))
+                .map(refused -> new Decision(List.of(), refused))
+                .orElseGet(() -> new Decision(List.of(proposed), CommandReply.OK));
+    }
+
+    private static Optional<CommandReply> checkSuccession(
+            RemoteLogRecord present, RemoteLogRecord proposed, PartitionDecisions.Refusal refusal) {
+        if (proposed.generation() != present.generation() + 1) {
+            return Optional.of(refusal.of(
+                    ErrorCode.STALE_PARTITION_EPOCH,
+                    "generation " + proposed.generation() + " does not follow " + present.generation()));
+        }
+        RemoteExtent before = present.extent();
+        RemoteExtent after = proposed.extent();
+        boolean goesBack = proposed.hasManifest()
+                && (after.startOffset() < before.startOffset() || after.endOffset() < before.endOffset());
+        if (goesBack
+                || after.startOffset() > after.endOffset()
+                || after.epochs().size() > RemoteExtent.EPOCHS_MAX) {
+            return Optional.of(refusal.of(ErrorCode.INVALID_REQUEST, after + " cannot follow " + before));
+        }
+        return Optional.empty();
+    }
+
+    /** The marker for a topic that is being deleted. An upload may be under way although there is no pointer yet. */
+    static Optional<DeletedTopicRecord> markerOf(ClusterImage image, TopicImage topic) {
+        boolean mayHaveObjects =
+                SettingTable.REMOTE_STORAGE.ofTopic(topic.configs()).orElse(false)
+                        || !image.remote().logs(topic.id()).isEmpty();
+        return mayHaveObjects
+                ? Optional.of(new DeletedTopicRecord(
+                        topic.toRecord(), topic.partitions().size(), topic.replicationFactor(), 0, false))
+                : Optional.empty();
+    }
+
+    static Decision advance(ClusterImage image, AdvanceDeletedTopic command) {
+        DeletedTopicRecord marker = image.remote().deletedTopics().get(command.id());
+        if (marker == null) {
+            return Decision.refused(ErrorCode.UNKNOWN_TOPIC, "no deleted topic has the id " + command.id());
+        }
+        MetadataRecord changed = switch (command.step()) {
+            case DATED -> marker.deletedMs() == 0 ? with(marker, command.timeMs(), marker.isPurging()) : marker;
+            // A marker without a date belongs to a later deletion than the one that the sender has seen.
+            case PURGING -> with(marker, marker.deletedMs(), marker.deletedMs() != 0);
+            case PURGED ->
+                marker.isPurging() ? new RemoveDeletedTopicRecord(command.id(), marker.partitionCount()) : marker;
+        };
+        return changed.equals(marker) ? UNCHANGED : new Decision(List.of(changed), CommandReply.OK);
+    }
+
+    private static DeletedTopicRecord with(DeletedTopicRecord marker, long deletedMs, boolean isPurging) {
+        return new DeletedTopicRecord(
+                marker.topic(), marker.partitionCount(), marker.replicationFactor(), deletedMs, isPurging);
+    }
+
+    /** Compaction sees only local records, so it would remove a tombstone and leave its key's value in the bucket. */
+    static Optional<CommandReply> checkCompaction(ClusterImage image, TopicImage before, TopicImage after) {
+        boolean hasTier = image.remote().logs(before.id()).stream()
+                .anyMatch(log -> log.extent().hasRecords() && !log.extent().isBackup());
+        return hasTier && compacts(after) && !compacts(before)
+                ? Optional.of(CommandReply.refused(
+                        ErrorCode.INVALID_CONFIG,
+                        "topic " + before.name() + " cannot be compacted, because it has records in remote storage."
+                                + " To delete those first, set remote.storage.enable=false and"
+                                + " remote.log.delete.on.disable=true"))
+                : Optional.empty();
+    }
+
+    private static boolean compacts(TopicImage topic) {
+        return SettingTable.CLEANUP_POLICY
+                .ofTopic(topic.configs())
+                .orElse(Set.of())
+                .contains(SettingTable.COMPACT);
+    }
+}
