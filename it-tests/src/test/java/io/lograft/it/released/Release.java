@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  *       protocols, a user, ACLs and a quota; and {@code metadata.backup}, which {@code metadata save} made of the data
  * </ul>
  */
-record Release(Path directory) {
+public record Release(Path directory) {
     private static final Path ALL = Path.of("src", "test", "released");
 
     /** All released versions. */
@@ -32,6 +32,10 @@ record Release(Path directory) {
         try (Stream<Path> directories = Files.list(ALL)) {
             return directories.sorted().map(Release::new).toList();
         }
+    }
+
+    public static Release of(String version) {
+        return new Release(ALL.resolve(version));
     }
 
     Path file(String name) {
@@ -52,7 +56,7 @@ record Release(Path directory) {
     }
 
     /** The class path of this version: its own jars, with today's versions of the libraries. */
-    String classPath() {
+    public String classPath() {
         Stream<String> libraries = Stream.of(ClusterProcesses.todaysClassPath().split(File.pathSeparator))
                 .filter(entry -> !isOurs(entry));
         return Stream.concat(jars(), libraries).collect(Collectors.joining(File.pathSeparator));
