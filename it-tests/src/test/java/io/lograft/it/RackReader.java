@@ -41,7 +41,10 @@ public final class RackReader implements AutoCloseable {
     public static RackReader sdk(Lograft cluster, String topic, String rack) {
         RackReader reader = new RackReader(topic);
         return reader.start(() -> {
-            ConsumerOptions options = ConsumerOptions.builder().rack(rack).offsetReset(OffsetReset.ERROR).build();
+            ConsumerOptions options = ConsumerOptions.builder()
+                    .rack(rack)
+                    .offsetReset(OffsetReset.ERROR)
+                    .build();
             try (Consumer consumer = cluster.consumer(options)) {
                 List<TopicPartition> partitions = consumer.partitionsOf(topic);
                 consumer.assign(partitions);
@@ -56,12 +59,14 @@ public final class RackReader implements AutoCloseable {
 
     public static RackReader java(String bootstrap, String topic, String rack) {
         RackReader reader = new RackReader(topic);
-        Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap, "client.rack", rack, "auto.offset.reset", "none");
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", bootstrap, "client.rack", rack, "auto.offset.reset", "none");
         List<org.apache.kafka.common.TopicPartition> partitions = IntStream.range(0, PARTITIONS)
                 .mapToObj(number -> new org.apache.kafka.common.TopicPartition(topic, number))
                 .toList();
         return reader.start(() -> {
-            try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+            try (KafkaConsumer<byte[], byte[]> consumer =
+                    new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
                 consumer.assign(partitions);
                 partitions.forEach(partition -> consumer.seek(partition, 0));
                 while (!reader.isClosed) {
@@ -75,13 +80,32 @@ public final class RackReader implements AutoCloseable {
     /** Reads with librdkafka. */
     public static RackReader kcat(String bootstrap, String topic, String rack) throws IOException {
         RackReader reader = new RackReader(topic);
-        Process process = new ProcessBuilder("kcat", "-C", "-E", "-q", "-u", "-b", bootstrap, "-t", topic, "-o", "0", "-f", "%p %o\\n", "-X", "client.rack=" + rack, "-X", "auto.offset.reset=error")
+        Process process = new ProcessBuilder(
+                        "kcat",
+                        "-C",
+                        "-E",
+                        "-q",
+                        "-u",
+                        "-b",
+                        bootstrap,
+                        "-t",
+                        topic,
+                        "-o",
+                        "0",
+                        "-f",
+                        "%p %o\\n",
+                        "-X",
+                        "client.rack=" + rack,
+                        "-X",
+                        "auto.offset.reset=error")
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         reader.stop = process::destroyForcibly;
         return reader.start(() -> {
             try (BufferedReader lines = process.inputReader()) {
-                lines.lines().map(line -> line.split(" ", -1)).forEach(words -> reader.see(Integer.parseInt(words[0]), Long.parseLong(words[1])));
+                lines.lines()
+                        .map(line -> line.split(" ", -1))
+                        .forEach(words -> reader.see(Integer.parseInt(words[0]), Long.parseLong(words[1])));
             }
             throw new AssertionError("kcat has exited with " + process.waitFor());
         });
@@ -99,7 +123,9 @@ public final class RackReader implements AutoCloseable {
     }
 
     private void see(int partition, long offset) {
-        assertThat(offset).as("next offset of %s-%d", topic, partition).isEqualTo(nextOffsets.getOrDefault(partition, 0L));
+        assertThat(offset)
+                .as("next offset of %s-%d", topic, partition)
+                .isEqualTo(nextOffsets.getOrDefault(partition, 0L));
         nextOffsets.put(partition, offset + 1);
     }
 
@@ -112,7 +138,8 @@ public final class RackReader implements AutoCloseable {
         Map<Integer, Long> ends = new HashMap<>();
         Eventually.holds(Operator.WAIT, "the end of " + topic + " is known", () -> {
             try (Consumer consumer = cluster.consumer()) {
-                consumer.endOffsets(consumer.partitionsOf(topic)).forEach((name, end) -> ends.put(name.partition(), end));
+                consumer.endOffsets(consumer.partitionsOf(topic))
+                        .forEach((name, end) -> ends.put(name.partition(), end));
             }
             return true;
         });
@@ -120,7 +147,8 @@ public final class RackReader implements AutoCloseable {
             if (failure != null) {
                 throw new AssertionError("the reader of " + topic + " has failed", failure);
             }
-            return ends.entrySet().stream().allMatch(end -> nextOffsets.getOrDefault(end.getKey(), 0L) >= end.getValue());
+            return ends.entrySet().stream()
+                    .allMatch(end -> nextOffsets.getOrDefault(end.getKey(), 0L) >= end.getValue());
         });
     }
 
