@@ -95,6 +95,27 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "group {{ $labels.group }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}"
+      # Waiting for the quota is the client's problem, not the cluster's. But its owner should know.
+      - alert: LograftClientThrottled
+        expr: sum by (job, user, client_id) (rate(lograft_client_throttled_seconds_total[5m])) > 0.5
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "client {{ $labels.client_id }} of user {{ $labels.user }} is held back by its quota most of the time"
+      - alert: LograftRequestsFailing
+        expr: >-
+          sum by (job, protocol, request) (rate(lograft_request_errors_total{request=~"Produce|Fetch|OffsetCommit|PublishOne|CommitOffsets"}[5m]))
+          / sum by (job, protocol, request) (rate(lograft_requests_total[5m])) > 0.05
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the {{ $labels.request }} requests ({{ $labels.protocol }}) fail"
+      - alert: LograftWritesSlow
+        expr: histogram_quantile(0.99, sum by (job, le) (rate(lograft_commit_time_seconds_bucket[5m]))) > 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "one write in a hundred waits {{ $value | humanizeDuration }} or more for its acknowledgement"
       # Flink keeps a transaction open from one checkpoint to the next. Keep the limit above your longest checkpoint interval.
       - alert: LograftTransactionOpenTooLong
         expr: max by (job) (lograft_oldest_open_transaction_seconds) > 900

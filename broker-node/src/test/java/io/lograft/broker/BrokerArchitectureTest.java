@@ -478,7 +478,7 @@ final class BrokerArchitectureTest {
     static final ArchRule THE_MEMBER = wiringStandsOn("member", "config");
 
     @ArchTest
-    static final ArchRule WIRING_OF_SECURITY = wiringStandsOn("security", "config", "process", "member");
+    static final ArchRule WIRING_OF_SECURITY = wiringStandsOn("security", "config", "disk", "process", "member");
 
     @ArchTest
     static final ArchRule WIRING_OF_SERVICES = wiringStandsOn("services", "config", "process", "member");

@@ -10,12 +10,7 @@ import io.lograft.client.TopicDescription;
 import io.lograft.model.Amount;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,32 +40,16 @@ final class BackupCommands {
 
         @Override
         protected Result run(CliContext context, Lograft cluster) throws IOException {
-            if (Files.exists(file) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-                throw new CliFailure("STORAGE_ERROR", file + " exists, and is not a regular file");
-            }
+            OwnerFile.check(file);
             byte[] backup = cluster.admin().operations().saveMetadata();
             if (cluster.admin().describeCluster().controllerId() < 0) {
                 context.err().println("warning: the broker reaches no controller, so others may have newer metadata");
             }
-            writeForOwner(file, backup);
+            // A backup has the hashes of all passwords.
+            OwnerFile.write(file, backup);
             return Result.of(
                     Json.object("file", file.toString(), "bytes", backup.length),
                     "saved the metadata in " + file + ", " + Amount.of(backup.length, "byte"));
-        }
-    }
-
-    /** A backup has the hashes of all passwords. A temporary file has mode 600 from the first moment. */
-    static void writeForOwner(Path file, byte[] backup) throws IOException {
-        Path directory = file.toAbsolutePath().getParent();
-        if (!Files.isDirectory(directory)) {
-            throw new NoSuchFileException(directory.toString());
-        }
-        Path partial = Files.createTempFile(directory, file.getFileName() + ".", ".partial");
-        try {
-            Files.write(partial, backup, StandardOpenOption.SYNC);
-            Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(partial);
         }
     }
 

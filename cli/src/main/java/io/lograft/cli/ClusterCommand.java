@@ -1,5 +1,6 @@
 package io.lograft.cli;
 
+import io.lograft.cli.diagnostics.TopCommand;
 import io.lograft.broker.report.ClusterHealth;
 import io.lograft.broker.report.ClusterJson;
 import io.lograft.broker.report.HealthReport;
@@ -21,11 +22,12 @@ import picocli.CommandLine.Command;
 /** {@code cluster …}: the cluster as a whole. */
 @Command(
         name = "cluster",
-        description = "Describe the cluster, its health and its events, and even out its load.",
+        description = "Describe the cluster, its health, events and load, and even out that load.",
         subcommands = {
             ClusterCommand.Describe.class,
             ClusterCommand.Health.class,
             EventsCommand.class,
+            TopCommand.class,
             RebalanceCommand.class
         })
 final class ClusterCommand extends NounCommand {

@@ -1,5 +1,7 @@
 package io.lograft.cli;
 
+import io.lograft.cli.diagnostics.DebugCommand;
+import io.lograft.cli.diagnostics.ClientCommand;
 import io.lograft.broker.report.TerminalText;
 import io.lograft.cli.group.GroupCommand;
 import io.lograft.cli.local.LocalCommand;
@@ -106,6 +108,7 @@ public final class Main implements Callable<Integer> {
         nouns.put("produce", ProduceCommand::new);
         nouns.put("consume", ConsumeCommand::new);
         nouns.put("group", GroupCommand::new);
+        nouns.put("client", ClientCommand::new);
         nouns.put("transaction", TransactionCommand::new);
         nouns.put("partition", PartitionCommand::new);
         nouns.put("cluster", ClusterCommand::new);
@@ -114,6 +117,7 @@ public final class Main implements Callable<Integer> {
         nouns.put("security", SecurityCommand::new);
         nouns.put("local", LocalCommand::new);
         nouns.put("log", LogCommand::new);
+        nouns.put("debug", DebugCommand::new);
         nouns.put("kafka", KafkaCommand::new);
         nouns.put("quickstart", QuickstartCommand::new);
         nouns.put("perf", PerfCommand::new);

@@ -22,6 +22,11 @@ public final class Terminal {
         return isTerminal(STDERR);
     }
 
+    /** True if stdout is a terminal. */
+    public static boolean isOutputWatched() {
+        return isTerminal(STDOUT);
+    }
+
     /** True if a person types the input. */
     public static boolean isTyped() {
         return isTerminal(STDIN);

@@ -18,7 +18,7 @@ class BackupCommandsTest {
         Path file = Files.writeString(directory.resolve("metadata.backup"), "former");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
 
-        BackupCommands.writeForOwner(file, new byte[] {1});
+        OwnerFile.write(file, new byte[] {1});
 
         assertThat(file).hasBinaryContent(new byte[] {1});
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))

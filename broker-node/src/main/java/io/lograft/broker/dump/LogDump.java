@@ -94,8 +94,9 @@ public final class LogDump {
 
     /** Files without content to show. */
     private static boolean isOurs(String name) {
-        return Set.of(".lock", ".reserve", ".security", ".secured", ".kafka-variables", "broker.out")
+        return Set.of(".lock", ".reserve", ".security", ".secured", ".kafka-variables")
                         .contains(name)
+                || name.matches("(broker\\.out|audit\\.jsonl)(\\.[0-9])?")
                 || name.endsWith(".tmp");
     }
 

@@ -1,5 +1,6 @@
 package io.lograft.broker.metrics;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -37,6 +38,11 @@ class DocumentedMetricsTest {
     void eachAlertIsExplainedAndAsksForMetricsThatThereAre() throws IOException {
         String rules = "config/prometheus/lograft-rules.yml";
         assertThat(found(ALERT, rules)).isNotEmpty().isEqualTo(found(ALERT, "docs/operations/monitoring.md"));
-        assertThat(found(METRIC, "docs/reference/metrics.md")).containsAll(found(METRIC, rules));
+        assertThat(found(METRIC, "docs/reference/metrics.md")).containsAll(baseNames(rules)).containsAll(baseNames("config/grafana/dashboards/lograft.json"));
+    }
+
+    /** Without the suffixes that counters and histograms get. */
+    private static List<String> baseNames(String file) throws IOException {
+        return found(METRIC, file).stream().map(name -> name.replaceFirst("_(total|bucket|count|sum|max)$", "")).toList();
     }
 }

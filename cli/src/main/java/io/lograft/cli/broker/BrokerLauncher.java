@@ -1,5 +1,6 @@
 package io.lograft.cli.broker;
 
+import io.lograft.broker.app.logging.OutputRotation;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +32,7 @@ public final class BrokerLauncher {
      * Starts {@code broker start} with these arguments.
      *
      * @param arguments the words after {@code broker start}
-     * @param output file that the broker's output is appended to
+     * @param output file that the broker's output is appended to, and that the broker rotates
      * @param shadowed configuration keys that the environment must not override
      */
     public static Process start(List<String> arguments, Path output, Set<String> shadowed) throws IOException {
@@ -42,6 +43,7 @@ public final class BrokerLauncher {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         String flags = System.getProperty(FLAGS_PROPERTY, "");
         command.addAll(flags.isBlank() ? DEFAULT_FLAGS : flags.lines().toList());
+        command.add("-D" + OutputRotation.FILE_PROPERTY + "=" + output);
         command.add("-cp");
         command.add(System.getProperty("java.class.path"));
         command.add(BrokerMain.class.getName());

@@ -1,5 +1,6 @@
 package io.lograft.cli.broker;
 
+import io.lograft.broker.app.logging.OutputRotation;
 import io.lograft.broker.app.BrokerNode;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.ConfigException;
@@ -259,6 +260,7 @@ public final class BrokerMain {
             return cannotStart(reading.config(), StartFailure.describe(e));
         }
         directories.markRunning();
+        OutputRotation.startIfInBackground();
         CountDownLatch stopped = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stopHere(node, directories, stopped), "shutdown"));
         stopped.await();

@@ -76,6 +76,7 @@ final class FakeBroker {
                 new FakeAdminService(cluster).bindService(),
                 new FakeDirectoryService().bindService(),
                 new FakeOperationsService().bindService(),
+                new FakeDiagnosticsService(id).bindService(),
                 new FakeSecurityService().bindService(),
                 produce.bindService(),
                 fetch.bindService(),

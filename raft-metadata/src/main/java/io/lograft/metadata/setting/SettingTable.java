@@ -890,8 +890,8 @@ public final class SettingTable {
                     + " always named by their common name.");
 
     public static final Setting<String> AUDIT_FILE = broker(SECURITY, "security.audit.file", text("a file"))
-            .described("The file for the audit log. Ten files of 100 MB are kept. By default the audit log goes to"
-                    + " standard output.");
+            .described("The file for the audit log. Ten files of 100 MB are kept. The default is audit.jsonl in"
+                    + " the first log directory. With /dev/stdout the lines go to standard output.");
 
     public static final Setting<String> TOKEN_KEYS = broker(
                     SECURITY, "sasl.oauthbearer.jwks.endpoint.url", text("https://…, file:/…, or http://localhost…"))

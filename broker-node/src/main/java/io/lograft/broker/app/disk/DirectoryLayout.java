@@ -39,6 +39,11 @@ public final class DirectoryLayout {
         return first().resolve("broker.out");
     }
 
+    /** File of the audit log, unless {@code security.audit.file} names another. */
+    public Path auditFile() {
+        return config.security().auditFile().orElseGet(() -> first().resolve("audit.jsonl"));
+    }
+
     /**
      * Creates what is missing, and fails with one line where a directory cannot be used. Of several log directories one
      * may be broken: its replicas are offline then.

@@ -15,7 +15,6 @@ import ch.qos.logback.core.util.FileSize;
 import io.lograft.broker.access.AuditSink;
 import io.lograft.broker.app.config.ConfigException;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.LoggerFactory;
 
@@ -29,19 +28,21 @@ final class AuditOutput implements AuditSink, AutoCloseable {
     private static final String FILE_SIZE = "100MB";
     private static final int OLD_FILES = 9;
 
+    /** It must not be rotated, and cannot be opened if it is a socket, as under systemd. */
+    private static final Path STANDARD_OUTPUT = Path.of("/dev/stdout");
+
     private final ContextBase context = new ContextBase();
     private final AsyncAppenderBase<Runnable> queue = new AsyncAppenderBase<>();
     private final OutputStreamAppender<String> output;
     private volatile Thread writer;
 
-    /** To standard output without a file. */
-    AuditOutput(Optional<Path> file) throws ConfigException {
-        output = file.isPresent() ? rolling(file.get()) : new ConsoleAppender<>();
+    AuditOutput(Path file) throws ConfigException {
+        output = file.equals(STANDARD_OUTPUT) ? new ConsoleAppender<>() : rolling(file);
         output.setContext(context);
         output.setEncoder(new EchoEncoder<>());
         output.start();
         if (!output.isStarted()) {
-            throw new ConfigException("security.audit.file=" + file.orElseThrow() + " cannot be written");
+            throw new ConfigException("security.audit.file=" + file + " cannot be written");
         }
         context.getStatusManager().add((StatusListener) status -> {
             if (status.getLevel() == Status.ERROR) {

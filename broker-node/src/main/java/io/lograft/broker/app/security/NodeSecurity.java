@@ -1,5 +1,6 @@
 package io.lograft.broker.app.security;
 
+import io.lograft.broker.app.disk.DirectoryLayout;
 import io.grpc.BindableService;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
@@ -93,7 +94,7 @@ public final class NodeSecurity implements AutoCloseable {
                         .filter(Files::isDirectory)
                         .orElse(named));
         certificates = directory.isPresent() ? Optional.of(read(directory.get(), config, image)) : Optional.empty();
-        auditOutput = directory.isPresent() ? Optional.of(new AuditOutput(security.auditFile())) : Optional.empty();
+        auditOutput = directory.isPresent() ? Optional.of(new AuditOutput(new DirectoryLayout(config).auditFile())) : Optional.empty();
         gatekeeper = new Gatekeeper(
                 mode,
                 security.superUsers(),

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -12,7 +11,7 @@ class AuditOutputTest {
     @Test
     void linesAreInTheFileOnceTheyAreReportedAsWritten(@TempDir Path directory) throws Exception {
         Path file = directory.resolve("audit.log");
-        try (AuditOutput output = new AuditOutput(Optional.of(file))) {
+        try (AuditOutput output = new AuditOutput(file)) {
             for (int line = 0; line < 1_000; line++) {
                 output.write("line " + line);
             }

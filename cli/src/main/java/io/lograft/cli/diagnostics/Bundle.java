@@ -1,0 +1,66 @@
+package io.lograft.cli.diagnostics;
+
+import java.nio.charset.StandardCharsets;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.TreeSet;
+import java.util.TreeMap;
+import java.util.Map;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.zip.ZipOutputStream;
+import java.util.zip.ZipEntry;
+import java.io.ByteArrayOutputStream;
+import io.lograft.broker.report.Secrets;
+import io.lograft.client.Diagnostics;
+
+/** The files of a debug bundle, with a list of what is missing from it. For one thread. */
+final class Bundle {
+    private final Map<String, String> files = new TreeMap<>();
+    private final SortedSet<Integer> brokers = new TreeSet<>();
+    private final List<String> missing = new ArrayList<>();
+
+    void add(String name, String text) {
+        files.put(name, Secrets.BY_FORM.hide(text));
+    }
+
+    /** The broker has hidden its secrets itself, as only it knows them. */
+    void add(Diagnostics.BrokerReport report) {
+        if (!report.files().isEmpty() && !brokers.add(report.brokerId())) {
+            return;
+        }
+        // The names come over the network, and must not lead out of the folder into which the bundle is unpacked.
+        report.files().forEach((name, text) ->
+                files.put("broker-" + report.brokerId() + "/" + name.replaceAll("[^\\w.-]|^\\.", "_"), text));
+        report.failures().forEach(failure -> lacks("broker " + report.brokerId(), failure));
+    }
+
+    void lacks(String what, String why) {
+        missing.add(what + ": " + Secrets.BY_FORM.hide(why));
+    }
+
+    /** The brokers that have answered. */
+    List<Integer> brokers() {
+        return List.copyOf(brokers);
+    }
+
+    List<String> missing() {
+        return List.copyOf(missing);
+    }
+
+    /** A zip archive with all files in this folder. */
+    byte[] zip(String folder) throws IOException {
+        Map<String, String> all = new TreeMap<>(files);
+        if (!missing.isEmpty()) {
+            all.put("missing.txt", String.join("\n", missing) + "\n");
+        }
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (ZipOutputStream zip = new ZipOutputStream(bytes)) {
+            for (Map.Entry<String, String> file : all.entrySet()) {
+                zip.putNextEntry(new ZipEntry(folder + "/" + file.getKey()));
+                zip.write(file.getValue().getBytes(StandardCharsets.UTF_8));
+            }
+        }
+        return bytes.toByteArray();
+    }
+}

@@ -1,0 +1,138 @@
+package io.lograft.cli.diagnostics;
+
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
+import java.util.concurrent.Executor;
+import java.util.concurrent.CompletableFuture;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ExecutorService;
+import java.io.PrintStream;
+import java.io.ByteArrayOutputStream;
+import io.lograft.client.LograftException;
+import io.lograft.client.Lograft;
+import io.lograft.client.Diagnostics;
+import io.lograft.client.ClusterDescription;
+import io.lograft.cli.ToolFormat;
+import io.lograft.cli.ResultStream;
+import io.lograft.cli.Main;
+import io.lograft.cli.CliContext;
+
+/**
+ * Asks a cluster for the parts of a debug bundle. In a cluster with trouble many questions run into their timeouts, so
+ * all are asked at once, and one that fails is only listed as missing.
+ */
+final class BundleGathering {
+    /** The bundle has what these commands print, so that it reads like the manual. */
+    private static final List<String> COMMANDS = List.of(
+            "cluster health",
+            "cluster describe",
+            "cluster events",
+            "cluster top --once",
+            "metadata status",
+            "broker fence-status",
+            "topic list",
+            "topic describe",
+            "group list",
+            "transaction list",
+            "client list",
+            "security status");
+
+    private record Printed(int status, String out, String err) {}
+
+    private final CliContext context;
+    private final Lograft cluster;
+    private final Bundle bundle = new Bundle();
+
+    BundleGathering(CliContext context, Lograft cluster) {
+        this.context = context;
+        this.cluster = cluster;
+    }
+
+    /** Throws {@link LograftException} if no broker answers, or the user lacks the rights. */
+    Bundle gather() {
+        bundle.add(cluster.admin().diagnostics().reportOfAnyBroker());
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            Map<String, CompletableFuture<Printed>> commands = new LinkedHashMap<>();
+            COMMANDS.forEach(line -> commands.put(line, CompletableFuture.supplyAsync(() -> run(line), threads)));
+            addReports(registeredBrokers(), threads);
+            commands.forEach((line, printed) -> addCommand(line, printed.join()));
+        }
+        return bundle;
+    }
+
+    private List<Integer> registeredBrokers() {
+        try {
+            return cluster.admin().describeCluster().brokers().stream().map(ClusterDescription.Broker::id).toList();
+        } catch (LograftException failed) {
+            bundle.lacks("the list of brokers", failed.getMessage());
+            return List.of();
+        }
+    }
+
+    private void addReports(List<Integer> registered, Executor threads) {
+        Map<String, CompletableFuture<Diagnostics.BrokerReport>> direct = new LinkedHashMap<>();
+        // A broker that has no metadata, or is cut off from the others, can only be reached at its own address.
+        for (String address : context.bootstrap().split(",", -1)) {
+            if (!address.isBlank()) {
+                direct.put(address.strip(), CompletableFuture.supplyAsync(() -> reportAt(address), threads));
+            }
+        }
+        Map<Integer, CompletableFuture<Diagnostics.BrokerReport>> relayed = new LinkedHashMap<>();
+        registered.stream()
+                .filter(id -> !bundle.brokers().contains(id))
+                .forEach(id -> relayed.put(
+                        id, CompletableFuture.supplyAsync(() -> cluster.admin().diagnostics().report(id), threads)));
+
+        direct.forEach((address, report) -> addReport("the broker at " + address, report));
+        relayed.forEach((id, report) -> {
+            if (!bundle.brokers().contains(id)) {
+                addReport("broker " + id, report);
+            }
+        });
+    }
+
+    private Diagnostics.BrokerReport reportAt(String address) {
+        try (Lograft one = CliContext.connect(address, context.credentials())) {
+            return one.admin().diagnostics().reportOfAnyBroker();
+        }
+    }
+
+    private void addReport(String whose, CompletableFuture<Diagnostics.BrokerReport> report) {
+        try {
+            bundle.add(report.join());
+        } catch (CompletionException failed) {
+            if (!(failed.getCause() instanceof LograftException refused)) {
+                throw failed;
+            }
+            bundle.lacks(whose, refused.getMessage());
+        }
+    }
+
+    private Printed run(String line) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        String[] words = Stream.concat(Stream.of(line.split(" ", -1)), Stream.of("--bootstrap", context.bootstrap()))
+                .toArray(String[]::new);
+        int status = Main.run(
+                words,
+                context.environment(),
+                context.credentials(),
+                ToolFormat.NONE,
+                ResultStream.to(out),
+                new PrintStream(err, true, StandardCharsets.UTF_8));
+        return new Printed(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+    }
+
+    private void addCommand(String line, Printed printed) {
+        String name = line.replaceFirst(" --.*", "").replace(' ', '-') + ".txt";
+        bundle.add(name, "$ lograft " + line + "\n" + printed.out() + printed.err());
+        // An unhealthy cluster is an answer, though its status is that of a failure.
+        if (printed.status() != 0 && !printed.err().contains("error: NOT_HEALTHY")) {
+            bundle.lacks(line, printed.err().strip().replaceFirst("^error: ", ""));
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.lograft.cli.diagnostics;
+
+import java.util.stream.Stream;
+import java.util.Locale;
+import io.lograft.client.Diagnostics;
+import io.lograft.cli.Table;
+
+/** The cells that the tables of clients have in common. Pure. */
+final class ClientCells {
+    /** A client that waits for less than a hundredth of its time is not worth a mark. */
+    private static final double THROTTLED_MS_MIN = 10;
+
+    private ClientCells() {}
+
+    /** The rates come first, because names may be long. */
+    static Table table(String... more) {
+        Stream<String> shared = Stream.of("IN-KB/S", "OUT-KB/S", "REQUESTS/S", "THROTTLED", "USER", "CLIENT-ID", "PROTOCOL");
+        return new Table(Stream.concat(shared, Stream.of(more)).toArray(String[]::new));
+    }
+
+    static Object[] row(Diagnostics.Who who, Diagnostics.Rates rates, Object... more) {
+        Stream<Object> shared = Stream.of(
+                kilobytes(rates.receivedBytes()),
+                kilobytes(rates.sentBytes()),
+                decimal(rates.requests()),
+                rates.throttledMs() >= THROTTLED_MS_MIN ? "yes" : "no",
+                who.user(),
+                orDash(who.clientId()),
+                who.protocol());
+        return Stream.concat(shared, Stream.of(more)).toArray();
+    }
+
+    static String software(Diagnostics.Software software) {
+        return orDash((software.name() + " " + software.version()).strip());
+    }
+
+    static String kilobytes(double bytes) {
+        return decimal(bytes / 1_000);
+    }
+
+    static String decimal(double number) {
+        return String.format(Locale.ROOT, "%,.1f", number);
+    }
+
+    private static String orDash(String text) {
+        return text.isEmpty() ? "-" : text;
+    }
+}

@@ -1,0 +1,44 @@
+package io.lograft.cli.diagnostics;
+
+import java.util.Deque;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import io.lograft.model.TopicPartition;
+
+/** How fast groups read, judged by their committed offsets. For one thread. */
+final class CommitRates {
+    /** Consumers commit every five seconds by default, so a shorter window would show only that rhythm. */
+    private static final long WINDOW_MS_MIN = 5_000;
+
+    private static final long WINDOW_MS = 15_000;
+
+    private record Sample(long timeMs, Map<TopicPartition, Long> committed) {}
+
+    private final Map<String, Deque<Sample>> samples = new HashMap<>();
+
+    /** Returns records per second for the groups that were watched for long enough. Forgets all groups but these. */
+    Map<String, Double> add(Map<String, Map<TopicPartition, Long>> committed, long nowMs) {
+        samples.keySet().retainAll(committed.keySet());
+        Map<String, Double> rates = new HashMap<>();
+        committed.forEach((group, offsets) -> {
+            Deque<Sample> known = samples.computeIfAbsent(group, first -> new ArrayDeque<>());
+            while (known.size() > 1 && nowMs - known.getFirst().timeMs() > WINDOW_MS) {
+                known.removeFirst();
+            }
+            known.addLast(new Sample(nowMs, offsets));
+            long passedMs = nowMs - known.getFirst().timeMs();
+            if (passedMs >= WINDOW_MS_MIN) {
+                rates.put(group, advance(known.getFirst().committed(), offsets) * 1_000.0 / passedMs);
+            }
+        });
+        return rates;
+    }
+
+    /** A first commit, or a reset to an earlier offset, says nothing about records that were read. */
+    private static long advance(Map<TopicPartition, Long> before, Map<TopicPartition, Long> now) {
+        return now.entrySet().stream()
+                .mapToLong(offset -> Math.max(0, offset.getValue() - before.getOrDefault(offset.getKey(), offset.getValue())))
+                .sum();
+    }
+}

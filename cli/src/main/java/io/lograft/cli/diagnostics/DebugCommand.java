@@ -1,0 +1,56 @@
+package io.lograft.cli.diagnostics;
+
+import java.nio.file.Path;
+import java.io.IOException;
+import java.time.format.DateTimeFormatter;
+import java.time.ZoneOffset;
+import java.time.Instant;
+import io.lograft.model.Amount;
+import io.lograft.broker.report.Json;
+import io.lograft.cli.Table;
+import io.lograft.cli.OwnerFile;
+import io.lograft.cli.NounCommand;
+import io.lograft.client.Lograft;
+import io.lograft.cli.Result;
+import io.lograft.cli.ClusterVerb;
+import io.lograft.cli.CliContext;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Command;
+
+/** {@code debug …}. */
+@Command(name = "debug", description = "Gather what is needed to look into a problem.", subcommands = DebugCommand.WriteBundle.class)
+public final class DebugCommand extends NounCommand {
+    /** {@code debug bundle}. */
+    @Command(
+            name = "bundle",
+            description = {
+                "Write the health, settings, events, metrics, threads and recent logs of all brokers to a zip file.",
+                "It has no records and no secrets. It works without a controller, and lists what it could not get."
+            },
+            footer = {"", "Example:", "  lograft debug bundle incident.zip"})
+    static final class WriteBundle extends ClusterVerb {
+        private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
+
+        @Parameters(paramLabel = "FILE", arity = "0..1", description = "The file to write. Default: lograft-bundle-TIME.zip.")
+        private Path named;
+
+        @Override
+        protected Result run(CliContext context, Lograft cluster) throws IOException {
+            String folder = "lograft-bundle-" + TIME.format(Instant.now());
+            Path file = named != null ? named : Path.of(folder + ".zip");
+            OwnerFile.check(file);
+            Bundle bundle = new BundleGathering(context, cluster).gather();
+            byte[] zip = bundle.zip(folder);
+            OwnerFile.write(file, zip);
+            return Result.of(
+                            Json.object(
+                                    "file", file.toString(),
+                                    "bytes", zip.length,
+                                    "brokers", bundle.brokers(),
+                                    "missing", bundle.missing()),
+                            "wrote " + file + ", " + Amount.of(zip.length, "byte") + ", with "
+                                    + Amount.of(bundle.brokers().size(), "broker") + " (" + Table.numbers(bundle.brokers()) + ")")
+                    .then(() -> bundle.missing().forEach(part -> context.err().println("missing: " + part)));
+        }
+    }
+}

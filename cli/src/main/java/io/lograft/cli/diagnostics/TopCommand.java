@@ -1,0 +1,145 @@
+package io.lograft.cli.diagnostics;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.stream.Stream;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Comparator;
+import java.util.OptionalLong;
+import java.util.ArrayList;
+import java.util.TreeMap;
+import java.util.Map;
+import java.util.List;
+import io.lograft.model.TopicPartition;
+import io.lograft.client.group.Groups;
+import io.lograft.client.group.GroupListing;
+import io.lograft.client.Operations;
+import io.lograft.client.LograftException;
+import io.lograft.client.Diagnostics;
+import io.lograft.client.Admin;
+import io.lograft.cli.Terminal;
+import io.lograft.cli.Table;
+import io.lograft.client.Lograft;
+import io.lograft.cli.Result;
+import io.lograft.cli.ClusterVerb;
+import io.lograft.cli.CliContext;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Command;
+
+/** {@code cluster top}. */
+@Command(
+        name = "top",
+        description = {
+            "Show the busiest topics, clients and groups, and refresh them every two seconds.",
+            "Rates are averaged over about 15 seconds. With --output json, each line is one document."
+        },
+        footer = {"", "Example:", "  lograft cluster top --once"})
+public final class TopCommand extends ClusterVerb {
+    private static final long REFRESH_MS = 2_000;
+
+    /** Each of them costs a request at each refresh. */
+    private static final int WATCHED_GROUPS_MAX = 200;
+
+    private static final byte[] CLEAR_SCREEN = "\033[H\033[2J".getBytes(StandardCharsets.US_ASCII);
+
+    @Option(names = "--once", description = "Print once, and exit. Groups then have a lag, but no rate.")
+    private boolean isOnce;
+
+    @Option(names = "--rows", paramLabel = "N", description = "Rows in each table. Default: 10.")
+    private int rows = 10;
+
+    private final CommitRates commitRates = new CommitRates();
+
+    @Override
+    protected Result run(CliContext context, Lograft cluster) throws InterruptedException {
+        if (rows < 1) {
+            throw wrongUsage("--rows must be at least 1, not " + rows);
+        }
+        Result first = look(cluster.admin()).result(rows);
+        if (isOnce) {
+            return first;
+        }
+        show(context, first);
+        while (context.out().deliver()) {
+            Thread.sleep(REFRESH_MS);
+            try {
+                show(context, look(cluster.admin()).result(rows));
+            } catch (LograftException failed) {
+                if (!failed.code().isRetriable()) {
+                    throw failed;
+                }
+                context.err().println("waiting: " + failed.getMessage());
+            }
+        }
+        return Result.NONE;
+    }
+
+    private static void show(CliContext context, Result screen) {
+        if (context.isJson()) {
+            context.print(screen);
+        } else if (Terminal.isOutputWatched()) {
+            // As bytes, because the stream escapes control characters in text.
+            context.out().write(CLEAR_SCREEN, 0, CLEAR_SCREEN.length);
+            context.print(screen);
+        } else {
+            context.print(screen);
+            context.out().println();
+        }
+    }
+
+    private TopView look(Admin admin) {
+        Diagnostics.Clients clients = admin.diagnostics().clients();
+        Operations.ClusterLoad load = admin.operations().load();
+        Map<String, Operations.Load> topics = new TreeMap<>();
+        load.partitions().forEach((partition, part) -> topics.merge(partition.topic(), part, Operations.Load::plus));
+
+        List<String> warnings = new ArrayList<>();
+        List<Integer> silent = Stream.concat(clients.silentBrokers().stream(), load.silentBrokers().stream())
+                .distinct()
+                .toList();
+        if (!silent.isEmpty()) {
+            warnings.add("the topics and clients of broker " + Table.numbers(silent) + " are missing: no answer");
+        }
+        List<TopView.GroupRow> groups = List.of();
+        try {
+            groups = groups(admin.groups());
+        } catch (LograftException failed) {
+            // A flood may well be what keeps a coordinator from answering, and the clients are then needed most.
+            warnings.add("the groups are missing: " + failed.getMessage());
+        }
+        return new TopView(Instant.now(), topics, clients.clients(), groups, warnings);
+    }
+
+    private List<TopView.GroupRow> groups(Groups groups) {
+        List<GroupListing> listed = groups.list();
+        Map<String, OptionalLong> lags = groups.lags(listed.stream().map(GroupListing::groupId).toList());
+        Map<String, Double> rates =
+                isOnce ? Map.of() : commitRates.add(committed(groups, listed), TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        return listed.stream()
+                .map(group -> {
+                    OptionalLong lag = lags.getOrDefault(group.groupId(), OptionalLong.empty());
+                    return new TopView.GroupRow(
+                            group.groupId(),
+                            group.memberCount(),
+                            lag.isPresent() ? lag.getAsLong() : null,
+                            rates.get(group.groupId()));
+                })
+                .toList();
+    }
+
+    /** Of the groups with the most members. A group whose offsets cannot be read is left out, and has no rate. */
+    private static Map<String, Map<TopicPartition, Long>> committed(Groups groups, List<GroupListing> listed) {
+        Map<String, Map<TopicPartition, Long>> committed = new ConcurrentHashMap<>();
+        CompletableFuture.allOf(listed.stream()
+                        .sorted(Comparator.comparingInt(GroupListing::memberCount).reversed())
+                        .limit(WATCHED_GROUPS_MAX)
+                        .map(group -> groups.committedAsync(group.groupId())
+                                .thenAccept(offsets -> committed.put(group.groupId(), offsets))
+                                .exceptionally(unknown -> null))
+                        .toArray(CompletableFuture[]::new))
+                .join();
+        return committed;
+    }
+}

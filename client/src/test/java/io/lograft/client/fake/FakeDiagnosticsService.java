@@ -1,0 +1,48 @@
+package io.lograft.client.fake;
+
+import java.util.List;
+import io.lograft.proto.v1.ListClientsResponse;
+import io.lograft.proto.v1.ListClientsRequest;
+import io.lograft.proto.v1.DiagnosticsServiceGrpc;
+import io.lograft.proto.v1.DiagnoseBrokerResponse;
+import io.lograft.proto.v1.DiagnoseBrokerRequest;
+import io.lograft.proto.v1.ClientAtBroker;
+import io.grpc.stub.StreamObserver;
+
+/** Knows a small client at one broker, and a client that is the busiest only if its two brokers are added up. */
+final class FakeDiagnosticsService extends DiagnosticsServiceGrpc.DiagnosticsServiceImplBase {
+    private final int brokerId;
+
+    FakeDiagnosticsService(int brokerId) {
+        this.brokerId = brokerId;
+    }
+
+    @Override
+    public void listClients(ListClientsRequest request, StreamObserver<ListClientsResponse> client) {
+        List<ClientAtBroker> all = List.of(part(1, "small", 3_000), part(1, "größe\n", 2_000), part(2, "größe\n", 2_000));
+        client.onNext(ListClientsResponse.newBuilder().addAllClients(all).addAllConnections(all).build());
+        client.onCompleted();
+    }
+
+    private static ClientAtBroker part(int broker, String clientId, double bytesRate) {
+        return ClientAtBroker.newBuilder()
+                .setBrokerId(broker)
+                .setUser("jörg")
+                .setClientId(clientId)
+                .setProtocol("kafka")
+                .setHost("10.0.0.7")
+                .setPort(40_000)
+                .setConnectionCount(1)
+                .setReceivedBytesRate(bytesRate)
+                .build();
+    }
+
+    @Override
+    public void diagnoseBroker(DiagnoseBrokerRequest request, StreamObserver<DiagnoseBrokerResponse> client) {
+        client.onNext(DiagnoseBrokerResponse.newBuilder()
+                .setBrokerId(request.hasBrokerId() ? request.getBrokerId() : brokerId)
+                .putFiles("log.txt", "started\n")
+                .build());
+        client.onCompleted();
+    }
+}
