@@ -1,10 +1,10 @@
 package io.lograft.cli;
 
-import io.lograft.cli.diagnostics.TopCommand;
 import io.lograft.broker.report.ClusterHealth;
 import io.lograft.broker.report.ClusterJson;
 import io.lograft.broker.report.HealthReport;
 import io.lograft.broker.report.Json;
+import io.lograft.cli.diagnostics.TopCommand;
 import io.lograft.cli.reassign.RebalanceCommand;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;

@@ -1,8 +1,8 @@
 package io.lograft.cli;
 
-import io.lograft.cli.diagnostics.DebugCommand;
-import io.lograft.cli.diagnostics.ClientCommand;
 import io.lograft.broker.report.TerminalText;
+import io.lograft.cli.diagnostics.ClientCommand;
+import io.lograft.cli.diagnostics.DebugCommand;
 import io.lograft.cli.group.GroupCommand;
 import io.lograft.cli.local.LocalCommand;
 import io.lograft.cli.log.LogCommand;

@@ -1,12 +1,12 @@
 package io.lograft.cli;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.LinkOption;
 
 /** Writes a file that only its owner may read. An older file is replaced only when the new content is on disk. */
 public final class OwnerFile {

@@ -37,7 +37,11 @@ final class CliArchitectureTest {
     static final ArchRule COMMANDS_USE_THE_PUBLIC_API = classes()
             .that()
             .resideInAnyPackage(
-                    "io.lograft.cli", "io.lograft.cli.diagnostics", "io.lograft.cli.group", "io.lograft.cli.reassign", "io.lograft.cli.transaction")
+                    "io.lograft.cli",
+                    "io.lograft.cli.diagnostics",
+                    "io.lograft.cli.group",
+                    "io.lograft.cli.reassign",
+                    "io.lograft.cli.transaction")
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(

@@ -101,7 +101,10 @@ class EveryCommandTest {
                 new Row(Cluster.TOPICS, "metadata recover --help", "Usage: lograft metadata recover"),
                 new Row(Cluster.TOPICS, "metadata resume", "0 leaders were elected\n"),
                 new Row(Cluster.TOPICS, "cluster events", "1970-01-01T00:00:00Z  group ö\\n\n"),
-                new Row(Cluster.GROUPS, "cluster top --once --rows 1", "4.0       0.0         0.0  no         jörg  größe\\n"),
+                new Row(
+                        Cluster.GROUPS,
+                        "cluster top --once --rows 1",
+                        "4.0       0.0         0.0  no         jörg  größe\\n"),
                 new Row(Cluster.TOPICS, "client list --user jörg", "10.0.0.7:40000"),
                 new Row(Cluster.GROUPS, "debug bundle DIR/größe.zip", "with 1 broker (1)\n"),
                 new Row(Cluster.REPLICAS, "cluster rebalance --dry-run", "LEADERS"),

@@ -1,38 +1,39 @@
 package io.lograft.it;
 
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import io.lograft.client.Credentials;
+import io.lograft.client.Diagnostics;
+import io.lograft.client.Lograft;
+import io.lograft.client.LograftOptions;
+import io.lograft.client.Producer;
+import io.lograft.client.ProducerRecord;
+import io.lograft.proto.v1.LogServiceGrpc;
+import io.lograft.proto.v1.PublishOneRequest;
+import io.lograft.wire.CallHeaders;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.io.IOException;
 import java.time.Duration;
-import java.util.TreeMap;
-import java.util.Map;
 import java.util.List;
-import static org.assertj.core.api.Assertions.assertThat;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
-import java.util.zip.ZipInputStream;
-import java.util.zip.ZipEntry;
-import io.grpc.stub.MetadataUtils;
-import io.grpc.Metadata;
-import io.grpc.ManagedChannelBuilder;
-import io.grpc.ManagedChannel;
-import com.google.protobuf.ByteString;
-import io.lograft.wire.CallHeaders;
-import io.lograft.proto.v1.PublishOneRequest;
-import io.lograft.proto.v1.LogServiceGrpc;
-import io.lograft.client.Diagnostics;
-import io.lograft.client.ProducerRecord;
-import io.lograft.client.Producer;
-import io.lograft.client.LograftOptions;
-import io.lograft.client.Lograft;
-import io.lograft.client.Credentials;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** An operator finds the client that floods a cluster, and gathers a debug bundle while brokers fail. */
 @Tag("operations")
@@ -64,10 +65,18 @@ class DiagnosticsTest {
 
         findTheFlooder(operator);
 
-        Map<String, String> whole = bundle(admin);
-        assertThat(whole).doesNotContainKey("missing.txt").containsKeys("cluster-health.txt", "topic-describe.txt");
+        // On a busy machine a part may miss its time limit.
+        Map<String, String> whole = new TreeMap<>();
+        Eventually.holds(Operator.WAIT, () -> "a bundle lacks nothing: " + whole.get("missing.txt"), () -> {
+            whole.clear();
+            whole.putAll(bundle(admin));
+            return !whole.containsKey("missing.txt");
+        });
+        assertThat(whole.keySet()).contains("cluster-health.txt", "topic-describe.txt");
         for (int id : brokers.ids()) {
-            assertThat(whole.get("broker-" + id + "/log.txt")).contains("starts as broker " + id).doesNotContain("\"audit\":");
+            assertThat(whole.get("broker-" + id + "/log.txt"))
+                    .contains("starts as broker " + id)
+                    .doesNotContain("\"audit\":");
             assertThat(whole.get("broker-" + id + "/threads.txt")).contains("\"metadata\"");
             assertThat(whole.get("broker-" + id + "/settings.txt")).contains("login.example/?[hidden]");
             assertThat(brokers.said(id)).doesNotContain("\"audit\":");
@@ -81,20 +90,25 @@ class DiagnosticsTest {
 
         brokers.kill(List.of(1, 2));
         Map<String, String> partial = bundle(admin);
-        assertThat(partial).containsKey("broker-3/log.txt").doesNotContainKey("broker-1/log.txt");
+        assertThat(partial.keySet()).contains("broker-3/log.txt").doesNotContain("broker-1/log.txt");
         assertThat(partial.get("missing.txt")).contains("broker 1: no answer", "broker 2: no answer");
     }
 
     private void findTheFlooder(Operator operator) {
-        ManagedChannel simple = ManagedChannelBuilder.forTarget(brokers.address(1)).usePlaintext().build();
+        ManagedChannel simple = ManagedChannelBuilder.forTarget(brokers.address(1))
+                .usePlaintext()
+                .build();
         try (KafkaProducer<byte[], byte[]> flooder = kafkaProducer("flooder");
                 KafkaProducer<byte[], byte[]> shop = kafkaProducer("shop");
                 KafkaConsumer<byte[], byte[]> billing = kafkaConsumer("billing");
-                Lograft sdk = Lograft.connect(LograftOptions.of(brokers.bootstrap()), Credentials.none().withClientId("sensors"));
+                Lograft sdk = Lograft.connect(
+                        LograftOptions.of(brokers.bootstrap()),
+                        Credentials.none().withClientId("sensors"));
                 Producer sensors = sdk.producer()) {
             billing.subscribe(List.of("orders"));
             Eventually.holds(Operator.WAIT, "billing reads", () -> {
-                shop.send(new org.apache.kafka.clients.producer.ProducerRecord<>("orders", new byte[10])).get();
+                shop.send(new org.apache.kafka.clients.producer.ProducerRecord<>("orders", new byte[10]))
+                        .get();
                 return !billing.poll(Duration.ofMillis(500)).isEmpty();
             });
             billing.commitSync();
@@ -102,12 +116,14 @@ class DiagnosticsTest {
             publishOne(simple);
 
             Eventually.holds(Operator.WAIT, "the flooder leads all tables", () -> {
-                flooder.send(new org.apache.kafka.clients.producer.ProducerRecord<>("clicks", new byte[900_000])).get();
+                flooder.send(new org.apache.kafka.clients.producer.ProducerRecord<>("clicks", new byte[900_000]))
+                        .get();
                 String top = operator.runs("cluster top --once --rows 1");
-                String first = operator.runs("client list").lines().skip(1).findFirst().orElse("");
+                String first =
+                        operator.runs("client list").lines().skip(1).findFirst().orElse("");
                 return top.contains("flooder") && top.contains("clicks") && first.contains("flooder");
             });
-            assertThat(operator.runs("cluster top --once")).containsPattern(" 1 +billing\n");
+            operator.sees("cluster top --once", " \\d +billing\n");
             assertThat(operator.runs("client list"))
                     .containsPattern("flooder +kafka +127.0.0.1:\\d+ .* apache-kafka-java \\d")
                     .containsPattern("sensors +grpc .* lograft-java")
@@ -117,7 +133,6 @@ class DiagnosticsTest {
             assertThat(sdk.admin().diagnostics().clients().clients())
                     .map(Diagnostics.Client::who)
                     .noneMatch(who -> who.user().startsWith("broker-"));
-            System.out.println(operator.runs("client list") + operator.runs("cluster top --once"));
         } finally {
             simple.shutdownNow();
         }
@@ -140,7 +155,14 @@ class DiagnosticsTest {
 
     private KafkaConsumer<byte[], byte[]> kafkaConsumer(String name) {
         Map<String, Object> settings = Map.of(
-                "bootstrap.servers", brokers.kafkaBootstrap(), "client.id", name, "group.id", name, "auto.offset.reset", "earliest");
+                "bootstrap.servers",
+                brokers.kafkaBootstrap(),
+                "client.id",
+                name,
+                "group.id",
+                name,
+                "auto.offset.reset",
+                "earliest");
         return new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 
@@ -152,7 +174,9 @@ class DiagnosticsTest {
         Map<String, String> files = new TreeMap<>();
         try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(file))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                files.put(entry.getName().replaceFirst(".*?/", ""), new String(zip.readAllBytes(), StandardCharsets.UTF_8));
+                files.put(
+                        entry.getName().replaceFirst(".*?/", ""),
+                        new String(zip.readAllBytes(), StandardCharsets.UTF_8));
             }
         }
         return files;

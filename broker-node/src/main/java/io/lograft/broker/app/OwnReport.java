@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -89,11 +90,17 @@ final class OwnReport {
                             threads)
                     .orTimeout(FILE_MS_MAX, TimeUnit.MILLISECONDS)
                     .exceptionally(failure -> DiagnoseBrokerResponse.newBuilder()
-                            .addFailures(file.getKey() + ": " + secrets.hide(failure.toString()))
+                            .addFailures(file.getKey() + ": " + secrets.hide(reason(failure)))
                             .build());
             all = all.thenCombine(part, (sum, more) -> sum.mergeFrom(more));
         }
         return all.thenApply(DiagnoseBrokerResponse.Builder::build);
+    }
+
+    private static String reason(Throwable failure) {
+        return failure instanceof TimeoutException
+                ? "not ready within " + FILE_MS_MAX / 1_000 + " s"
+                : failure.toString();
     }
 
     private static DiagnoseBrokerResponse part(String name, String text) {

@@ -1,11 +1,11 @@
 package io.lograft.broker.metrics;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -38,11 +38,15 @@ class DocumentedMetricsTest {
     void eachAlertIsExplainedAndAsksForMetricsThatThereAre() throws IOException {
         String rules = "config/prometheus/lograft-rules.yml";
         assertThat(found(ALERT, rules)).isNotEmpty().isEqualTo(found(ALERT, "docs/operations/monitoring.md"));
-        assertThat(found(METRIC, "docs/reference/metrics.md")).containsAll(baseNames(rules)).containsAll(baseNames("config/grafana/dashboards/lograft.json"));
+        assertThat(found(METRIC, "docs/reference/metrics.md"))
+                .containsAll(baseNames(rules))
+                .containsAll(baseNames("config/grafana/dashboards/lograft.json"));
     }
 
     /** Without the suffixes that counters and histograms get. */
     private static List<String> baseNames(String file) throws IOException {
-        return found(METRIC, file).stream().map(name -> name.replaceFirst("_(total|bucket|count|sum|max)$", "")).toList();
+        return found(METRIC, file).stream()
+                .map(name -> name.replaceFirst("_(total|bucket|count|sum|max)$", ""))
+                .toList();
     }
 }

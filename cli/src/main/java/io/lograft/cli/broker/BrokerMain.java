@@ -1,6 +1,5 @@
 package io.lograft.cli.broker;
 
-import io.lograft.broker.app.logging.OutputRotation;
 import io.lograft.broker.app.BrokerNode;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.ConfigException;
@@ -14,6 +13,7 @@ import io.lograft.broker.app.listeners.OpenListeners;
 import io.lograft.broker.app.listeners.PortTakenException;
 import io.lograft.broker.app.logging.LoggingSettings;
 import io.lograft.broker.app.logging.LoggingSetup;
+import io.lograft.broker.app.logging.OutputRotation;
 import io.lograft.broker.app.member.BrokerRefusedException;
 import io.lograft.broker.app.process.ProcessState;
 import io.lograft.broker.app.process.Resources;

@@ -1,18 +1,18 @@
 package io.lograft.cli.diagnostics;
 
-import java.nio.charset.StandardCharsets;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.TreeSet;
-import java.util.TreeMap;
-import java.util.Map;
-import java.util.List;
-import java.util.SortedSet;
-import java.util.zip.ZipOutputStream;
-import java.util.zip.ZipEntry;
-import java.io.ByteArrayOutputStream;
 import io.lograft.broker.report.Secrets;
 import io.lograft.client.Diagnostics;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 
 /** The files of a debug bundle, with a list of what is missing from it. For one thread. */
 final class Bundle {
@@ -30,8 +30,9 @@ final class Bundle {
             return;
         }
         // The names come over the network, and must not lead out of the folder into which the bundle is unpacked.
-        report.files().forEach((name, text) ->
-                files.put("broker-" + report.brokerId() + "/" + name.replaceAll("[^\\w.-]|^\\.", "_"), text));
+        report.files()
+                .forEach((name, text) ->
+                        files.put("broker-" + report.brokerId() + "/" + name.replaceAll("[^\\w.-]|^\\.", "_"), text));
         report.failures().forEach(failure -> lacks("broker " + report.brokerId(), failure));
     }
 

@@ -1,25 +1,25 @@
 package io.lograft.cli.diagnostics;
 
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-import java.util.concurrent.Executor;
-import java.util.concurrent.CompletableFuture;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.List;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ExecutorService;
-import java.io.PrintStream;
-import java.io.ByteArrayOutputStream;
-import io.lograft.client.LograftException;
-import io.lograft.client.Lograft;
-import io.lograft.client.Diagnostics;
-import io.lograft.client.ClusterDescription;
-import io.lograft.cli.ToolFormat;
-import io.lograft.cli.ResultStream;
-import io.lograft.cli.Main;
 import io.lograft.cli.CliContext;
+import io.lograft.cli.Main;
+import io.lograft.cli.ResultStream;
+import io.lograft.cli.ToolFormat;
+import io.lograft.client.ClusterDescription;
+import io.lograft.client.Diagnostics;
+import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 
 /**
  * Asks a cluster for the parts of a debug bundle. In a cluster with trouble many questions run into their timeouts, so
@@ -66,7 +66,9 @@ final class BundleGathering {
 
     private List<Integer> registeredBrokers() {
         try {
-            return cluster.admin().describeCluster().brokers().stream().map(ClusterDescription.Broker::id).toList();
+            return cluster.admin().describeCluster().brokers().stream()
+                    .map(ClusterDescription.Broker::id)
+                    .toList();
         } catch (LograftException failed) {
             bundle.lacks("the list of brokers", failed.getMessage());
             return List.of();
@@ -85,7 +87,9 @@ final class BundleGathering {
         registered.stream()
                 .filter(id -> !bundle.brokers().contains(id))
                 .forEach(id -> relayed.put(
-                        id, CompletableFuture.supplyAsync(() -> cluster.admin().diagnostics().report(id), threads)));
+                        id,
+                        CompletableFuture.supplyAsync(
+                                () -> cluster.admin().diagnostics().report(id), threads)));
 
         direct.forEach((address, report) -> addReport("the broker at " + address, report));
         relayed.forEach((id, report) -> {

@@ -1,9 +1,9 @@
 package io.lograft.cli.diagnostics;
 
-import java.util.stream.Stream;
-import java.util.Locale;
-import io.lograft.client.Diagnostics;
 import io.lograft.cli.Table;
+import io.lograft.client.Diagnostics;
+import java.util.Locale;
+import java.util.stream.Stream;
 
 /** The cells that the tables of clients have in common. Pure. */
 final class ClientCells {
@@ -14,7 +14,8 @@ final class ClientCells {
 
     /** The rates come first, because names may be long. */
     static Table table(String... more) {
-        Stream<String> shared = Stream.of("IN-KB/S", "OUT-KB/S", "REQUESTS/S", "THROTTLED", "USER", "CLIENT-ID", "PROTOCOL");
+        Stream<String> shared =
+                Stream.of("IN-KB/S", "OUT-KB/S", "REQUESTS/S", "THROTTLED", "USER", "CLIENT-ID", "PROTOCOL");
         return new Table(Stream.concat(shared, Stream.of(more)).toArray(String[]::new));
     }
 

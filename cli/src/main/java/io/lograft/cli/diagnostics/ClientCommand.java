@@ -1,24 +1,27 @@
 package io.lograft.cli.diagnostics;
 
+import io.lograft.broker.report.ClientJson;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.ClusterVerb;
+import io.lograft.cli.NounCommand;
+import io.lograft.cli.Result;
+import io.lograft.cli.Table;
+import io.lograft.client.Diagnostics;
+import io.lograft.client.Lograft;
+import io.lograft.model.AddressText;
+import io.lograft.model.Amount;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import io.lograft.model.Amount;
-import io.lograft.model.AddressText;
-import io.lograft.broker.report.ClientJson;
-import io.lograft.client.Diagnostics;
-import io.lograft.cli.Table;
-import io.lograft.cli.NounCommand;
-import io.lograft.client.Lograft;
-import io.lograft.cli.Result;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.CliContext;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code client …}. */
-@Command(name = "client", description = "List the clients of the cluster.", subcommands = ClientCommand.ListClients.class)
+@Command(
+        name = "client",
+        description = "List the clients of the cluster.",
+        subcommands = ClientCommand.ListClients.class)
 public final class ClientCommand extends NounCommand {
     /** {@code client list}. */
     @Command(
@@ -35,7 +38,8 @@ public final class ClientCommand extends NounCommand {
         @Override
         protected Result run(CliContext context, Lograft cluster) {
             Diagnostics.Clients all = cluster.admin().diagnostics().clientsOf(user.replaceFirst("^User:", ""));
-            return Result.of(ClientJson.clients(all), table(all)).then(() -> notes(all).forEach(context.err()::println));
+            return Result.of(ClientJson.clients(all), table(all))
+                    .then(() -> notes(all).forEach(context.err()::println));
         }
     }
 
@@ -49,7 +53,8 @@ public final class ClientCommand extends NounCommand {
                     open.rates(),
                     open.port() == 0 ? host + " (via a broker)" : AddressText.of(host, open.port()),
                     open.brokerId(),
-                    Amount.ofSeconds(Math.max(0, Duration.between(open.since(), now).toSeconds())),
+                    Amount.ofSeconds(
+                            Math.max(0, Duration.between(open.since(), now).toSeconds())),
                     ClientCells.software(open.software())));
         }
         return table;
@@ -59,14 +64,16 @@ public final class ClientCommand extends NounCommand {
     static List<String> notes(Diagnostics.Clients all) {
         List<String> notes = new ArrayList<>();
         if (!all.silentBrokers().isEmpty()) {
-            notes.add("warning: the clients of broker " + Table.numbers(all.silentBrokers()) + " are missing: no answer");
+            notes.add(
+                    "warning: the clients of broker " + Table.numbers(all.silentBrokers()) + " are missing: no answer");
         }
         if (all.omittedConnections() > 0) {
             notes.add("note: " + Amount.present(all.omittedConnections(), "less busy connection") + " not listed");
         }
         all.clients().stream()
                 .findFirst()
-                .filter(busiest -> busiest.connectionCount() == 0 && busiest.rates().requests() >= 1)
+                .filter(busiest ->
+                        busiest.connectionCount() == 0 && busiest.rates().requests() >= 1)
                 .map(Diagnostics.Client::who)
                 .ifPresent(who -> notes.add("note: the busiest client has no connection right now: user " + who.user()
                         + ", client id '" + who.clientId() + "', at " + who.host() + "; see 'lograft cluster top'"));

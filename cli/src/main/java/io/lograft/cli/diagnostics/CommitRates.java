@@ -1,10 +1,10 @@
 package io.lograft.cli.diagnostics;
 
-import java.util.Deque;
+import io.lograft.model.TopicPartition;
 import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
-import io.lograft.model.TopicPartition;
 
 /** How fast groups read, judged by their committed offsets. For one thread. */
 final class CommitRates {
@@ -38,7 +38,8 @@ final class CommitRates {
     /** A first commit, or a reset to an earlier offset, says nothing about records that were read. */
     private static long advance(Map<TopicPartition, Long> before, Map<TopicPartition, Long> now) {
         return now.entrySet().stream()
-                .mapToLong(offset -> Math.max(0, offset.getValue() - before.getOrDefault(offset.getKey(), offset.getValue())))
+                .mapToLong(offset ->
+                        Math.max(0, offset.getValue() - before.getOrDefault(offset.getKey(), offset.getValue())))
                 .sum();
     }
 }

@@ -1,24 +1,27 @@
 package io.lograft.cli.diagnostics;
 
-import java.nio.file.Path;
-import java.io.IOException;
-import java.time.format.DateTimeFormatter;
-import java.time.ZoneOffset;
-import java.time.Instant;
-import io.lograft.model.Amount;
 import io.lograft.broker.report.Json;
-import io.lograft.cli.Table;
-import io.lograft.cli.OwnerFile;
-import io.lograft.cli.NounCommand;
-import io.lograft.client.Lograft;
-import io.lograft.cli.Result;
-import io.lograft.cli.ClusterVerb;
 import io.lograft.cli.CliContext;
-import picocli.CommandLine.Parameters;
+import io.lograft.cli.ClusterVerb;
+import io.lograft.cli.NounCommand;
+import io.lograft.cli.OwnerFile;
+import io.lograft.cli.Result;
+import io.lograft.cli.Table;
+import io.lograft.client.Lograft;
+import io.lograft.model.Amount;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
 
 /** {@code debug …}. */
-@Command(name = "debug", description = "Gather what is needed to look into a problem.", subcommands = DebugCommand.WriteBundle.class)
+@Command(
+        name = "debug",
+        description = "Gather what is needed to look into a problem.",
+        subcommands = DebugCommand.WriteBundle.class)
 public final class DebugCommand extends NounCommand {
     /** {@code debug bundle}. */
     @Command(
@@ -29,9 +32,13 @@ public final class DebugCommand extends NounCommand {
             },
             footer = {"", "Example:", "  lograft debug bundle incident.zip"})
     static final class WriteBundle extends ClusterVerb {
-        private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
+        private static final DateTimeFormatter TIME =
+                DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
-        @Parameters(paramLabel = "FILE", arity = "0..1", description = "The file to write. Default: lograft-bundle-TIME.zip.")
+        @Parameters(
+                paramLabel = "FILE",
+                arity = "0..1",
+                description = "The file to write. Default: lograft-bundle-TIME.zip.")
         private Path named;
 
         @Override
@@ -49,7 +56,8 @@ public final class DebugCommand extends NounCommand {
                                     "brokers", bundle.brokers(),
                                     "missing", bundle.missing()),
                             "wrote " + file + ", " + Amount.of(zip.length, "byte") + ", with "
-                                    + Amount.of(bundle.brokers().size(), "broker") + " (" + Table.numbers(bundle.brokers()) + ")")
+                                    + Amount.of(bundle.brokers().size(), "broker") + " ("
+                                    + Table.numbers(bundle.brokers()) + ")")
                     .then(() -> bundle.missing().forEach(part -> context.err().println("missing: " + part)));
         }
     }

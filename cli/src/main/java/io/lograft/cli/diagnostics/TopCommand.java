@@ -1,32 +1,32 @@
 package io.lograft.cli.diagnostics;
 
+import io.lograft.cli.CliContext;
+import io.lograft.cli.ClusterVerb;
+import io.lograft.cli.Result;
+import io.lograft.cli.Table;
+import io.lograft.cli.Terminal;
+import io.lograft.client.Admin;
+import io.lograft.client.Diagnostics;
+import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
+import io.lograft.client.Operations;
+import io.lograft.client.group.GroupListing;
+import io.lograft.client.group.Groups;
+import io.lograft.model.TopicPartition;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.stream.Stream;
-import java.util.concurrent.TimeUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.Comparator;
-import java.util.OptionalLong;
-import java.util.ArrayList;
-import java.util.TreeMap;
-import java.util.Map;
-import java.util.List;
-import io.lograft.model.TopicPartition;
-import io.lograft.client.group.Groups;
-import io.lograft.client.group.GroupListing;
-import io.lograft.client.Operations;
-import io.lograft.client.LograftException;
-import io.lograft.client.Diagnostics;
-import io.lograft.client.Admin;
-import io.lograft.cli.Terminal;
-import io.lograft.cli.Table;
-import io.lograft.client.Lograft;
-import io.lograft.cli.Result;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.CliContext;
-import picocli.CommandLine.Option;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code cluster top}. */
 @Command(
@@ -114,9 +114,11 @@ public final class TopCommand extends ClusterVerb {
 
     private List<TopView.GroupRow> groups(Groups groups) {
         List<GroupListing> listed = groups.list();
-        Map<String, OptionalLong> lags = groups.lags(listed.stream().map(GroupListing::groupId).toList());
-        Map<String, Double> rates =
-                isOnce ? Map.of() : commitRates.add(committed(groups, listed), TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        Map<String, OptionalLong> lags =
+                groups.lags(listed.stream().map(GroupListing::groupId).toList());
+        Map<String, Double> rates = isOnce
+                ? Map.of()
+                : commitRates.add(committed(groups, listed), TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
         return listed.stream()
                 .map(group -> {
                     OptionalLong lag = lags.getOrDefault(group.groupId(), OptionalLong.empty());
@@ -133,7 +135,8 @@ public final class TopCommand extends ClusterVerb {
     private static Map<String, Map<TopicPartition, Long>> committed(Groups groups, List<GroupListing> listed) {
         Map<String, Map<TopicPartition, Long>> committed = new ConcurrentHashMap<>();
         CompletableFuture.allOf(listed.stream()
-                        .sorted(Comparator.comparingInt(GroupListing::memberCount).reversed())
+                        .sorted(Comparator.comparingInt(GroupListing::memberCount)
+                                .reversed())
                         .limit(WATCHED_GROUPS_MAX)
                         .map(group -> groups.committedAsync(group.groupId())
                                 .thenAccept(offsets -> committed.put(group.groupId(), offsets))

@@ -1,19 +1,19 @@
 package io.lograft.cli.diagnostics;
 
-import io.lograft.model.Amount;
-import java.time.temporal.ChronoUnit;
-import java.time.Instant;
-import java.util.Objects;
-import java.util.Comparator;
-import java.util.Map;
-import java.util.List;
-import io.lograft.broker.report.Json;
 import io.lograft.broker.report.ClientJson;
-import io.lograft.client.Operations;
-import io.lograft.client.Diagnostics;
-import io.lograft.cli.Table;
-import io.lograft.cli.ResultStream;
+import io.lograft.broker.report.Json;
 import io.lograft.cli.Result;
+import io.lograft.cli.ResultStream;
+import io.lograft.cli.Table;
+import io.lograft.client.Diagnostics;
+import io.lograft.client.Operations;
+import io.lograft.model.Amount;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * One screen of {@code cluster top}. Pure.
@@ -33,19 +33,23 @@ record TopView(
     /** With so many rows in each table. */
     Result result(int rows) {
         List<Map.Entry<String, Operations.Load>> topTopics = topics.entrySet().stream()
-                .sorted(Comparator.comparingDouble(
-                        topic -> -topic.getValue().producedBytesRate() - topic.getValue().fetchedBytesRate()))
+                .sorted(Comparator.comparingDouble(topic ->
+                        -topic.getValue().producedBytesRate() - topic.getValue().fetchedBytesRate()))
                 .limit(rows)
                 .toList();
         List<Diagnostics.Client> topClients = clients.stream().limit(rows).toList();
         List<GroupRow> topGroups = groups.stream()
-                .sorted(Comparator.<GroupRow>comparingDouble(group -> -Objects.requireNonNullElse(group.recordsRate(), 0.0))
+                .sorted(Comparator.<GroupRow>comparingDouble(
+                                group -> -Objects.requireNonNullElse(group.recordsRate(), 0.0))
                         .thenComparingLong(group -> -Objects.requireNonNullElse(group.lag(), 0L)))
                 .limit(rows)
                 .toList();
         Map<String, Object> json = Json.object(
                 "timeMs", time.toEpochMilli(),
-                "topics", topTopics.stream().map(topic -> json(topic.getKey(), topic.getValue())).toList(),
+                "topics",
+                        topTopics.stream()
+                                .map(topic -> json(topic.getKey(), topic.getValue()))
+                                .toList(),
                 "clients", topClients.stream().map(ClientJson::client).toList(),
                 "groups", topGroups.stream().map(TopView::json).toList(),
                 "warnings", warnings);
@@ -62,7 +66,11 @@ record TopView(
         Operations.Load sum = topics.values().stream().reduce(Operations.Load.NONE, Operations.Load::plus);
         out.println(time.truncatedTo(ChronoUnit.SECONDS) + "  in " + ClientCells.kilobytes(sum.producedBytesRate())
                 + " KB/s, out " + ClientCells.kilobytes(sum.fetchedBytesRate()) + " KB/s, "
-                + Amount.of(clients.stream().mapToLong(Diagnostics.Client::connectionCount).sum(), "connection"));
+                + Amount.of(
+                        clients.stream()
+                                .mapToLong(Diagnostics.Client::connectionCount)
+                                .sum(),
+                        "connection"));
         warnings.forEach(warning -> out.println("warning: " + warning));
     }
 
@@ -78,8 +86,8 @@ record TopView(
 
     private static Table clientTable(List<Diagnostics.Client> clients) {
         Table table = ClientCells.table("HOST", "CONNECTIONS");
-        clients.forEach(client ->
-                table.row(ClientCells.row(client.who(), client.rates(), client.who().host(), client.connectionCount())));
+        clients.forEach(client -> table.row(
+                ClientCells.row(client.who(), client.rates(), client.who().host(), client.connectionCount())));
         return table;
     }
 

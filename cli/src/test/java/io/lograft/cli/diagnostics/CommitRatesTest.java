@@ -1,9 +1,10 @@
 package io.lograft.cli.diagnostics;
 
-import org.junit.jupiter.api.Test;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.lograft.model.TopicPartition;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 
 final class CommitRatesTest {
     private static final TopicPartition FIRST = new TopicPartition("orders", 0);
@@ -22,6 +23,7 @@ final class CommitRatesTest {
     @Test
     void aResetAndAFirstCommitAreNoRecords() {
         rates.add(Map.of("billing", Map.of(FIRST, 100L)), 0);
-        assertThat(rates.add(Map.of("billing", Map.of(FIRST, 0L, SECOND, 9_000L)), 10_000)).containsEntry("billing", 0.0);
+        assertThat(rates.add(Map.of("billing", Map.of(FIRST, 0L, SECOND, 9_000L)), 10_000))
+                .containsEntry("billing", 0.0);
     }
 }

@@ -1,13 +1,13 @@
 package io.lograft.client.fake;
 
-import java.util.List;
-import io.lograft.proto.v1.ListClientsResponse;
-import io.lograft.proto.v1.ListClientsRequest;
-import io.lograft.proto.v1.DiagnosticsServiceGrpc;
-import io.lograft.proto.v1.DiagnoseBrokerResponse;
-import io.lograft.proto.v1.DiagnoseBrokerRequest;
-import io.lograft.proto.v1.ClientAtBroker;
 import io.grpc.stub.StreamObserver;
+import io.lograft.proto.v1.ClientAtBroker;
+import io.lograft.proto.v1.DiagnoseBrokerRequest;
+import io.lograft.proto.v1.DiagnoseBrokerResponse;
+import io.lograft.proto.v1.DiagnosticsServiceGrpc;
+import io.lograft.proto.v1.ListClientsRequest;
+import io.lograft.proto.v1.ListClientsResponse;
+import java.util.List;
 
 /** Knows a small client at one broker, and a client that is the busiest only if its two brokers are added up. */
 final class FakeDiagnosticsService extends DiagnosticsServiceGrpc.DiagnosticsServiceImplBase {
@@ -19,8 +19,12 @@ final class FakeDiagnosticsService extends DiagnosticsServiceGrpc.DiagnosticsSer
 
     @Override
     public void listClients(ListClientsRequest request, StreamObserver<ListClientsResponse> client) {
-        List<ClientAtBroker> all = List.of(part(1, "small", 3_000), part(1, "größe\n", 2_000), part(2, "größe\n", 2_000));
-        client.onNext(ListClientsResponse.newBuilder().addAllClients(all).addAllConnections(all).build());
+        List<ClientAtBroker> all =
+                List.of(part(1, "small", 3_000), part(1, "größe\n", 2_000), part(2, "größe\n", 2_000));
+        client.onNext(ListClientsResponse.newBuilder()
+                .addAllClients(all)
+                .addAllConnections(all)
+                .build());
         client.onCompleted();
     }
 

@@ -68,7 +68,9 @@ class BecomingSecureTest {
             roll("required", load);
             assertThat(anybody.tries("topic list").err()).contains("UNAUTHENTICATED");
             admin.sees("cluster health", "note: broker 2: the certificate expires within 20 days");
-            assertThat(brokers.said(1)).contains("WARN  BrokerCertificates: the certificate expires").doesNotContain("\"audit\":");
+            assertThat(brokers.said(1))
+                    .contains("WARN  BrokerCertificates: the certificate expires")
+                    .doesNotContain("\"audit\":");
             assertThat(brokers.logDirectory(1).resolve("audit.jsonl")).content().contains("\"audit\":\"would_deny\"");
             try (GeneratedClientLoad generated = generatedClients()) {
                 replaceCertificates(own, load, generated);

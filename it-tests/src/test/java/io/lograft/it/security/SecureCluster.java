@@ -70,6 +70,7 @@ final class SecureCluster implements AutoCloseable {
         brokers.start(
                 root,
                 "security.dir=" + files.root(),
+                "security.audit.file=/dev/stdout",
                 "offsets.topic.num.partitions=1",
                 "offsets.topic.replication.factor=2",
                 "logging.level=info,io.lograft=debug",

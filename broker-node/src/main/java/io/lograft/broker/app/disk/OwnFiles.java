@@ -31,7 +31,8 @@ public final class OwnFiles {
             "store");
 
     /** Written in place; the others are replaced, for which their directory counts. */
-    private static final Set<String> WRITTEN_IN_PLACE = Set.of(".lock", "broker.pid", "broker.out", "audit.jsonl", "LOCK");
+    private static final Set<String> WRITTEN_IN_PLACE =
+            Set.of(".lock", "broker.pid", "broker.out", "audit.jsonl", "LOCK");
 
     /** Throws a FileSystemException for a file that this process may not use in these ways. */
     public interface Access {

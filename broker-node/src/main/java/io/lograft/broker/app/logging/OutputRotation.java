@@ -1,14 +1,14 @@
 package io.lograft.broker.app.logging;
 
-import org.slf4j.LoggerFactory;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.io.IOException;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import org.slf4j.Logger;
-import java.nio.channels.FileChannel;
+import org.slf4j.LoggerFactory;
 
 /**
  * Rotates the file that a broker in the background has as its standard output. A process cannot reopen its standard

@@ -1,6 +1,5 @@
 package io.lograft.broker.app.security;
 
-import io.lograft.broker.app.disk.DirectoryLayout;
 import io.grpc.BindableService;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
@@ -18,6 +17,7 @@ import io.lograft.broker.api.access.SecurityServiceApi;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.SecurityConfig;
+import io.lograft.broker.app.disk.DirectoryLayout;
 import io.lograft.broker.app.process.OpenFileLimit;
 import io.lograft.broker.budget.Budgets;
 import io.lograft.broker.budget.ConnectionConfig;
@@ -94,7 +94,9 @@ public final class NodeSecurity implements AutoCloseable {
                         .filter(Files::isDirectory)
                         .orElse(named));
         certificates = directory.isPresent() ? Optional.of(read(directory.get(), config, image)) : Optional.empty();
-        auditOutput = directory.isPresent() ? Optional.of(new AuditOutput(new DirectoryLayout(config).auditFile())) : Optional.empty();
+        auditOutput = directory.isPresent()
+                ? Optional.of(new AuditOutput(new DirectoryLayout(config).auditFile()))
+                : Optional.empty();
         gatekeeper = new Gatekeeper(
                 mode,
                 security.superUsers(),
