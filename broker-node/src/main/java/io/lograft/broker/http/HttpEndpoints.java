@@ -8,6 +8,7 @@ import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.budget.Tenant;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The handlers for probes and monitoring. */
 public final class HttpEndpoints {
@@ -31,6 +32,12 @@ public final class HttpEndpoints {
         };
     }
 
+    /** A probe that asks the second state for {@code ?in-sync}. */
+    public static Routes.Handler readinessProbe(Supplier<State> ready, Supplier<State> inSync) {
+        return request -> probe(hasParameter(request, "in-sync(=true|=)?") ? inSync : ready)
+                .serve(request);
+    }
+
     /** Metrics name topics and groups, so they need the right to describe the cluster. */
     public static Routes.Handler metrics(Function<Detail, String> scrape, Visitors visitors, UnreadResponses unread) {
         return request -> {
@@ -49,6 +56,10 @@ public final class HttpEndpoints {
     }
 
     private static Detail detail(WebRequest request) {
-        return ("&" + request.query() + "&").contains("&detail=topic&") ? Detail.TOPICS : Detail.BROKER;
+        return hasParameter(request, "detail=topic") ? Detail.TOPICS : Detail.BROKER;
+    }
+
+    private static boolean hasParameter(WebRequest request, String pattern) {
+        return Stream.of(request.query().split("&", -1)).anyMatch(parameter -> parameter.matches(pattern));
     }
 }

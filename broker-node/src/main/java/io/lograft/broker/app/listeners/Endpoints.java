@@ -137,7 +137,7 @@ public final class Endpoints implements AutoCloseable {
     private void startHttp(Function<HttpEndpoints.Detail, String> scrape, Consumer<Routes> console) throws IOException {
         Routes routes = new Routes()
                 .get("/healthz", HttpEndpoints.probe(readiness::health))
-                .get("/readyz", HttpEndpoints.probe(readiness::readiness))
+                .get("/readyz", HttpEndpoints.readinessProbe(readiness::readiness, readiness::inSyncReadiness))
                 .get("/metrics", HttpEndpoints.metrics(scrape, security.visitors(), security.unreadResponses()));
         console.accept(routes);
         http = new HttpPort(security.transport(), security.tls(), address(network.http()), routes, httpThreads);

@@ -16,6 +16,8 @@ public final class BrokerReadiness {
     private volatile Supplier<String> note = () -> "";
     private volatile Supplier<String> quorumMissing = () -> "";
     private volatile Supplier<String> voterObstacle = () -> "";
+    private volatile Supplier<String> lagging = () -> "";
+    private volatile boolean hasBeenInSync;
     private volatile boolean isRecovering;
     private volatile boolean isFinal;
 
@@ -38,6 +40,11 @@ public final class BrokerReadiness {
     public void alsoAwaits(Supplier<String> missing, Supplier<String> obstacle) {
         quorumMissing = missing;
         voterObstacle = obstacle;
+    }
+
+    /** Sets the source of the replicas that {@link #inSyncReadiness} waits for; it gives an empty text for none. */
+    void laggingFrom(Supplier<String> source) {
+        lagging = source;
     }
 
     /** The broker reads its logs until this is done, which explains any other obstacle. */
@@ -94,6 +101,26 @@ public final class BrokerReadiness {
             now = (isRecovering ? RECOVERING : now) + (missing.isEmpty() ? "" : ": " + missing);
         }
         return new HttpEndpoints.State(now.isEmpty(), now.isEmpty() ? "broker " + broker + " is ready" + noted() : now);
+    }
+
+    /**
+     * Whether a rolling restart may go on to the next broker: this one has been ready with its replicas in sync. That
+     * holds until it stops. Otherwise an election of the controller would take all brokers out of a load balancer, though
+     * their leaders still serve.
+     */
+    public HttpEndpoints.State inSyncReadiness() {
+        if (!hasBeenInSync || isFinal) {
+            HttpEndpoints.State plain = readiness();
+            if (!plain.isFine()) {
+                return plain;
+            }
+            String behind = lagging.get();
+            if (!behind.isEmpty()) {
+                return new HttpEndpoints.State(false, behind);
+            }
+            hasBeenInSync = true;
+        }
+        return new HttpEndpoints.State(true, "broker " + broker + " has caught up since its start" + noted());
     }
 
     private String noted() {

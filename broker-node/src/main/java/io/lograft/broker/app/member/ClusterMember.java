@@ -116,6 +116,7 @@ public final class ClusterMember {
         readiness = new BrokerReadiness(self);
         StartupRelay relay = new StartupRelay(readiness, clocks, environment.voters(), environment.fatal());
         session = new BrokerSession(settings.session(), loop, environment.dialer(), relay, interceptors.session());
+        readiness.laggingFrom(() -> LaggingReplicas.describe(session.image(), self));
         peers = new PeerChannels(environment.dialer(), new ImageFacts(session::image)::address);
         leaders = new LeaderConnections(loop, peers, registry, this::hello);
         session.addListener(new LivePeers(self, leaders::keepOpen));

@@ -147,6 +147,8 @@ class EndpointsTest {
         assertThat(ask("GET /readyz")).startsWith("HTTP/1.1 503");
         readiness.ready();
         assertThat(ask("GET /readyz")).startsWith("HTTP/1.1 200").endsWith("broker 1 is ready\n");
+        assertThat(ask("GET /readyz?in-sync")).startsWith("HTTP/1.1 200").endsWith("caught up since its start\n");
+        assertThat(ask("GET /readyz?in-sync=true")).endsWith("caught up since its start\n");
         assertThat(ask("GET /metrics")).contains("text/plain; version=0.0.4").endsWith("detail BROKER");
         assertThat(ask("GET /metrics?detail=topic")).endsWith("detail TOPICS");
         assertThat(ask("POST /metrics")).startsWith("HTTP/1.1 405");

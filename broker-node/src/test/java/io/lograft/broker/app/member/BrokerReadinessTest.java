@@ -47,4 +47,27 @@ class BrokerReadinessTest {
         assertThat(readiness.health().isFine()).isFalse();
         assertThat(readiness.readiness().text()).contains("DUPLICATE_BROKER_ID");
     }
+
+    @Test
+    void aRollingRestartWaitsUntilTheBrokerIsReadyAndInSync() {
+        assertThat(readiness.inSyncReadiness().text()).isEqualTo("starting");
+        readiness.laggingFrom(() -> "1 replica is not in sync yet");
+        readiness.ready();
+        assertThat(readiness.readiness().isFine()).isTrue();
+        assertThat(readiness.inSyncReadiness().isFine()).isFalse();
+        assertThat(readiness.inSyncReadiness().text()).isEqualTo("1 replica is not in sync yet");
+        readiness.laggingFrom(() -> "");
+        assertThat(readiness.inSyncReadiness().isFine()).isTrue();
+    }
+
+    @Test
+    void aBrokerThatHasCaughtUpStaysInServiceWithoutAControllerUntilItStops() {
+        readiness.ready();
+        assertThat(readiness.inSyncReadiness().isFine()).isTrue();
+        readiness.notReady("no session with the controller");
+        readiness.laggingFrom(() -> "1 replica is not in sync yet");
+        assertThat(readiness.inSyncReadiness().isFine()).isTrue();
+        readiness.stopping();
+        assertThat(readiness.inSyncReadiness().isFine()).isFalse();
+    }
 }

@@ -1,0 +1,64 @@
+package io.lograft.broker.app.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.Reassignment;
+import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.FlushMode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class LaggingReplicasTest {
+    private static final TopicId TOPIC = new TopicId(1, 1);
+    private static final BrokerId FIRST = new BrokerId(1);
+    private static final BrokerId SECOND = new BrokerId(2);
+
+    @Test
+    void onlyABrokersOwnReplicasOutsideTheIsrCount() {
+        ClusterImage image = image(1, Optional.empty());
+        assertThat(LaggingReplicas.describe(image, SECOND)).isEqualTo("1 replica is not in sync yet, such as orders-0");
+        assertThat(LaggingReplicas.describe(image, FIRST)).isEmpty();
+        assertThat(LaggingReplicas.describe(image, new BrokerId(3))).isEmpty();
+    }
+
+    @Test
+    void aPartitionWithoutALeaderHoldsUpNoRestart() {
+        ClusterImage image = image(MetadataRecord.PartitionRecord.NO_LEADER, Optional.empty());
+        assertThat(LaggingReplicas.describe(image, SECOND)).isEmpty();
+    }
+
+    @Test
+    void aReplicaThatIsBeingAddedHoldsUpNoRestart() {
+        ClusterImage image = image(1, Optional.of(new Reassignment(List.of(SECOND), List.of(SECOND), 0)));
+        assertThat(LaggingReplicas.describe(image, SECOND)).isEmpty();
+    }
+
+    /** One partition on two brokers, of which the first is in sync. */
+    private static ClusterImage image(int leader, Optional<Reassignment> reassignment) {
+        MetadataRecord partition = new MetadataRecord.PartitionRecord(
+                new PartitionId(TOPIC, 0),
+                Stream.of(FIRST, SECOND)
+                        .map(broker -> new ReplicaAssignment(broker, DirectoryId.UNASSIGNED))
+                        .toList(),
+                List.of(FIRST),
+                List.of(),
+                List.of(),
+                leader,
+                0,
+                0,
+                -1,
+                reassignment);
+        MetadataRecord topic =
+                new MetadataRecord.TopicRecord(TOPIC, "orders", 1, FlushMode.COMMIT, new TreeMap<>(), false);
+        return ClusterImage.empty().apply(10, List.of(topic, partition));
+    }
+}
