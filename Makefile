@@ -7,6 +7,7 @@
 #   make kafka-suite      Kafka's own integration tests against Lograft (TESTS=org.apache.kafka.tools.TopicCommandTest: one class)
 #   make it-large         ten kills, a kill of all brokers and other faults within five million records, flat out (RECORDS=5000000)
 #   make dist             target/lograft-VERSION.tar.gz, which runs with a JDK 25 alone; make deb: a package for Debian, too
+#   make release          target/release: archive, Debian package, Helm chart, client packages, bill of materials, checksums
 #   make install          the SDK and the Testcontainers module into the local Maven repository, with sources and Javadoc
 #   make docker-image     lograft/broker:VERSION and :latest from jars built here, without a registry (BASE=an image with Java 25)
 #   make install-test     the package under systemd, and the image from a clone, in containers (packaging/install-test says more)
@@ -47,6 +48,10 @@ dist:
 deb:
 	packaging/dist deb
 
+.PHONY: release
+release:
+	packaging/release
+
 install:
 	$(PRODUCT) -Pdocumented install -pl client/shaded,client/testcontainers -am
 
@@ -71,7 +76,7 @@ model:
 it:
 	$(MVN) -DskipTests package -pl cli,client/shaded -am
 	$(MVN) package -pl it-tests -am -Dtest='io.lograft.it.**' $(QUIET_IF_NONE) -Dit.rounds=10 -Dgroup.rounds=10 -Dit.seed=$(SEED_OR_FRESH) \
-		-Dtests.excluded=docker,soak,chromium,prometheus$(if $(filter-out 0,$(shell id -u)),$(COMMA)root)
+		-Dtests.excluded=docker,soak,chromium,prometheus,kubernetes$(if $(filter-out 0,$(shell id -u)),$(COMMA)root)
 
 kafka-suite:
 	$(MVN) package -pl it-tests/kafka-suite -am -Dtest=KafkaSuiteTest $(QUIET_IF_NONE) -Dkafka.suite=$(or $(TESTS),all)

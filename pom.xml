@@ -81,7 +81,7 @@
     <application.micrometer.version>1.14.4</application.micrometer.version>
     <application.protobuf.version>3.25.5</application.protobuf.version>
     <!-- JUnit tags that a plain build leaves out, as they need more than a JDK. bin/test runs what it can in its long run. -->
-    <tests.excluded>docker,soak,root,chromium,prometheus</tests.excluded>
+    <tests.excluded>docker,soak,root,chromium,prometheus,kubernetes</tests.excluded>
     <!-- Which unit tests and which tests with real processes run, as expressions of JUnit tags. bin/test sets them. -->
     <unit.tags>any()|none()</unit.tags>
     <process.tags>any()|none()</process.tags>
@@ -343,6 +343,18 @@
             <executions>
               <execution><id>javadoc</id><goals><goal>jar</goal></goals></execution>
             </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- make release: deploys into a folder. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-deploy-plugin</artifactId>
+            <version>3.1.4</version>
           </plugin>
         </plugins>
       </build>
