@@ -46,6 +46,17 @@ install_programs() {
   need_node
 }
 
+# Helm and a control plane, for the tests of the chart. Debian has neither, so they come from conda-forge.
+install_kubernetes() {
+  PATH=$PWD/target/kubernetes/bin:$PATH
+  if ! has_kubernetes && type -P micromamba > /dev/null; then
+    echo "Installing Helm and the control plane of Kubernetes …"
+    micromamba create -y -q -p "$PWD/target/kubernetes" -c conda-forge kubernetes-helm kubernetes-server=1.34 etcd > /dev/null
+  fi
+}
+
+has_kubernetes() { type -P helm etcd kube-apiserver kube-controller-manager > /dev/null; }
+
 # Node runs the clients in another language, and its npm brings the linters of the .proto files and of the console.
 need_node() {
   if ! type -P npm > /dev/null || ! type -P node > /dev/null; then
@@ -81,6 +92,10 @@ tags_to_leave_out() {
       tags+=,$program
     fi
   done
+  if ! has_kubernetes; then
+    echo "Left out: the tests of the Helm chart. They need helm, etcd, kube-apiserver and kube-controller-manager, or micromamba." >&2
+    tags+=,kubernetes
+  fi
   echo "$tags"
 }
 

@@ -4,6 +4,7 @@ import io.lograft.broker.report.TerminalText;
 import io.lograft.cli.diagnostics.ClientCommand;
 import io.lograft.cli.diagnostics.DebugCommand;
 import io.lograft.cli.group.GroupCommand;
+import io.lograft.cli.kubernetes.KubernetesCommand;
 import io.lograft.cli.local.LocalCommand;
 import io.lograft.cli.log.LogCommand;
 import io.lograft.cli.migration.KafkaCommand;
@@ -119,6 +120,7 @@ public final class Main implements Callable<Integer> {
         nouns.put("log", LogCommand::new);
         nouns.put("debug", DebugCommand::new);
         nouns.put("kafka", KafkaCommand::new);
+        nouns.put("kubernetes", KubernetesCommand::new);
         nouns.put("quickstart", QuickstartCommand::new);
         nouns.put("perf", PerfCommand::new);
         nouns.put(COMPLETION, CompletionCommand::new);

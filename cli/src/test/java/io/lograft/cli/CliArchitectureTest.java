@@ -129,6 +129,26 @@ final class CliArchitectureTest {
                     "java..");
 
     @ArchTest
+    static final ArchRule THE_STEPS_OF_THE_CHART_USE_THE_PUBLIC_API = classes()
+            .that()
+            .resideInAPackage("io.lograft.cli.kubernetes")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(
+                    "io.lograft.cli",
+                    "io.lograft.cli.kubernetes",
+                    "io.lograft.cli.security",
+                    REPORT,
+                    "io.lograft.client",
+                    "io.lograft.client.tls",
+                    "io.lograft.model",
+                    "picocli",
+                    "com.google.gson",
+                    "javax.net.ssl",
+                    "javax.security.auth.x500",
+                    "java..");
+
+    @ArchTest
     static final ArchRule ONLY_THE_ISSUER_USES_BOUNCY_CASTLE = noClasses()
             .that()
             .doNotHaveSimpleName("Issuer")

@@ -44,7 +44,7 @@ class DocumentedCommandsTest {
             while (block.find()) {
                 count += assertUnderstood(
                         page.toString(),
-                        block.group(1).replaceAll("(?m)^docker .*", "").replaceAll("[\\[\\]]", ""));
+                        block.group(1).replaceAll("(?m)^(docker|helm) .*", "").replaceAll("[\\[\\]]", ""));
             }
         }
         assertThat(count).isGreaterThan(40);

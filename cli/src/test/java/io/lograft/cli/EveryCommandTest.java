@@ -178,6 +178,17 @@ class EveryCommandTest {
                 new Row(Cluster.TOPICS, "completion", "complete -F"),
                 new Row(Cluster.TOPICS, "broker start --help", "Usage: lograft broker start"),
                 new Row(Cluster.TOPICS, "broker stop --help", "Usage: lograft broker stop"),
+                new Row(Cluster.TOPICS, "kubernetes prepare-pod --help", "Usage: lograft kubernetes prepare-pod"),
+                new Row(
+                        Cluster.TOPICS,
+                        "kubernetes certificates shop --brokers 0@host --account DIR/keins",
+                        "no such file: DIR/keins/namespace",
+                        1),
+                new Row(
+                        Cluster.TOPICS,
+                        "kubernetes check-upgrade shop --brokers 3 --account DIR/keins",
+                        "no such file: DIR/keins/namespace",
+                        1),
                 new Row(Cluster.TOPICS, "log dump --help", "Usage: lograft log dump"),
                 new Row(Cluster.TOPICS, "kafka import DIR/keins", "no such file: DIR/keins", 1));
     }

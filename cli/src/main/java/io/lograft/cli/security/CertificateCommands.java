@@ -20,14 +20,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The verbs of {@code security} about certificates. */
-final class CertificateCommands {
+public final class CertificateCommands {
     /** Ports are passed over, so that the value of metadata.voters can be pasted. */
     private static final Pattern BROKER =
             Pattern.compile("([0-9]{1,9})@(?:\\[([0-9a-fA-F:.]+)]|((?:\\*\\.)?[\\w.-]+))(?::[0-9/]+)?");
 
     private CertificateCommands() {}
 
-    static Map<Integer, List<String>> hostsByBroker(List<String> written) {
+    /** Reads ID@HOST; throws IllegalArgumentException for anything else. */
+    public static Map<Integer, List<String>> hostsByBroker(List<String> written) {
         Map<Integer, List<String>> hosts = new TreeMap<>();
         for (String each : written) {
             Matcher broker = BROKER.matcher(each.strip());

@@ -78,12 +78,14 @@ public record SecurityDirectory(Path root) {
         return Pem.certificates(authority().certificate());
     }
 
-    /** Loopback is named too, for the commands on the broker's own machine. */
+    /** A broker's certificate names loopback too, for the commands on the broker's own machine. */
+    public static List<String> withLoopback(List<String> hosts) {
+        return Stream.concat(hosts.stream(), LOOPBACK.stream()).distinct().toList();
+    }
+
     void addBroker(int id, List<String> hosts, Duration life) throws IOException {
-        List<String> all =
-                Stream.concat(hosts.stream(), LOOPBACK.stream()).distinct().toList();
         HolderFiles files = new HolderFiles(broker(id));
-        files.hold(issuer().broker(id, all, Issuer.newKeys(), Issuer.Validity.lasting(life)));
+        files.hold(issuer().broker(id, withLoopback(hosts), Issuer.newKeys(), Issuer.Validity.lasting(life)));
         files.trust(trusted());
     }
 

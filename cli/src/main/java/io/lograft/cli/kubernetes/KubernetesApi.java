@@ -1,0 +1,194 @@
+package io.lograft.cli.kubernetes;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.lograft.cli.CliFailure;
+import io.lograft.client.tls.Pem;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManagerFactory;
+
+/**
+ * The few calls to the API server of Kubernetes that the chart's steps make from within a pod. A client library would add
+ * more to the image than all commands together. Nothing is retried here, as Kubernetes runs a failed step again.
+ */
+final class KubernetesApi implements SecretStore {
+    private static final int TIMEOUT_MS = 30_000;
+
+    private final String server;
+    private final String namespace;
+    private final String token;
+    private final SSLSocketFactory tls;
+    /** As they were read. Each has its version, by which the server refuses to overwrite a newer one. */
+    private final Map<String, JsonObject> secrets = new HashMap<>();
+
+    private KubernetesApi(String server, String namespace, String token, SSLSocketFactory tls) {
+        this.server = server;
+        this.namespace = namespace;
+        this.token = token;
+        this.tls = tls;
+    }
+
+    static KubernetesApi of(Path account, Map<String, String> environment) throws IOException {
+        String namespace = Files.readString(account.resolve("namespace")).strip();
+        String token = Files.readString(account.resolve("token")).strip();
+        String host = environment.get("KUBERNETES_SERVICE_HOST");
+        if (host == null) {
+            throw new CliFailure("INVALID_CONFIG", "KUBERNETES_SERVICE_HOST is not set; this command runs in a pod");
+        }
+        String server = "https://" + (host.contains(":") ? "[" + host + "]" : host) + ":"
+                + environment.getOrDefault("KUBERNETES_SERVICE_PORT", "443");
+        return new KubernetesApi(server, namespace, token, trusting(Pem.certificates(account.resolve("ca.crt"))));
+    }
+
+    Optional<String> nodeLabel(String node, String label) throws IOException {
+        JsonObject found = call("GET", "/api/v1/nodes/" + node, Optional.empty())
+                .orElseThrow(() -> new IOException("Kubernetes has no node " + node));
+        return member(found, "metadata", "labels", label).map(JsonElement::getAsString);
+    }
+
+    /** How many pods a StatefulSet is meant to have; 0 if there is none. */
+    int replicas(String statefulSet) throws IOException {
+        return call("GET", "/apis/apps/v1/namespaces/" + namespace + "/statefulsets/" + statefulSet, Optional.empty())
+                .flatMap(found -> member(found, "spec", "replicas"))
+                .map(JsonElement::getAsInt)
+                .orElse(0);
+    }
+
+    /** False also for a pod that is missing, or is being deleted. */
+    boolean isReady(String pod) throws IOException {
+        return call("GET", inNamespace("pods/" + pod), Optional.empty())
+                .filter(found -> member(found, "metadata", "deletionTimestamp").isEmpty())
+                .flatMap(found -> member(found, "status", "conditions"))
+                .stream()
+                .flatMap(conditions -> conditions.getAsJsonArray().asList().stream())
+                .map(JsonElement::getAsJsonObject)
+                .anyMatch(condition -> condition.get("type").getAsString().equals("Ready")
+                        && condition.get("status").getAsString().equals("True"));
+    }
+
+    @Override
+    public Map<String, String> read(String secret) throws IOException {
+        Optional<JsonObject> found = call("GET", inNamespace("secrets/" + secret), Optional.empty());
+        found.ifPresent(object -> secrets.put(secret, object));
+        Map<String, String> files = new TreeMap<>();
+        found.flatMap(object -> member(object, "data"))
+                .ifPresent(data -> data.getAsJsonObject()
+                        .asMap()
+                        .forEach((name, content) ->
+                                files.put(name, new String(Base64.getDecoder().decode(content.getAsString()), UTF_8))));
+        return files;
+    }
+
+    @Override
+    public void write(String secret, Map<String, String> files) throws IOException {
+        boolean exists = secrets.containsKey(secret);
+        JsonObject object = exists ? secrets.get(secret) : newSecret(secret);
+        JsonObject texts = new JsonObject();
+        files.forEach(texts::addProperty);
+        object.add("stringData", texts);
+        Optional<JsonObject> written = exists
+                ? call("PUT", inNamespace("secrets/" + secret), Optional.of(object))
+                : call("POST", inNamespace("secrets"), Optional.of(object));
+        secrets.put(secret, written.orElseThrow(() -> new IOException("secret " + secret + " was deleted meanwhile")));
+    }
+
+    private static JsonObject newSecret(String name) {
+        JsonObject metadata = new JsonObject();
+        metadata.addProperty("name", name);
+        JsonObject secret = new JsonObject();
+        secret.add("metadata", metadata);
+        return secret;
+    }
+
+    private String inNamespace(String path) {
+        return "/api/v1/namespaces/" + namespace + "/" + path;
+    }
+
+    /** Empty if the object does not exist. */
+    private Optional<JsonObject> call(String method, String path, Optional<JsonObject> body) throws IOException {
+        HttpsURLConnection connection =
+                (HttpsURLConnection) URI.create(server + path).toURL().openConnection(Proxy.NO_PROXY);
+        connection.setSSLSocketFactory(tls);
+        connection.setConnectTimeout(TIMEOUT_MS);
+        connection.setReadTimeout(TIMEOUT_MS);
+        connection.setInstanceFollowRedirects(false);
+        connection.setRequestMethod(method);
+        connection.setRequestProperty("Authorization", "Bearer " + token);
+        connection.setRequestProperty("Accept", "application/json");
+        try {
+            return exchange(connection, body);
+        } catch (IOException e) {
+            throw new IOException("Kubernetes: " + method + " " + server + path + " failed: " + e.getMessage(), e);
+        }
+    }
+
+    private static Optional<JsonObject> exchange(HttpsURLConnection connection, Optional<JsonObject> body)
+            throws IOException {
+        if (body.isPresent()) {
+            connection.setRequestProperty("Content-Type", "application/json");
+            connection.setDoOutput(true);
+            try (OutputStream out = connection.getOutputStream()) {
+                out.write(body.get().toString().getBytes(UTF_8));
+            }
+        }
+        int status = connection.getResponseCode();
+        boolean isDone = status < HttpURLConnection.HTTP_MULT_CHOICE;
+        try (InputStream in = isDone ? connection.getInputStream() : connection.getErrorStream()) {
+            String text = in == null ? "" : new String(in.readAllBytes(), UTF_8);
+            if (status == HttpURLConnection.HTTP_NOT_FOUND) {
+                return Optional.empty();
+            }
+            if (!isDone) {
+                throw new IOException("status " + status + " " + text.strip());
+            }
+            return Optional.of(JsonParser.parseString(text).getAsJsonObject());
+        }
+    }
+
+    private static Optional<JsonElement> member(JsonObject object, String... path) {
+        Optional<JsonElement> found = Optional.of(object);
+        for (String name : path) {
+            found = found.map(parent -> parent.getAsJsonObject().get(name));
+        }
+        return found;
+    }
+
+    private static SSLSocketFactory trusting(List<X509Certificate> authorities) throws IOException {
+        try {
+            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+            store.load(null, null);
+            for (X509Certificate authority : authorities) {
+                store.setCertificateEntry("authority-" + store.size(), authority);
+            }
+            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            trust.init(store);
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, trust.getTrustManagers(), null);
+            return context.getSocketFactory();
+        } catch (GeneralSecurityException e) {
+            throw new IOException("the CA of Kubernetes cannot be used: " + e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,11 @@
+package io.lograft.cli.kubernetes;
+
+import io.lograft.cli.NounCommand;
+import picocli.CommandLine.Command;
+
+/** {@code lograft kubernetes}. */
+@Command(
+        name = "kubernetes",
+        description = "Steps that the Helm chart runs in its pods.",
+        subcommands = {IssueSecretsCommand.class, PreparePodCommand.class, CheckUpgradeCommand.class})
+public final class KubernetesCommand extends NounCommand {}

@@ -1,0 +1,50 @@
+package io.lograft.cli.kubernetes;
+
+import io.lograft.client.ClusterDescription;
+import io.lograft.model.Amount;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Says why a change of the StatefulSet would harm the cluster. Each list is empty if it would not. */
+final class UpgradeRules {
+    private UpgradeRules() {}
+
+    /** Kubernetes removes the pods with the highest numbers, whatever they hold. */
+    static List<String> againstShrinking(List<ClusterDescription.Broker> brokers, int from, int to) {
+        List<String> troubles = new ArrayList<>();
+        for (ClusterDescription.Broker broker : brokers) {
+            if (broker.id() < to || broker.id() >= from) {
+                continue;
+            }
+            String who = "broker " + broker.id();
+            String decommission = " (run \"lograft broker decommission " + broker.id() + "\")";
+            if (broker.replicaCount() > 0) {
+                troubles.add(who + " holds " + Amount.of(broker.replicaCount(), "replica") + decommission);
+            } else if (!broker.isFenced() && !broker.isDraining()) {
+                troubles.add(who + " may get replicas of new topics at any moment" + decommission);
+            }
+            if (broker.isVoter()) {
+                troubles.add(who + " is a voter (run \"lograft metadata remove-voter " + broker.id() + "\")");
+            }
+        }
+        return troubles;
+    }
+
+    /**
+     * A rolling update goes from the highest pod down, and waits only for the pods above the next one. So it would stop a
+     * working broker while a lower one is down. If only the highest pods are down, the update replaces them first, which
+     * is how a bad change is undone.
+     *
+     * @param isReady for each pod that stays, by its number
+     */
+    static List<String> againstRestarting(String statefulSet, List<Boolean> isReady) {
+        List<String> troubles = new ArrayList<>();
+        for (int pod = 0; pod < isReady.lastIndexOf(true); pod++) {
+            if (!isReady.get(pod)) {
+                troubles.add("pod " + statefulSet + "-" + pod
+                        + " is not ready, and a rolling restart would stop a second broker");
+            }
+        }
+        return troubles;
+    }
+}

@@ -1,0 +1,96 @@
+package io.lograft.it.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.it.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What the chart renders for the values that {@link KubernetesTest} does not install, and which values it refuses. */
+@Tag("packaging")
+@Tag("kubernetes")
+class HelmValuesTest {
+    private static final Path CHART = Shell.ROOT.resolve("packaging/helm/lograft");
+
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {voters: 4}                                                | voters
+            {voters: 5}                                                | needs at least as many brokers
+            {replicas: 5}                                              | replicas
+            {storage: {size: 100GB}}                                   | size
+            {settings: {log.dirs: /data}}                              | the chart sets log.dirs itself
+            {settings: {log: {retention: 3d}}}                         | settings
+            {ports: {http: 7400}}                                      | a number of its own
+            {external: {enabled: true}}                                | needs external.bootstrapHost
+            {external: {enabled: true, bootstrapHost: a, brokerHost: b}} | must contain {id}
+            """)
+    void wrongValuesAreRefusedByName(String values, String reason) throws Exception {
+        Shell.Result result = render(values);
+        assertThat(result.status()).isNotZero();
+        assertThat(result.err()).contains(reason);
+    }
+
+    @Test
+    void fiveOfSevenBrokersVote() throws Exception {
+        assertThat(render("{brokers: 7, voters: 5}").orFail())
+                .contains("broker.id=6", ",4@shop-lograft-4.shop-lograft-brokers.logs.svc.cluster.local:7401/7400\n");
+    }
+
+    @Test
+    void settingsKeepTheirDigitsAndBackslashes() throws Exception {
+        assertThat(render("""
+                settings:
+                  log.retention.bytes: 10000000000
+                  auto.create.topics.enable: false
+                  ssl.principal.mapping.rules: 'RULE:^CN=(\\w+)$/$1/'
+                """).orFail())
+                .contains("log.retention.bytes=10000000000\n", "auto.create.topics.enable=false\n", "^CN=(\\\\w+)$/$1/\n");
+    }
+
+    @Test
+    void eachBrokerAdvertisesItsOwnNodePort() throws Exception {
+        assertThat(render("external: {enabled: true, type: NodePort, bootstrapHost: nodes.test, brokerHost: nodes.test}")
+                        .orFail())
+                .contains(",kafka://nodes.test:31404\n", "nodePort: 31404\n");
+    }
+
+    @Test
+    void anOpenClusterWithoutRacksNeedsNeitherSecretsNorRightsBeyondItsNamespace() throws Exception {
+        assertThat(render("{security: {mode: open}, racks: {enabled: false}, monitoring: {serviceMonitor: true}}")
+                        .orFail())
+                .contains("security.mode=open", "kind: ServiceMonitor")
+                .doesNotContain("secret", "ClusterRole", "--node");
+    }
+
+    @Test
+    void prometheusGetsTheProjectsRulesAndAUser() throws Exception {
+        List<String> rules = Files.readAllLines(Shell.ROOT.resolve("config/prometheus/lograft-rules.yml"));
+        assertThat(render("monitoring: {rules: true, serviceMonitor: true}").orFail())
+                .contains(rules)
+                .contains("--users=admin,prometheus", "name: shop-lograft-user-prometheus", "- viewer\n");
+    }
+
+    @Test
+    void theChartHasTheProjectsVersion() throws IOException {
+        String version = Files.readString(Shell.ROOT.resolve("pom.xml")).split("</?version>", -1)[1];
+        assertThat(Files.readAllLines(CHART.resolve("Chart.yaml")))
+                .contains("version: " + version, "appVersion: " + version);
+    }
+
+    private Shell.Result render(String values) throws IOException, InterruptedException {
+        String file = Files.writeString(directory.resolve("values.yaml"), values).toString();
+        return Shell.inRoot()
+                .run(Duration.ofMinutes(1), "helm", "template", "shop", CHART.toString(), "-n", "logs", "-f", file);
+    }
+}

@@ -1,0 +1,52 @@
+{{/* The properties file of one broker, from (list $ ID). Its init container adds the rack. */}}
+{{- define "lograft.properties" -}}
+{{- $ := first . -}}
+{{- $ports := $.Values.ports -}}
+{{- $host := include "lograft.podHost" . -}}
+{{- $voters := list -}}
+{{- range until (int $.Values.voters) -}}
+{{- $voters = append $voters (printf "%d@%s:%v/%v" . (include "lograft.podHost" (list $ .)) $ports.raft $ports.grpc) -}}
+{{- end -}}
+broker.id={{ last . }}
+metadata.voters={{ join "," $voters }}
+security.mode={{ $.Values.security.mode }}
+advertised.address={{ $host }}:{{ $ports.grpc }}
+advertised.listeners=kafka://{{ $host }}:{{ $ports.kafka }}
+{{- if $.Values.external.enabled -}}
+,kafka://{{ include "lograft.externalHost" . }}:{{ include "lograft.externalPort" . }}
+{{- end }}
+{{- range $key, $value := $.Values.settings }}
+{{- /* Helm reads every number as a float, and would print 604800000 as 6.048e+08. */}}
+{{ $key }}={{ kindIs "string" $value | ternary $value (toJson $value) | trim | replace "\\" "\\\\" | replace "\n" "\\n" }}
+{{- end }}
+{{- end -}}
+
+{{/* Refuses values that the schema cannot judge, or cannot explain. */}}
+{{- define "lograft.checkValues" -}}
+{{- if lt (int .Values.brokers) (int .Values.voters) -}}
+{{- fail (printf "voters=%v needs at least as many brokers, but brokers=%v" .Values.voters .Values.brokers) -}}
+{{- end -}}
+{{- $owners := dict
+  "broker.id" "it is the number of the pod" "node.id" "it is the number of the pod"
+  "metadata.voters" "set voters" "listeners" "set ports"
+  "advertised.address" "set clusterDomain" "advertised.listeners" "set external"
+  "log.dirs" "set storage" "log.dir" "set storage" "metadata.dir" "set storage" "metadata.log.dir" "set storage"
+  "security.mode" "set the value security.mode" "security.dir" "set the value security.mode"
+  "broker.rack" "set racks.nodeLabel" -}}
+{{- range $key, $_ := .Values.settings -}}
+{{- with get $owners $key -}}
+{{- fail (printf "the chart sets %s itself, so remove it from settings; %s" $key .) -}}
+{{- end -}}
+{{- end -}}
+{{- if ne (len .Values.ports) (values .Values.ports | toStrings | uniq | len) -}}
+{{- fail "each of the ports needs a number of its own" -}}
+{{- end -}}
+{{- with .Values.external -}}
+{{- if and .enabled (not (and .bootstrapHost .brokerHost)) -}}
+{{- fail "external.enabled needs external.bootstrapHost and external.brokerHost, the names by which clients reach the brokers" -}}
+{{- end -}}
+{{- if and .enabled (eq .type "LoadBalancer") (not (contains "{id}" .brokerHost)) -}}
+{{- fail "each broker has its own load balancer, so external.brokerHost must contain {id}, as in lograft-{id}.example.com" -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
