@@ -23,7 +23,11 @@ import picocli.CommandLine.Parameters;
             "Keep a CA and the certificates of brokers and users in secrets.",
             "A certificate is issued if it is missing, lacks a host, is from another CA, or expires within 120 days."
         },
-        footer = {"", "Example:", "  lograft kubernetes certificates shop --brokers 0@shop-0 --users admin --account /account"})
+        footer = {
+            "",
+            "Example:",
+            "  lograft kubernetes certificates shop --brokers 0@shop-0 --users admin --account /account"
+        })
 final class IssueSecretsCommand extends KubernetesVerb {
     @Parameters(paramLabel = "NAME", description = "The secrets are NAME-ca, NAME-brokers and NAME-user-USER.")
     private String name;

@@ -20,7 +20,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "prepare-pod",
         description = "Write a broker's own broker.properties and security directory, before it starts in its pod.",
-        footer = {"", "Example:", "  lograft kubernetes prepare-pod 0 --settings /settings --out /pod --account /account"})
+        footer = {
+            "",
+            "Example:",
+            "  lograft kubernetes prepare-pod 0 --settings /settings --out /pod --account /account"
+        })
 final class PreparePodCommand extends KubernetesVerb {
     /** Kubernetes updates mounted files about once a minute. */
     private static final Duration FILE_WAIT_MAX = Duration.ofMinutes(3);

@@ -44,7 +44,8 @@ class CertificateSecretsTest {
     void theKeyOfTheCaIsInNoSecretThatIsMounted() {
         assertThat(secrets.get("shop-ca")).containsOnlyKeys("ca.crt", "ca.key");
         assertThat(secrets.get("shop-brokers")).containsOnlyKeys("ca.crt", "broker-0.crt", "broker-0.key");
-        assertThat(secrets.get("shop-user-admin")).containsOnlyKeys("ca.crt", "tls.crt", "tls.key", "client.properties");
+        assertThat(secrets.get("shop-user-admin"))
+                .containsOnlyKeys("ca.crt", "tls.crt", "tls.key", "client.properties");
     }
 
     @Test
@@ -77,9 +78,12 @@ class CertificateSecretsTest {
         String both = former.get("ca.crt") + next.get("ca.crt");
         store.write("shop-ca", Map.of("ca.crt", both));
         assertThat(update(ONE, Duration.ZERO)).containsExactly("shop-brokers", "shop-user-admin");
-        assertThat(secrets.get("shop-brokers")).containsEntry("ca.crt", both).containsEntry("broker-0.crt", certificate);
+        assertThat(secrets.get("shop-brokers"))
+                .containsEntry("ca.crt", both)
+                .containsEntry("broker-0.crt", certificate);
 
-        store.write("shop-ca", Map.of("ca.crt", next.get("ca.crt") + former.get("ca.crt"), "ca.key", next.get("ca.key")));
+        store.write(
+                "shop-ca", Map.of("ca.crt", next.get("ca.crt") + former.get("ca.crt"), "ca.key", next.get("ca.key")));
         update(ONE, Duration.ZERO);
         assertThat(secrets.get("shop-brokers").get("broker-0.crt")).isNotEqualTo(certificate);
     }
@@ -87,12 +91,14 @@ class CertificateSecretsTest {
     @Test
     void aLostCaIsNotReplacedUnderRunningBrokers() {
         secrets.remove("shop-ca");
-        assertThatThrownBy(() -> update(ONE, Duration.ZERO)).hasMessageContaining("secret shop-ca lacks ca.crt or ca.key");
+        assertThatThrownBy(() -> update(ONE, Duration.ZERO))
+                .hasMessageContaining("secret shop-ca lacks ca.crt or ca.key");
         assertThat(secrets).doesNotContainKey("shop-ca");
     }
 
     private List<String> update(Map<Integer, List<String>> brokers, Duration later) throws IOException {
-        return new CertificateSecrets(store, "shop", scratch(), Instant.now().plus(later)).update(brokers, List.of("admin"));
+        return new CertificateSecrets(store, "shop", scratch(), Instant.now().plus(later))
+                .update(brokers, List.of("admin"));
     }
 
     private Path scratch() throws IOException {

@@ -58,6 +58,19 @@ class UpgradeRulesTest {
 
     private static Broker broker(int id, Life life, int replicas, boolean isVoter) {
         return new Broker(
-                id, "host", 7400, life == Life.DOWN, 1, isVoter, false, replicas, 0, life == Life.DRAINED, 0, 0, "", false);
+                id,
+                "host",
+                7400,
+                life == Life.DOWN,
+                1,
+                isVoter,
+                false,
+                replicas,
+                0,
+                life == Life.DRAINED,
+                0,
+                0,
+                "",
+                false);
     }
 }

@@ -60,7 +60,10 @@ final class ControlPlane implements AutoCloseable {
                     .build();
             return true;
         });
-        Eventually.holds(WAIT_MAX, "the API server is ready", () -> send("GET", "/readyz", "").statusCode() == 200);
+        Eventually.holds(
+                WAIT_MAX,
+                "the API server is ready",
+                () -> send("GET", "/readyz", "").statusCode() == 200);
         launch("kube-controller-manager --kubeconfig kubeconfig --leader-elect=false --secure-port 0"
                 + " --root-ca-file certs/apiserver.crt --controllers"
                 + " statefulset,job,disruption,serviceaccount,root-ca-cert-publisher,garbagecollector");
@@ -71,8 +74,12 @@ final class ControlPlane implements AutoCloseable {
 
     private void writeCredentials() throws IOException {
         KeyPair keys = Issuer.newKeys();
-        Files.writeString(directory.resolve("account.key"), Pem.block("PRIVATE KEY", keys.getPrivate().getEncoded()));
-        Files.writeString(directory.resolve("account.pub"), Pem.block("PUBLIC KEY", keys.getPublic().getEncoded()));
+        Files.writeString(
+                directory.resolve("account.key"),
+                Pem.block("PRIVATE KEY", keys.getPrivate().getEncoded()));
+        Files.writeString(
+                directory.resolve("account.pub"),
+                Pem.block("PUBLIC KEY", keys.getPublic().getEncoded()));
         Files.writeString(directory.resolve("tokens.csv"), token + ",admin,1,system:masters\n");
         Files.writeString(directory.resolve("kubeconfig"), """
                 apiVersion: v1

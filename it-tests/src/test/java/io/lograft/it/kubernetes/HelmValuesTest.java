@@ -55,12 +55,16 @@ class HelmValuesTest {
                   auto.create.topics.enable: false
                   ssl.principal.mapping.rules: 'RULE:^CN=(\\w+)$/$1/'
                 """).orFail())
-                .contains("log.retention.bytes=10000000000\n", "auto.create.topics.enable=false\n", "^CN=(\\\\w+)$/$1/\n");
+                .contains(
+                        "log.retention.bytes=10000000000\n",
+                        "auto.create.topics.enable=false\n",
+                        "^CN=(\\\\w+)$/$1/\n");
     }
 
     @Test
     void eachBrokerAdvertisesItsOwnNodePort() throws Exception {
-        assertThat(render("external: {enabled: true, type: NodePort, bootstrapHost: nodes.test, brokerHost: nodes.test}")
+        assertThat(render(
+                                "external: {enabled: true, type: NodePort, bootstrapHost: nodes.test, brokerHost: nodes.test}")
                         .orFail())
                 .contains(",kafka://nodes.test:31404\n", "nodePort: 31404\n");
     }
@@ -89,7 +93,8 @@ class HelmValuesTest {
     }
 
     private Shell.Result render(String values) throws IOException, InterruptedException {
-        String file = Files.writeString(directory.resolve("values.yaml"), values).toString();
+        String file =
+                Files.writeString(directory.resolve("values.yaml"), values).toString();
         return Shell.inRoot()
                 .run(Duration.ofMinutes(1), "helm", "template", "shop", CHART.toString(), "-n", "logs", "-f", file);
     }

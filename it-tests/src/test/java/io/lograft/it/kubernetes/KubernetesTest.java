@@ -73,7 +73,8 @@ class KubernetesTest {
                 extraSecrets: [source]
                 settings: {log.retention.ms: 259200000, offsets.topic.num.partitions: 4}
                 minReadySeconds: 3
-                """.formatted(grpc, FreePorts.one(), FreePorts.one(), kafka, externalKafka));
+                """.formatted(
+                        grpc, FreePorts.one(), FreePorts.one(), kafka, externalKafka));
         plane.helm("install", "lograft", CHART, "--values", values.toString()).orFail();
         awaitRollout(3);
     }
@@ -89,7 +90,9 @@ class KubernetesTest {
                         "lograft.outside.test:" + grpc,
                         "lograft.outside.test:" + externalKafka)) {
             kubelet.await("the clients write", () -> inside.isRunning() && outside.isRunning());
-            kubelet.await("the budget allows an eviction", () -> tryEviction("lograft-0").statusCode() == 201);
+            kubelet.await(
+                    "the budget allows an eviction",
+                    () -> tryEviction("lograft-0").statusCode() == 201);
             upgrade("settings.num\\.partitions=5").orFail();
             kubelet.await(
                     "the budget refuses an eviction while another broker restarts",
@@ -99,7 +102,8 @@ class KubernetesTest {
             awaitRollout(3);
 
             assertThat(kubelet.stops())
-                    .containsExactly("lograft-2 beside 2 ready", "lograft-1 beside 2 ready", "lograft-0 beside 2 ready");
+                    .containsExactly(
+                            "lograft-2 beside 2 ready", "lograft-1 beside 2 ready", "lograft-0 beside 2 ready");
             List<String> audits = List.of(inside.finish(), outside.finish()).stream()
                     .flatMap(List::stream)
                     .toList();

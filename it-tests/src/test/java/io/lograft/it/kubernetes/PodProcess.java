@@ -72,7 +72,8 @@ final class PodProcess {
     private void start(Manifest container) throws IOException {
         volumes.mountFor(container);
         Map<String, String> variables = variables(container, place.hosts());
-        List<String> command = new ArrayList<>(List.of(Shell.ROOT.resolve("bin/lograft").toString()));
+        List<String> command =
+                new ArrayList<>(List.of(Shell.ROOT.resolve("bin/lograft").toString()));
         for (Manifest argument : container.list("args")) {
             command.add(volumes.relocated(VARIABLE.matcher(argument.json().getAsString())
                     .replaceAll(reference -> Matcher.quoteReplacement(variables.get(reference.group(1))))));
@@ -80,7 +81,8 @@ final class PodProcess {
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(place.home().toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(place.home().resolve("log").toFile()));
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                        place.home().resolve("log").toFile()));
         builder.environment().putAll(variables);
         process = builder.start();
     }
@@ -105,7 +107,9 @@ final class PodProcess {
     /** As "kubectl exec" gives it, where localhost is the pod. */
     Shell shell() throws IOException {
         Path hosts = place.home().resolve("hosts");
-        Files.writeString(hosts, address() + " localhost\n" + Files.readString(place.hosts()).replace(" localhost", ""));
+        Files.writeString(
+                hosts,
+                address() + " localhost\n" + Files.readString(place.hosts()).replace(" localhost", ""));
         return new Shell(place.home(), variables(containers().getLast(), hosts));
     }
 

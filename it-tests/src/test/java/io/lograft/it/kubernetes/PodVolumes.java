@@ -81,7 +81,9 @@ final class PodVolumes {
 
     static void unpack(Manifest secret, Path directory) throws IOException {
         for (Map.Entry<String, String> file : secret.texts("data").entrySet()) {
-            replace(directory.resolve(file.getKey()), new String(Base64.getDecoder().decode(file.getValue()), UTF_8));
+            replace(
+                    directory.resolve(file.getKey()),
+                    new String(Base64.getDecoder().decode(file.getValue()), UTF_8));
         }
     }
 

@@ -36,7 +36,9 @@ record ServiceNames(Path inside, Path outside) {
     }
 
     private static boolean isBehind(PodProcess pod, Manifest service) {
-        return pod.labels().entrySet().containsAll(service.texts("spec.selector").entrySet())
+        return pod.labels()
+                        .entrySet()
+                        .containsAll(service.texts("spec.selector").entrySet())
                 && (pod.isReady() || service.has("spec.publishNotReadyAddresses"));
     }
 }

@@ -62,8 +62,8 @@ final class StandInKubelet implements AutoCloseable {
 
     private void runPods() throws IOException, InterruptedException {
         List<Manifest> pods = plane.all("pods");
-        PodVolumes.Sources sources = new PodVolumes.Sources(
-                plane.all("secrets?labelSelector=owner!%3Dhelm"), plane.all("configmaps"));
+        PodVolumes.Sources sources =
+                new PodVolumes.Sources(plane.all("secrets?labelSelector=owner!%3Dhelm"), plane.all("configmaps"));
         Set<String> gone = new HashSet<>(byUid.keySet());
         for (Manifest pod : pods) {
             String uid = pod.text("metadata.uid");
@@ -90,7 +90,8 @@ final class StandInKubelet implements AutoCloseable {
         int index = Integer.parseInt(pod.texts("metadata.labels").getOrDefault("apps.kubernetes.io/pod-index", "0"));
         plane.call("POST", ControlPlane.CORE + "/pods/" + pod.name() + "/binding", """
                 {"metadata": {"name": "%s"}, "target": {"name": "node-%d"}}
-                """.formatted(pod.name(), index % NODES));
+                """.formatted(
+                        pod.name(), index % NODES));
     }
 
     private PodProcess admit(Manifest pod) throws IOException {
